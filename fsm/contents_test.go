@@ -24,6 +24,9 @@ func contents(tb testing.TB, f *FSM) string {
 	fmt.Fprintf(&b, "cluster %q level %d term %d deleted %d\n", g.ClusterID, g.Level, g.TermStart, g.DeletedStamp)
 	fmt.Fprintf(&b, "switches %+v\nnamespaces %+v known %q\n", f.state.Switches, f.state.Records(), f.state.Reg.Namespaces())
 	fmt.Fprintf(&b, "quotas %+v\n", f.state.Quotas)
+	for _, r := range f.state.StandingDrains {
+		fmt.Fprintf(&b, "standing drain %s\n", asJSON(tb, r))
+	}
 	fmt.Fprintf(&b, "configurations up to %d, hold %d %s\n", g.ConfigRevision, g.ConfigHold, asJSON(tb, slices.Collect(f.state.Configs.Stored())))
 	// A list that lost its last account is empty, and nil after a snapshot.
 	fmt.Fprintf(&b, "accounts %s\n", strings.ReplaceAll(asJSON(tb, f.state.Accounts), ":[]", ":null"))

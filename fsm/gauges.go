@@ -26,6 +26,7 @@ func gaugesOf(f *FSM) []measure.Gauge {
 	gauge("covered_instances", "Instances that more than one owner publishes.", locked(func(s *state.State) int { return len(s.Covered) }))
 	gauge("tombstones", "Marks of deregistered instances.", locked(func(s *state.State) int { return s.Tombs.Len() }))
 	gauge("overrides", "Overrides set by operators.", locked(func(s *state.State) int { return s.Overrides.Len() }))
+	gauge("standing_drains", "Drains by selector.", locked(func(s *state.State) int { return len(s.StandingDrains) }))
 	gauge("edits", "Instances of gRPC clients with a v1 or v2 edit.", locked(func(s *state.State) int { return s.Edits.Len() }))
 	gauge("timeline_bytes", "Size of the retained events, as counted towards their bound.",
 		locked(func(s *state.State) int { return s.Timeline.Bytes() }))

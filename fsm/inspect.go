@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/fsm/table"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/explain"
 	"github.com/rollcall-io/rollcall/registry/timeline"
@@ -31,11 +32,18 @@ func (i Inspector) Overrides() []*registry.Override {
 	return table.SortOverrides(all)
 }
 
-// OverrideDue tells whether an override ends at or before now, in milliseconds since 1970.
+// StandingDrains are the rules of all namespaces.
+func (i Inspector) StandingDrains() standing.Rules {
+	i.r.mu.RLock()
+	defer i.r.mu.RUnlock()
+	return i.r.state.StandingDrains
+}
+
+// OverrideDue tells whether an override or a standing drain ends at or before now, in milliseconds since 1970.
 func (i Inspector) OverrideDue(now int64) bool {
 	i.r.mu.RLock()
 	defer i.r.mu.RUnlock()
-	return i.r.state.Overrides.Due(now) != nil
+	return i.r.state.Overrides.Due(now) != nil || i.r.state.StandingDrains.Due(now) != nil
 }
 
 // Events are the retained events that a query selects, the newest first. A query that names a
@@ -74,7 +82,9 @@ func (i Inspector) Explain(q explain.Question) explain.Answer {
 	s := i.r.state
 	v := explain.View{Service: s.Reg.Service(q.Service), Overrides: s.Overrides.List(), Edits: s.Edits.List(), All: i.services}
 	v.Events = s.Timeline.Find(timeline.Query{Namespace: q.Service.Namespace, Grouped: q.Service.Grouped})
+	rules := s.StandingDrains
 	i.r.mu.RUnlock()
+	v.HeldBy = func(in *registry.Instance) string { return rules.Holding(q.Service, in).Describe(q.Now) }
 	// A query takes an empty part of a key for "any".
 	v.Events = slices.DeleteFunc(v.Events, func(e *timeline.Event) bool { return e.Service != q.Service })
 	v.Overrides = table.SortOverrides(

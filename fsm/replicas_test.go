@@ -3,6 +3,7 @@ package fsm
 import (
 	"bytes"
 	"reflect"
+	"slices"
 	"testing"
 
 	"github.com/hashicorp/raft"
@@ -38,6 +39,9 @@ func genLog(t *rapid.T, f *FSM, s *script) (logs []*raft.Log, responses []any) {
 			if rapid.IntRange(0, 4).Draw(t, "quota") == 0 {
 				limit := rapid.Int64Range(-1, 2)
 				commands = append(commands, quota(genNamespace(t).ID, limit.Draw(t, "instances"), 0, limit.Draw(t, "bytes")))
+			}
+			if rapid.IntRange(0, 3).Draw(t, "standing drain") == 3 {
+				commands = slices.Insert(commands, len(commands)/2, genStandingDrain(t, s))
 			}
 			commands = append(commands, genConfigWrites(t)...)
 			commands = withWebhookCommands(t, f, commands)

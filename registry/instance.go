@@ -53,7 +53,7 @@ type Instance struct {
 	// That health returns when its probes are turned off.
 	SetUnhealthy bool
 
-	overlay *overlay // nil without an edit or an override
+	overlay *overlay // nil without an edit, an override or a standing drain
 }
 
 // Revision is the index of the instance's last registration or change: what a conditional write

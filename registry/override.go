@@ -49,7 +49,7 @@ func (i *Instance) Override() *Override {
 	return i.overlay.override
 }
 
-// Registered is the instance with its client's own values: i itself unless it is edited or overridden.
+// Registered is the instance with its client's own values: i itself unless it is edited, overridden or withheld.
 // Of nil it is nil.
 func (i *Instance) Registered() *Instance {
 	if i == nil || i.overlay == nil {
@@ -76,6 +76,20 @@ func (i *Instance) Under(e *InstanceEdit, o *Override) *Instance {
 	}
 	if o != nil {
 		o.applyTo(&shown)
+	}
+	return &shown
+}
+
+// Withheld is the instance as clients see it under a standing drain: disabled, whatever its edit and override say.
+// Under and Registered take that off again.
+func (i *Instance) Withheld() *Instance {
+	if !i.Enabled {
+		return i
+	}
+	shown := *i
+	shown.Enabled = false
+	if i.overlay == nil {
+		shown.overlay = &overlay{registered: i}
 	}
 	return &shown
 }

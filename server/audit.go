@@ -27,7 +27,8 @@ func (n *Node) openAudit() (err error) {
 	if n.audit, err = audit.Open(o, n.raft.ID(), n.opts.wallClock, n.log.Named("audit")); err != nil {
 		return err
 	}
-	n.recorder = &audit.Recorder{Log: n.audit, Next: n.quotas, State: n.state, Override: n.state.Inspector().Override, Quotas: n.state.Quotas}
+	n.recorder = &audit.Recorder{Log: n.audit, Next: n.quotas, State: n.state, Override: n.state.Inspector().Override, Quotas: n.state.Quotas,
+		Standing: n.state.Inspector()}
 	return nil
 }
 

@@ -48,6 +48,8 @@ func loadedBytes(r *codec.Record, encoded int) (bytes int64) {
 		return usage.SessionBytes
 	case codec.RecordOverride:
 		return usage.Overlay(r.Override.Key, r.Override.Metadata)
+	case codec.RecordStandingDrain:
+		return r.Standing.Bytes()
 	case codec.RecordEdit:
 		return usage.Edit(r.Edit)
 	case codec.RecordPublication, codec.RecordEvent, codec.RecordMinute:

@@ -60,6 +60,7 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 	command.KindOverrideSet:    on(overrideSet),
 	command.KindOverrideClear:  on(overrideClear),
 	command.KindOverrideExpire: on(overrideExpire),
+	command.KindStandingDrain:  on(standingDrain),
 
 	command.KindSessionPublish:     on(instances.SessionPublish),
 	command.KindSessionClose:       on(instances.SessionClose),

@@ -44,6 +44,9 @@ func namespaceDelete(t *txn.Tx, c command.NamespaceDelete) command.Result {
 	known := t.State.Reg.Known(c.ID)
 	_, limited := t.State.Quotas.Of(c.ID)
 	configs, histories := configsIn(t, c.ID)
+	if n := len(t.State.StandingDrains.In(c.ID)); n > 0 { // clients can register there again at any time
+		return t.Refuse(registry.ErrNamespaceNotEmpty.Because("namespace holds " + strconv.Itoa(n) + " standing drains"))
+	}
 	if !found && !known && !limited && configs+len(histories) == 0 {
 		return t.Refuse(registry.ErrNamespaceNotFound)
 	}

@@ -46,5 +46,6 @@ func overrideExpire(t *txn.Tx, c command.OverrideExpire) command.Result {
 		}
 		changed = true
 	}
-	return t.Done(changed)
+	ended := expireStandingDrain(t, c.Now)
+	return t.Done(changed || ended)
 }

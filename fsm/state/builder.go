@@ -115,6 +115,8 @@ func (b *builder) record(text string) error {
 		return b.challenge(r.Challenge)
 	case codec.RecordStagedChunk:
 		return b.stagedChunk(*r.Chunk)
+	case codec.RecordStandingDrain:
+		return b.standingDrain(r.Standing)
 	case codec.RecordQuota:
 		return b.quota(r.Quota)
 	case codec.RecordConfigVersion:
@@ -214,6 +216,7 @@ func (b *builder) finish(t codec.SnapshotTrailer) (err error) {
 		return err
 	}
 	applyOverlays(b.state)
+	b.state.applyStandingDrains(b.state.StandingDrains.Namespaces())
 	b.closeConfig()
 	b.state.settledConfigs = b.state.Configs.Freeze()
 	b.state.Accounts = &b.accounts

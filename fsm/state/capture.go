@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -38,6 +39,7 @@ type Capture struct {
 	quotas     registry.Quotas
 	configs    *config.View
 	outbox     []outbox.Record
+	standing   standing.Rules
 	digest     registry.Digest
 }
 
@@ -67,6 +69,7 @@ func (s *State) Capture() *Capture {
 		quotas:     s.Quotas,
 		configs:    s.settledConfigs,
 		outbox:     s.Outbox.Records(),
+		standing:   s.StandingDrains,
 		digest:     s.Sum.Digest(),
 	}
 }
@@ -119,6 +122,9 @@ func (s *Capture) Write(to io.Writer) error {
 	writePeople(w, s.accounts)
 	for _, r := range s.outbox {
 		w.Record(codec.AppendOutbox(w.Scratch(), r))
+	}
+	for _, r := range s.standing {
+		w.Record(codec.AppendStandingDrain(w.Scratch(), r))
 	}
 	return w.Finish(s.digest)
 }

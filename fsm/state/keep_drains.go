@@ -14,21 +14,22 @@ func (k *keeper) findDrains() {
 	}
 	k.drains = make(map[registry.InstanceKey]bool)
 	k.noteDrainsOf(k.live)
-	if k.sameOrigin() {
+	if sameOrigin(k.next, k.live) {
 		k.noteDrainsOf(k.next)
 	}
 }
 
 // sameOrigin reports whether this cluster has had the backup's drains. Any other cannot have ended them.
-func (k *keeper) sameOrigin() bool {
-	return lineage.Of(k.next.Globals.ClusterID).Origin == lineage.Of(k.live.Globals.ClusterID).Origin
+func sameOrigin(backup, live *State) bool {
+	return lineage.Of(backup.Globals.ClusterID).Origin == lineage.Of(live.Globals.ClusterID).Origin
 }
 
 // losesDrain reports whether the backup has a drain at a key, and the restore leaves that out. Its ephemeral instance
 // must then not return: it would get calls until it times out.
 func (k *keeper) losesDrain(key registry.InstanceKey) bool {
+	held := len(k.next.StandingDrains.Holding(key.Service, k.next.Reg.Instance(key))) > 0
 	return k.live.Globals.Level >= command.LevelKeptDrains &&
-		(k.next.Overrides.Get(key).Drained() || k.disables(k.next.Edits.Get(key))) && k.sameOrigin()
+		(held || k.next.Overrides.Get(key).Drained() || k.disables(k.next.Edits.Get(key))) && sameOrigin(k.next, k.live)
 }
 
 func (k *keeper) disables(e *registry.InstanceEdit) bool {

@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -39,6 +40,8 @@ type State struct {
 	Configs    *config.Store // see ReplaceConfig
 	Outbox     outbox.Outbox // changed with OutboxDigest
 	Globals    codec.Globals
+	// StandingDrains are immutable; see ReplaceStandingDrain.
+	StandingDrains standing.Rules
 	// Empty holds the services without instances that were not made by hand; it follows
 	// from Reg.
 	Empty map[registry.ServiceKey]struct{}
@@ -94,9 +97,9 @@ func (s *State) Publish(svc *registry.Service) {
 	}
 }
 
-// Shown is the instance of a key as clients see it: under the key's edit and override.
+// Shown is the instance of a key as clients see it: under the key's edit and override, and the standing drains.
 func (s *State) Shown(k registry.InstanceKey, in *registry.Instance) *registry.Instance {
-	return in.Under(s.Edits.Get(k), s.Overrides.Get(k))
+	return s.StandingDrains.Show(k.Service, in.Under(s.Edits.Get(k), s.Overrides.Get(k)))
 }
 
 // Remove drops a service from the double map.

@@ -42,6 +42,7 @@ func (s *State) SucceedBy(live *State, c command.RestoreSwitch) {
 	if c.KeepLive {
 		keepClients(s, live, foreign)
 	}
+	s.restoreStandingDrains(live, c.KeepLive)
 	if c.KeepAccounts {
 		s.Sum.Sub(sumOfAccounts(s.Accounts))
 		s.Sum.Add(sumOfAccounts(live.Accounts))

@@ -43,7 +43,7 @@ func reasonOf(kind command.Kind, lost bool, before, after *registry.Instance) no
 		return notify.ReasonRecovered
 	case onlyHealth(before, after):
 		return notify.ReasonUnhealthy
-	case kind == command.KindPatch || kind == command.KindMetadataBatch ||
+	case kind == command.KindPatch || kind == command.KindMetadataBatch || kind == command.KindStandingDrain || kind == command.KindOverrideExpire ||
 		before.Override() != after.Override() || before.Edit() != after.Edit():
 		return notify.ReasonEdited
 	}

@@ -50,7 +50,7 @@ func (s Overrides) republish(k registry.InstanceKey, o *registry.Override) {
 	if in == nil {
 		return
 	}
-	e, shown := s.tx.Services.Edit(k.Service), in.Under(s.tx.Edits.Get(k), o)
+	e, shown := s.tx.Services.Edit(k.Service), s.tx.State.StandingDrains.Show(k.Service, in.Under(s.tx.Edits.Get(k), o))
 	if before := e.Draft.Put(shown); !before.Spec.Equal(shown.Spec) {
 		s.tx.Services.instanceChanged(e, before, shown)
 	}

@@ -1,6 +1,8 @@
 package txn
 
 import (
+	"slices"
+
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
@@ -57,6 +59,19 @@ func (s *Services) Get(k registry.ServiceKey) *registry.Service {
 	default:
 		return e.Draft.Service()
 	}
+}
+
+// in lists the services of a namespace as they stand after the commands so far, by key. It does not Publish: a service
+// would then have two events at one index, and a wait for consumers would find only one of them.
+func (s *Services) in(namespace string) []*registry.Service {
+	all := slices.DeleteFunc(s.tx.State.Reg.Services(namespace), func(svc *registry.Service) bool { return s.edits[svc.Key] != nil })
+	for _, e := range s.order {
+		if e.Key.Namespace == namespace && e.Draft != nil {
+			i, _ := slices.BinarySearchFunc(all, e.Key, func(svc *registry.Service, k registry.ServiceKey) int { return svc.Key.Compare(k) })
+			all = slices.Insert(all, i, e.Draft.Service())
+		}
+	}
+	return all
 }
 
 // Edit begins or continues the edit of a service, which it creates when it is not there.
@@ -159,13 +174,18 @@ func (s *Services) begin(k registry.ServiceKey) *Edit {
 
 // instanceChanged records a visible change of an instance.
 func (s *Services) instanceChanged(e *Edit, before, after *registry.Instance) {
+	s.noteChange(e, before, after)
+	s.show(e)
+}
+
+// noteChange is instanceChanged without the new revision and stamp.
+func (s *Services) noteChange(e *Edit, before, after *registry.Instance) {
 	if s.wantEvents {
 		reason := reasonOf(s.tx.Kind, s.tx.Timeline.Cause == timeline.ByNodeLost, before, after)
 		e.changes = append(e.changes, notify.InstanceEvent{Reason: reason, Before: before, After: after})
 	}
 	s.tx.Webhooks.instanceChanged(e, before, after)
 	e.urgent = e.urgent || before != nil || !addsCapacity(e.Draft.Service(), after)
-	s.show(e)
 }
 
 func (s *Services) show(e *Edit) {

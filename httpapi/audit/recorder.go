@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/observe/note"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -55,6 +56,8 @@ type Recorder struct {
 	Override func(registry.InstanceKey) *registry.Override
 	// Quotas may be nil: records of quotas then have no values.
 	Quotas func() registry.Quotas
+	// Standing may be nil: records of standing drains then have no values.
+	Standing standing.Source
 }
 
 // Propose commits a command of an HTTP request, and records it if the policy of the context's
@@ -88,8 +91,11 @@ func (w *Recorder) commit(ctx context.Context, req Request, c command.Command) (
 	}
 	s := w.subjectOf(inner)
 	record := apiv1.AuditRecord{Action: s.action, Target: s.target, Old: s.value()}
-	if set, ok := inner.(command.OverrideSet); ok {
+	switch set := inner.(type) {
+	case command.OverrideSet:
 		req.Reason = cmp.Or(req.Reason, set.Override.Reason)
+	case standing.Change:
+		req.Reason = cmp.Or(req.Reason, set.Reason)
 	}
 	result, err := w.Next.Propose(ctx, c)
 	if _, registers := inner.(command.Register); registers && err == nil && !result.Changed {

@@ -61,7 +61,7 @@ func namespaceOf(r *apiv1.AuditRecord) string {
 	switch kind, _, _ := strings.Cut(r.Action, "."); kind {
 	case "namespace", "quota":
 		return r.Target
-	case "service", "instance", "override", "config":
+	case "service", "instance", "override", "standing_drain", "config":
 		if id, _, found := strings.Cut(r.Target, "/"); found {
 			return id
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config/secrets"
 	"github.com/rollcall-io/rollcall/internal/limits/quotaedit"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -47,6 +48,8 @@ func (w *Recorder) subjectOf(c command.Command) subject {
 		return w.override("override.set", c.Override.Key)
 	case command.OverrideClear:
 		return w.override("override.clear", c.Key)
+	case standing.Change:
+		return w.standingDrain(c)
 	case command.ServiceCreate:
 		return w.service("service.create", c.Key)
 	case command.ServiceUpdate:
@@ -181,6 +184,22 @@ func (w *Recorder) override(action string, key registry.InstanceKey) subject {
 		values := view.Override(o).OverrideValues
 		values.Metadata = redacted(o.Metadata)
 		return values
+	}}
+}
+
+func (w *Recorder) standingDrain(c standing.Change) subject {
+	action := "standing_drain.set"
+	if c.End {
+		action = "standing_drain.end"
+	}
+	return subject{action, c.Namespace + "/" + c.String(), func() any {
+		if w.Standing == nil {
+			return nil
+		}
+		if r := w.Standing.StandingDrains().Get(&c.Selector); r != nil {
+			return apiv1.Terms{Reason: r.Reason, Until: apiv1.Time(r.Until)}
+		}
+		return nil
 	}}
 }
 

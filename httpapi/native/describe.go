@@ -58,9 +58,10 @@ func (a *API) describe(ctx *rest.Call, all ...placed) []apiv1.Instance {
 		return out
 	})
 	a.addShares(described, all)
-	names := a.view(ctx)
+	names, rules := a.view(ctx), a.standingDrains()
 	for i, p := range all {
 		described[i].Application = names.Provider(p.service, p.Instance).Text
+		described[i].HeldBy = rest.Map(rules.Holding(p.service, p.Instance), describeRule)
 	}
 	return described
 }

@@ -59,16 +59,23 @@ func (h drains) plan(c *rest.Call, q *planQuery) (apiv1.DrainPlan, error) {
 		return apiv1.DrainPlan{}, err
 	}
 	plan, selects := apiv1.DrainPlan{Services: []apiv1.ServicePlan{}, OneLimit: !h.separatesDrains()}, InstanceFilter{AddressFilter: AddressFilter{q.Cluster, q.IP, q.Port}}
-	var keys []registry.ServiceKey
+	rules := h.standingDrains()
 	for _, s := range h.servicesIn(c, q.Scope) {
 		if slices.ContainsFunc(s.Instances(), selects.matches) {
-			keys, plan.Services = append(keys, s.Key), append(plan.Services, planService(s, &selects, after))
+			shown := func(in *registry.Instance) *registry.Instance { return rules.Show(s.Key, after(in)) }
+			plan.Services = append(plan.Services, planService(s, selects.matches, shown))
 		}
 	}
-	if len(keys) == 0 {
-		return plan, nil
+	h.countConsumers(c, &plan)
+	return plan, nil
+}
+
+func (a *API) countConsumers(c *rest.Call, plan *apiv1.DrainPlan) {
+	if len(plan.Services) == 0 {
+		return
 	}
-	census := h.census(c, consumers.Query{Services: slices.SortedFunc(slices.Values(keys), registry.ServiceKey.Compare)})
+	keys := rest.Map(plan.Services, func(p apiv1.ServicePlan) registry.ServiceKey { return keyOf(p.ServiceKey) })
+	census := a.census(c, consumers.Query{Services: slices.SortedFunc(slices.Values(keys), registry.ServiceKey.Compare)})
 	counts := map[registry.ServiceKey]int{}
 	for _, one := range census.Consumers {
 		counts[one.Service]++
@@ -77,7 +84,6 @@ func (h drains) plan(c *rest.Call, q *planQuery) (apiv1.DrainPlan, error) {
 		plan.Services[i].Consumers = counts[key]
 	}
 	plan.Incomplete = census.Incomplete
-	return plan, nil
 }
 
 // effect returns what the change makes of a selected instance.
@@ -109,10 +115,10 @@ func (q *planQuery) effect() (func(*registry.Instance) *registry.Instance, error
 	}, nil
 }
 
-func planService(s *registry.Service, selects *InstanceFilter, effect func(*registry.Instance) *registry.Instance) apiv1.ServicePlan {
+func planService(s *registry.Service, selects func(*registry.Instance) bool, effect func(*registry.Instance) *registry.Instance) apiv1.ServicePlan {
 	before, after := s.Instances(), slices.Clone(s.Instances())
 	for i, in := range before {
-		if selects.matches(in) {
+		if selects(in) {
 			after[i] = effect(in)
 		}
 	}
@@ -121,7 +127,7 @@ func planService(s *registry.Service, selects *InstanceFilter, effect func(*regi
 	var selected, others []apiv1.InstanceShare
 	for i, in := range before {
 		row := apiv1.InstanceShare{
-			Cluster: in.Cluster, IP: in.IP, Port: in.Port, Selected: after[i] != in, Before: share(in, totalBefore), After: share(after[i], totalAfter),
+			Cluster: in.Cluster, IP: in.IP, Port: in.Port, Selected: selects(in), Before: share(in, totalBefore), After: share(after[i], totalAfter),
 		}
 		if row.Selected {
 			selected = append(selected, row)

@@ -92,7 +92,7 @@ func drained(old *registry.Override, drain registry.Override, ownTerms bool) *re
 }
 
 func (h drains) end(c *rest.Call, in *DrainRef) (apiv1.DrainResult, error) {
-	return h.change(c, in.Key(), func(old *registry.Override) (*registry.Override, string) {
+	out, err := h.change(c, in.Key(), func(old *registry.Override) (*registry.Override, string) {
 		switch {
 		case !old.Drained():
 			return old, apiv1.NotDrained
@@ -104,6 +104,10 @@ func (h drains) end(c *rest.Call, in *DrainRef) (apiv1.DrainResult, error) {
 		}
 		return nil, apiv1.DrainEnded
 	})
+	if err == nil && out.Outcome != apiv1.DrainKept {
+		err = h.unlessHeld(in.Key())
+	}
+	return out, err
 }
 
 // change replaces a key's override by what decide makes of it; nil stands for none.

@@ -31,6 +31,8 @@ type waitReport struct {
 	api     *API
 	call    *rest.Call
 	request *waits.Request
+	// selected says that a selector has found the services. The caller has not named them, and may not be allowed to read them.
+	selected bool
 	*waits.Result
 }
 
@@ -69,6 +71,8 @@ func (r waitReport) rollout(limit int) apiv1.Rollout {
 
 func (r waitReport) failure() string {
 	switch {
+	case len(r.Served) > 0 && r.selected:
+		return "consumers get an instance that the selector matches"
 	case len(r.Served) > 0:
 		return r.served(r.Served[0])
 	case r.Stuck > 0:
@@ -103,6 +107,9 @@ func hostPort(a registry.Address) string {
 }
 
 func (r waitReport) aboutServices(consumers int) (warnings []string) {
+	if r.selected {
+		return r.aboutSelected(consumers)
+	}
 	for _, key := range r.request.Services {
 		var warning string
 		switch service := r.api.State.Service(key); {
@@ -114,7 +121,7 @@ func (r waitReport) aboutServices(consumers int) (warnings []string) {
 			warning = "This service does not exist, and nobody asks for it: check its name, group and namespace."
 		case consumers == 0, !leavesNothing(service):
 			continue
-		case len(r.request.Instances) > 0:
+		case r.request.Removes():
 			warning = mayKeepOldList
 		default:
 			warning = keepsOldList
@@ -125,6 +132,15 @@ func (r waitReport) aboutServices(consumers int) (warnings []string) {
 		warnings = append(warnings, warning)
 	}
 	return warnings
+}
+
+// aboutSelected has one warning for all services, since there may be thousands.
+func (r waitReport) aboutSelected(consumers int) []string {
+	emptied := func(key registry.ServiceKey) bool { return leavesNothing(r.api.State.Service(key)) }
+	if consumers == 0 || !r.request.Removes() || !slices.ContainsFunc(r.request.Services, emptied) {
+		return nil
+	}
+	return []string{strings.Replace(mayKeepOldList, "the service", "some service", 1)}
 }
 
 // unseen says which consumers may hide from this wait.
@@ -140,12 +156,12 @@ func (r waitReport) unseen(limit int) (warnings []string) {
 		text := fmt.Sprintf("Several processes may hide behind %d of the pollers, and one that polls later than the others still has its old list", len(r.Shared))
 		warnings = append(warnings, strings.TrimSuffix(text+": "+strings.Join(slices.Compact(names), ", "), ": ")+".")
 	}
-	if r.Idle > 0 && len(r.request.Instances) > 0 {
+	if r.Idle > 0 && r.request.Removes() {
 		warnings = append(warnings, fmt.Sprintf("Go and Python clients that do not subscribe: %d. "+
 			"Without NotLoadCacheAtStart or load_cache_at_start(False), one may use the list from its disk cache.", r.Idle))
 	}
 	// Programs that were written for 1.1.0 show warnings, but do not know leftOut.
-	if len(r.request.Instances) == 0 && slices.ContainsFunc(r.LeftOut, func(c waits.LeftOut) bool { return c.As == waits.Exited || c.As == waits.SingleRead }) {
+	if !r.request.Removes() && slices.ContainsFunc(r.LeftOut, func(c waits.LeftOut) bool { return c.As == waits.Exited || c.As == waits.SingleRead }) {
 		warnings = append(warnings, "Pollers that have exited, or single reads by curl or a browser, were left out.")
 	}
 	if len(r.Forgetful) > 0 {

@@ -28,6 +28,8 @@ var entryFiles = map[uint32]string{
 	command.LevelOutages:      "entry-v1-level15.hex",
 	command.LevelMinimums:     "entry-v1-level16.hex",
 	command.LevelAttempts:     "entry-v1-level17.hex",
+
+	command.LevelStandingDrains: "entry-v1-level18.hex",
 }
 
 // sampleEntry is an entry of the samples of one level, of all with level 0.

@@ -163,6 +163,7 @@ type Command struct {
 	//	*Command_PublishBatch
 	//	*Command_ServiceMinimum
 	//	*Command_Attempt
+	//	*Command_StandingDrain
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -730,6 +731,15 @@ func (x *Command) GetAttempt() *Attempt {
 	return nil
 }
 
+func (x *Command) GetStandingDrain() *StandingDrain {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_StandingDrain); ok {
+			return x.StandingDrain
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -958,6 +968,10 @@ type Command_Attempt struct {
 	Attempt *Attempt `protobuf:"bytes,59,opt,name=attempt,proto3,oneof"`
 }
 
+type Command_StandingDrain struct {
+	StandingDrain *StandingDrain `protobuf:"bytes,60,opt,name=standing_drain,json=standingDrain,proto3,oneof"`
+}
+
 func (*Command_Register) isCommand_Kind() {}
 
 func (*Command_Deregister) isCommand_Kind() {}
@@ -1069,6 +1083,8 @@ func (*Command_PublishBatch) isCommand_Kind() {}
 func (*Command_ServiceMinimum) isCommand_Kind() {}
 
 func (*Command_Attempt) isCommand_Kind() {}
+
+func (*Command_StandingDrain) isCommand_Kind() {}
 
 type MembersSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5816,6 +5832,122 @@ func (x *Attempt) GetCommand() *Command {
 	return nil
 }
 
+type StandingDrain struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Group         string                 `protobuf:"bytes,2,opt,name=group,proto3" json:"group,omitempty"`
+	Service       string                 `protobuf:"bytes,3,opt,name=service,proto3" json:"service,omitempty"`
+	Terms         []*Text                `protobuf:"bytes,4,rep,name=terms,proto3" json:"terms,omitempty"`
+	Reason        string                 `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
+	Author        string                 `protobuf:"bytes,6,opt,name=author,proto3" json:"author,omitempty"`
+	Until         int64                  `protobuf:"varint,7,opt,name=until,proto3" json:"until,omitempty"`
+	Since         int64                  `protobuf:"varint,8,opt,name=since,proto3" json:"since,omitempty"`
+	Index         uint64                 `protobuf:"varint,9,opt,name=index,proto3" json:"index,omitempty"`
+	End           bool                   `protobuf:"varint,10,opt,name=end,proto3" json:"end,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StandingDrain) Reset() {
+	*x = StandingDrain{}
+	mi := &file_log_proto_msgTypes[70]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StandingDrain) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StandingDrain) ProtoMessage() {}
+
+func (x *StandingDrain) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[70]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StandingDrain.ProtoReflect.Descriptor instead.
+func (*StandingDrain) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{70}
+}
+
+func (x *StandingDrain) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *StandingDrain) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *StandingDrain) GetService() string {
+	if x != nil {
+		return x.Service
+	}
+	return ""
+}
+
+func (x *StandingDrain) GetTerms() []*Text {
+	if x != nil {
+		return x.Terms
+	}
+	return nil
+}
+
+func (x *StandingDrain) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *StandingDrain) GetAuthor() string {
+	if x != nil {
+		return x.Author
+	}
+	return ""
+}
+
+func (x *StandingDrain) GetUntil() int64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
+func (x *StandingDrain) GetSince() int64 {
+	if x != nil {
+		return x.Since
+	}
+	return 0
+}
+
+func (x *StandingDrain) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+func (x *StandingDrain) GetEnd() bool {
+	if x != nil {
+		return x.End
+	}
+	return false
+}
+
 var File_log_proto protoreflect.FileDescriptor
 
 const file_log_proto_rawDesc = "" +
@@ -5826,7 +5958,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\x82\x1e\n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xcb\x1e\n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -5900,7 +6032,8 @@ const file_log_proto_rawDesc = "" +
 	"\x10webhook_sighting\x188 \x01(\v2 .rollcall.log.v1.WebhookSightingH\x00R\x0fwebhookSighting\x12D\n" +
 	"\rpublish_batch\x189 \x01(\v2\x1d.rollcall.log.v1.PublishBatchH\x00R\fpublishBatch\x12J\n" +
 	"\x0fservice_minimum\x18: \x01(\v2\x1f.rollcall.log.v1.ServiceMinimumH\x00R\x0eserviceMinimum\x124\n" +
-	"\aattempt\x18; \x01(\v2\x18.rollcall.log.v1.AttemptH\x00R\aattemptB\x06\n" +
+	"\aattempt\x18; \x01(\v2\x18.rollcall.log.v1.AttemptH\x00R\aattempt\x12G\n" +
+	"\x0estanding_drain\x18< \x01(\v2\x1e.rollcall.log.v1.StandingDrainH\x00R\rstandingDrainB\x06\n" +
 	"\x04kind\"E\n" +
 	"\n" +
 	"MembersSet\x127\n" +
@@ -6295,7 +6428,19 @@ const file_log_proto_rawDesc = "" +
 	"\aAttempt\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x122\n" +
-	"\acommand\x18\x03 \x01(\v2\x18.rollcall.log.v1.CommandR\acommandb\x06proto3"
+	"\acommand\x18\x03 \x01(\v2\x18.rollcall.log.v1.CommandR\acommand\"\x8e\x02\n" +
+	"\rStandingDrain\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
+	"\x05group\x18\x02 \x01(\tR\x05group\x12\x18\n" +
+	"\aservice\x18\x03 \x01(\tR\aservice\x12+\n" +
+	"\x05terms\x18\x04 \x03(\v2\x15.rollcall.log.v1.TextR\x05terms\x12\x16\n" +
+	"\x06reason\x18\x05 \x01(\tR\x06reason\x12\x16\n" +
+	"\x06author\x18\x06 \x01(\tR\x06author\x12\x14\n" +
+	"\x05until\x18\a \x01(\x03R\x05until\x12\x14\n" +
+	"\x05since\x18\b \x01(\x03R\x05since\x12\x14\n" +
+	"\x05index\x18\t \x01(\x04R\x05index\x12\x10\n" +
+	"\x03end\x18\n" +
+	" \x01(\bR\x03endb\x06proto3"
 
 var (
 	file_log_proto_rawDescOnce sync.Once
@@ -6309,7 +6454,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 70)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 71)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -6381,6 +6526,7 @@ var file_log_proto_goTypes = []any{
 	(*PublishBatch)(nil),       // 67: rollcall.log.v1.PublishBatch
 	(*ServiceMinimum)(nil),     // 68: rollcall.log.v1.ServiceMinimum
 	(*Attempt)(nil),            // 69: rollcall.log.v1.Attempt
+	(*StandingDrain)(nil),      // 70: rollcall.log.v1.StandingDrain
 }
 var file_log_proto_depIdxs = []int32{
 	1,  // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
@@ -6440,46 +6586,48 @@ var file_log_proto_depIdxs = []int32{
 	67, // 54: rollcall.log.v1.Command.publish_batch:type_name -> rollcall.log.v1.PublishBatch
 	68, // 55: rollcall.log.v1.Command.service_minimum:type_name -> rollcall.log.v1.ServiceMinimum
 	69, // 56: rollcall.log.v1.Command.attempt:type_name -> rollcall.log.v1.Attempt
-	3,  // 57: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
-	4,  // 58: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	5,  // 59: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	1,  // 60: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
-	8,  // 61: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
-	8,  // 62: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
-	4,  // 63: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	10, // 64: rollcall.log.v1.Override.drain:type_name -> rollcall.log.v1.Drain
-	4,  // 65: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	14, // 66: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	15, // 67: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	17, // 68: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	4,  // 69: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	19, // 70: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	21, // 71: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	23, // 72: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	4,  // 73: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 74: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	27, // 75: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	42, // 76: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	5,  // 77: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	44, // 78: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
-	47, // 79: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
-	48, // 80: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	14, // 81: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
-	59, // 82: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
-	57, // 83: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
-	8,  // 84: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
-	14, // 85: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
-	61, // 86: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
-	14, // 87: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
-	64, // 88: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
-	43, // 89: rollcall.log.v1.PublishBatch.publishes:type_name -> rollcall.log.v1.SessionPublish
-	8,  // 90: rollcall.log.v1.ServiceMinimum.min_instances:type_name -> rollcall.log.v1.Number
-	1,  // 91: rollcall.log.v1.Attempt.command:type_name -> rollcall.log.v1.Command
-	92, // [92:92] is the sub-list for method output_type
-	92, // [92:92] is the sub-list for method input_type
-	92, // [92:92] is the sub-list for extension type_name
-	92, // [92:92] is the sub-list for extension extendee
-	0,  // [0:92] is the sub-list for field type_name
+	70, // 57: rollcall.log.v1.Command.standing_drain:type_name -> rollcall.log.v1.StandingDrain
+	3,  // 58: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
+	4,  // 59: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	5,  // 60: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,  // 61: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	8,  // 62: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	8,  // 63: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	4,  // 64: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	10, // 65: rollcall.log.v1.Override.drain:type_name -> rollcall.log.v1.Drain
+	4,  // 66: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	14, // 67: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	15, // 68: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	17, // 69: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,  // 70: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	19, // 71: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	21, // 72: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	23, // 73: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,  // 74: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 75: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	27, // 76: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	42, // 77: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,  // 78: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	44, // 79: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
+	47, // 80: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
+	48, // 81: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	14, // 82: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
+	59, // 83: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
+	57, // 84: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
+	8,  // 85: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
+	14, // 86: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
+	61, // 87: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
+	14, // 88: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
+	64, // 89: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
+	43, // 90: rollcall.log.v1.PublishBatch.publishes:type_name -> rollcall.log.v1.SessionPublish
+	8,  // 91: rollcall.log.v1.ServiceMinimum.min_instances:type_name -> rollcall.log.v1.Number
+	1,  // 92: rollcall.log.v1.Attempt.command:type_name -> rollcall.log.v1.Command
+	14, // 93: rollcall.log.v1.StandingDrain.terms:type_name -> rollcall.log.v1.Text
+	94, // [94:94] is the sub-list for method output_type
+	94, // [94:94] is the sub-list for method input_type
+	94, // [94:94] is the sub-list for extension type_name
+	94, // [94:94] is the sub-list for extension extendee
+	0,  // [0:94] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -6544,6 +6692,7 @@ func file_log_proto_init() {
 		(*Command_PublishBatch)(nil),
 		(*Command_ServiceMinimum)(nil),
 		(*Command_Attempt)(nil),
+		(*Command_StandingDrain)(nil),
 	}
 	file_log_proto_msgTypes[9].OneofWrappers = []any{}
 	file_log_proto_msgTypes[16].OneofWrappers = []any{}
@@ -6553,7 +6702,7 @@ func file_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   70,
+			NumMessages:   71,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

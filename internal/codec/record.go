@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec/value"
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -66,6 +67,8 @@ const (
 	RecordOutage       RecordKind = 33
 	// RecordGap is an outage that has ended.
 	RecordGap RecordKind = 34
+	// RecordStandingDrain is a drain by selector.
+	RecordStandingDrain RecordKind = 35
 )
 
 // Globals are the single values of the replicated state.
@@ -130,6 +133,7 @@ type Record struct {
 	Quota     registry.Quota
 	Config    *ConfigVersion
 	Outbox    outbox.Record
+	Standing  *standing.Rule
 }
 
 // AppendGlobals appends a globals record to b.
@@ -313,6 +317,8 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Challenge = readChallenge(d)
 	case RecordStagedChunk:
 		r.Chunk = readStagedChunk(d)
+	case RecordStandingDrain:
+		r.Standing = new(value.ReadStandingDrain(d))
 	case RecordQuota:
 		r.Quota = value.ReadQuota(d)
 	case RecordConfigVersion:

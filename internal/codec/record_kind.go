@@ -65,6 +65,8 @@ var recordKinds = [...]RecordInfo{
 	RecordWebhookEvent: {"webhook event", command.LevelWebhooks, DomainCluster, false},
 	RecordOutage:       {"outage", command.LevelWebhooks, DomainCluster, false},
 	RecordGap:          {"gap", command.LevelMinimums, DomainCluster, false},
+
+	RecordStandingDrain: {"standing drain", command.LevelStandingDrains, DomainNaming, true},
 }
 
 // Info describes the kind. It is the zero value for a kind that this build does not know.

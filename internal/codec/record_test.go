@@ -145,6 +145,7 @@ var records = map[string]struct {
 	"webhook":       {codec.AppendOutbox(nil, &sampleHook), codec.Record{Kind: codec.RecordWebhook, Outbox: &sampleHook}},
 	"webhook event": {codec.AppendOutbox(nil, &sampleWebhookEvent), codec.Record{Kind: codec.RecordWebhookEvent, Outbox: &sampleWebhookEvent}},
 	"outage":        {codec.AppendOutbox(nil, &sampleOutage), codec.Record{Kind: codec.RecordOutage, Outbox: &sampleOutage}},
+	"standing":      {codec.AppendStandingDrain(nil, &sampleRule), codec.Record{Kind: codec.RecordStandingDrain, Standing: &sampleRule}},
 	"gap":           {codec.AppendOutbox(nil, &sampleGap), codec.Record{Kind: codec.RecordGap, Outbox: &sampleGap}},
 	"person":        {codec.AppendPerson(nil, &samplePerson), codec.Record{Kind: codec.RecordPerson, Person: &samplePerson}},
 	"edit":          {codec.AppendEdit(nil, &sampleEdit), codec.Record{Kind: codec.RecordEdit, Edit: &sampleEdit}},
@@ -308,6 +309,8 @@ func FuzzDecodeRecord(f *testing.F) {
 			again = codec.AppendPerson(nil, r.Person)
 		case codec.RecordOutboxHead, codec.RecordWebhook, codec.RecordWebhookEvent, codec.RecordOutage, codec.RecordGap:
 			again = codec.AppendOutbox(nil, r.Outbox)
+		case codec.RecordStandingDrain:
+			again = codec.AppendStandingDrain(nil, r.Standing)
 		case codec.RecordAuthKey:
 			again = codec.AppendAuthKey(nil, r.AuthKey)
 		case codec.RecordOverride:

@@ -2,6 +2,7 @@ package codec_test
 
 import (
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -58,6 +59,7 @@ var samples = map[string]command.Command{
 	"evict-batch":      command.EvictBatch{Term: 7, Items: []registry.LeaseRef{{Number: 3, Grant: registry.Position{Index: 9}}, {}}},
 	"service-create":   command.ServiceCreate{Key: sampleService, Spec: registry.ServiceSpec{ProtectThreshold: 0.5, Metadata: sampleSpec.Metadata, Selector: registry.Selector{Type: registry.SelectorLabel, Expression: "a = b"}}},
 	"attempt":          command.Attempt{ID: 1<<63 | 6, Term: 7, Command: command.IfRevision(command.Deregister{Key: registry.InstanceKey{Service: sampleService}}, 3)},
+	"standing-drain":   standing.Change{Rule: sampleRule, End: true},
 	"minimum":          command.ServiceMinimum{Key: sampleService, MinInstances: new(3)},
 	"minimum-zero":     command.ServiceMinimum{Key: sampleService, MinInstances: new(0)},
 	"minimum-unset":    command.ServiceMinimum{Key: sampleService},
@@ -164,3 +166,8 @@ var (
 )
 
 var sampleGap = outbox.Gap{Service: sampleService, Since: 5, Until: 9, Cause: outbox.ByExpiry, Deleted: true}
+
+var sampleRule = standing.Rule{
+	Selector: standing.Selector{Namespace: "prod", Group: "shop", Service: "pay", Terms: []string{"cluster!=east", "metadata.zone=a"}},
+	Reason:   "power work", Author: "ann", Until: 9000, Since: 1000, Index: 7,
+}

@@ -188,6 +188,7 @@ type Record struct {
 	//	*Record_WebhookEvent
 	//	*Record_Outage
 	//	*Record_Gap
+	//	*Record_StandingDrain
 	Kind          isRecord_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -518,6 +519,15 @@ func (x *Record) GetGap() *Gap {
 	return nil
 }
 
+func (x *Record) GetStandingDrain() *StandingRule {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_StandingDrain); ok {
+			return x.StandingDrain
+		}
+	}
+	return nil
+}
+
 type isRecord_Kind interface {
 	isRecord_Kind()
 }
@@ -650,6 +660,10 @@ type Record_Gap struct {
 	Gap *Gap `protobuf:"bytes,34,opt,name=gap,proto3,oneof"`
 }
 
+type Record_StandingDrain struct {
+	StandingDrain *StandingRule `protobuf:"bytes,35,opt,name=standing_drain,json=standingDrain,proto3,oneof"`
+}
+
 func (*Record_Globals) isRecord_Kind() {}
 
 func (*Record_Switches) isRecord_Kind() {}
@@ -713,6 +727,8 @@ func (*Record_WebhookEvent) isRecord_Kind() {}
 func (*Record_Outage) isRecord_Kind() {}
 
 func (*Record_Gap) isRecord_Kind() {}
+
+func (*Record_StandingDrain) isRecord_Kind() {}
 
 type Globals struct {
 	state        protoimpl.MessageState `protogen:"open.v1"`
@@ -2790,6 +2806,7 @@ type WebhookEvent struct {
 	Addr          string                 `protobuf:"bytes,16,opt,name=addr,proto3" json:"addr,omitempty"`
 	Reason        string                 `protobuf:"bytes,17,opt,name=reason,proto3" json:"reason,omitempty"`
 	Cause         string                 `protobuf:"bytes,18,opt,name=cause,proto3" json:"cause,omitempty"`
+	Selector      string                 `protobuf:"bytes,19,opt,name=selector,proto3" json:"selector,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2950,6 +2967,13 @@ func (x *WebhookEvent) GetCause() string {
 	return ""
 }
 
+func (x *WebhookEvent) GetSelector() string {
+	if x != nil {
+		return x.Selector
+	}
+	return ""
+}
+
 // From feature level 12 on.
 type Outage struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
@@ -3105,6 +3129,114 @@ func (x *Gap) GetDeleted() bool {
 	return false
 }
 
+type StandingRule struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Group         string                 `protobuf:"bytes,2,opt,name=group,proto3" json:"group,omitempty"`
+	Service       string                 `protobuf:"bytes,3,opt,name=service,proto3" json:"service,omitempty"`
+	Terms         []*Text                `protobuf:"bytes,4,rep,name=terms,proto3" json:"terms,omitempty"` // canonical and sorted
+	Reason        string                 `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
+	Author        string                 `protobuf:"bytes,6,opt,name=author,proto3" json:"author,omitempty"`
+	Until         int64                  `protobuf:"varint,7,opt,name=until,proto3" json:"until,omitempty"`
+	Since         int64                  `protobuf:"varint,8,opt,name=since,proto3" json:"since,omitempty"`
+	Index         uint64                 `protobuf:"varint,9,opt,name=index,proto3" json:"index,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StandingRule) Reset() {
+	*x = StandingRule{}
+	mi := &file_snapshot_proto_msgTypes[25]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StandingRule) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StandingRule) ProtoMessage() {}
+
+func (x *StandingRule) ProtoReflect() protoreflect.Message {
+	mi := &file_snapshot_proto_msgTypes[25]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StandingRule.ProtoReflect.Descriptor instead.
+func (*StandingRule) Descriptor() ([]byte, []int) {
+	return file_snapshot_proto_rawDescGZIP(), []int{25}
+}
+
+func (x *StandingRule) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *StandingRule) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *StandingRule) GetService() string {
+	if x != nil {
+		return x.Service
+	}
+	return ""
+}
+
+func (x *StandingRule) GetTerms() []*Text {
+	if x != nil {
+		return x.Terms
+	}
+	return nil
+}
+
+func (x *StandingRule) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *StandingRule) GetAuthor() string {
+	if x != nil {
+		return x.Author
+	}
+	return ""
+}
+
+func (x *StandingRule) GetUntil() int64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
+func (x *StandingRule) GetSince() int64 {
+	if x != nil {
+		return x.Since
+	}
+	return 0
+}
+
+func (x *StandingRule) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
 var File_snapshot_proto protoreflect.FileDescriptor
 
 const file_snapshot_proto_rawDesc = "" +
@@ -3119,7 +3251,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\atime_ms\x18\x05 \x01(\x03R\x06timeMs\";\n" +
 	"\aTrailer\x12\x18\n" +
 	"\arecords\x18\x01 \x01(\x04R\arecords\x12\x16\n" +
-	"\x06digest\x18\x02 \x01(\fR\x06digest\"\x99\x0f\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xe6\x0f\n" +
 	"\x06Record\x129\n" +
 	"\aglobals\x18\x01 \x01(\v2\x1d.rollcall.snapshot.v1.GlobalsH\x00R\aglobals\x12:\n" +
 	"\bswitches\x18\x02 \x01(\v2\x1c.rollcall.log.v1.MetadataSetH\x00R\bswitches\x12@\n" +
@@ -3156,7 +3288,8 @@ const file_snapshot_proto_rawDesc = "" +
 	"\awebhook\x18\x1f \x01(\v2\x1d.rollcall.snapshot.v1.WebhookH\x00R\awebhook\x12I\n" +
 	"\rwebhook_event\x18  \x01(\v2\".rollcall.snapshot.v1.WebhookEventH\x00R\fwebhookEvent\x126\n" +
 	"\x06outage\x18! \x01(\v2\x1c.rollcall.snapshot.v1.OutageH\x00R\x06outage\x12-\n" +
-	"\x03gap\x18\" \x01(\v2\x19.rollcall.snapshot.v1.GapH\x00R\x03gapB\x06\n" +
+	"\x03gap\x18\" \x01(\v2\x19.rollcall.snapshot.v1.GapH\x00R\x03gap\x12K\n" +
+	"\x0estanding_drain\x18# \x01(\v2\".rollcall.snapshot.v1.StandingRuleH\x00R\rstandingDrainB\x06\n" +
 	"\x04kind\"\xb4\x02\n" +
 	"\aGlobals\x12\x1d\n" +
 	"\n" +
@@ -3378,7 +3511,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\bprogress\x18\x04 \x01(\v2 .rollcall.log.v1.WebhookProgressR\bprogress\x12\x18\n" +
 	"\askipped\x18\x05 \x01(\x04R\askipped\x12\x1d\n" +
 	"\n" +
-	"skipped_at\x18\x06 \x01(\x03R\tskippedAt\"\x96\x03\n" +
+	"skipped_at\x18\x06 \x01(\x03R\tskippedAt\"\xb2\x03\n" +
 	"\fWebhookEvent\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x12\n" +
@@ -3398,7 +3531,8 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x04user\x18\x0f \x01(\tR\x04user\x12\x12\n" +
 	"\x04addr\x18\x10 \x01(\tR\x04addr\x12\x16\n" +
 	"\x06reason\x18\x11 \x01(\tR\x06reason\x12\x14\n" +
-	"\x05cause\x18\x12 \x01(\tR\x05cause\"l\n" +
+	"\x05cause\x18\x12 \x01(\tR\x05cause\x12\x1a\n" +
+	"\bselector\x18\x13 \x01(\tR\bselector\"l\n" +
 	"\x06Outage\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12\x14\n" +
@@ -3410,7 +3544,17 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x05since\x18\x03 \x01(\x03R\x05since\x12\x14\n" +
 	"\x05cause\x18\x04 \x01(\tR\x05cause\x12\x14\n" +
 	"\x05until\x18\x05 \x01(\x03R\x05until\x12\x18\n" +
-	"\adeleted\x18\x06 \x01(\bR\adeletedb\x06proto3"
+	"\adeleted\x18\x06 \x01(\bR\adeleted\"\xfb\x01\n" +
+	"\fStandingRule\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
+	"\x05group\x18\x02 \x01(\tR\x05group\x12\x18\n" +
+	"\aservice\x18\x03 \x01(\tR\aservice\x12+\n" +
+	"\x05terms\x18\x04 \x03(\v2\x15.rollcall.log.v1.TextR\x05terms\x12\x16\n" +
+	"\x06reason\x18\x05 \x01(\tR\x06reason\x12\x16\n" +
+	"\x06author\x18\x06 \x01(\tR\x06author\x12\x14\n" +
+	"\x05until\x18\a \x01(\x03R\x05until\x12\x14\n" +
+	"\x05since\x18\b \x01(\x03R\x05since\x12\x14\n" +
+	"\x05index\x18\t \x01(\x04R\x05indexb\x06proto3"
 
 var (
 	file_snapshot_proto_rawDescOnce sync.Once
@@ -3424,7 +3568,7 @@ func file_snapshot_proto_rawDescGZIP() []byte {
 	return file_snapshot_proto_rawDescData
 }
 
-var file_snapshot_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
+var file_snapshot_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
 var file_snapshot_proto_goTypes = []any{
 	(*Header)(nil),          // 0: rollcall.snapshot.v1.Header
 	(*Trailer)(nil),         // 1: rollcall.snapshot.v1.Trailer
@@ -3451,78 +3595,81 @@ var file_snapshot_proto_goTypes = []any{
 	(*WebhookEvent)(nil),    // 22: rollcall.snapshot.v1.WebhookEvent
 	(*Outage)(nil),          // 23: rollcall.snapshot.v1.Outage
 	(*Gap)(nil),             // 24: rollcall.snapshot.v1.Gap
-	(*MetadataSet)(nil),     // 25: rollcall.log.v1.MetadataSet
-	(*Text)(nil),            // 26: rollcall.log.v1.Text
-	(*Namespace)(nil),       // 27: rollcall.log.v1.Namespace
-	(*User)(nil),            // 28: rollcall.log.v1.User
-	(*RoleBinding)(nil),     // 29: rollcall.log.v1.RoleBinding
-	(*Permission)(nil),      // 30: rollcall.log.v1.Permission
-	(*Override)(nil),        // 31: rollcall.log.v1.Override
-	(*MemberRecord)(nil),    // 32: rollcall.log.v1.MemberRecord
-	(*APIToken)(nil),        // 33: rollcall.log.v1.APIToken
-	(*Quota)(nil),           // 34: rollcall.log.v1.Quota
-	(*Person)(nil),          // 35: rollcall.log.v1.Person
-	(*Pair)(nil),            // 36: rollcall.log.v1.Pair
-	(*Cluster)(nil),         // 37: rollcall.log.v1.Cluster
-	(*Number)(nil),          // 38: rollcall.log.v1.Number
-	(*Spec)(nil),            // 39: rollcall.log.v1.Spec
-	(*LeaseRef)(nil),        // 40: rollcall.log.v1.LeaseRef
-	(*Address)(nil),         // 41: rollcall.log.v1.Address
-	(*WebhookProgress)(nil), // 42: rollcall.log.v1.WebhookProgress
+	(*StandingRule)(nil),    // 25: rollcall.snapshot.v1.StandingRule
+	(*MetadataSet)(nil),     // 26: rollcall.log.v1.MetadataSet
+	(*Text)(nil),            // 27: rollcall.log.v1.Text
+	(*Namespace)(nil),       // 28: rollcall.log.v1.Namespace
+	(*User)(nil),            // 29: rollcall.log.v1.User
+	(*RoleBinding)(nil),     // 30: rollcall.log.v1.RoleBinding
+	(*Permission)(nil),      // 31: rollcall.log.v1.Permission
+	(*Override)(nil),        // 32: rollcall.log.v1.Override
+	(*MemberRecord)(nil),    // 33: rollcall.log.v1.MemberRecord
+	(*APIToken)(nil),        // 34: rollcall.log.v1.APIToken
+	(*Quota)(nil),           // 35: rollcall.log.v1.Quota
+	(*Person)(nil),          // 36: rollcall.log.v1.Person
+	(*Pair)(nil),            // 37: rollcall.log.v1.Pair
+	(*Cluster)(nil),         // 38: rollcall.log.v1.Cluster
+	(*Number)(nil),          // 39: rollcall.log.v1.Number
+	(*Spec)(nil),            // 40: rollcall.log.v1.Spec
+	(*LeaseRef)(nil),        // 41: rollcall.log.v1.LeaseRef
+	(*Address)(nil),         // 42: rollcall.log.v1.Address
+	(*WebhookProgress)(nil), // 43: rollcall.log.v1.WebhookProgress
 }
 var file_snapshot_proto_depIdxs = []int32{
 	3,  // 0: rollcall.snapshot.v1.Record.globals:type_name -> rollcall.snapshot.v1.Globals
-	25, // 1: rollcall.snapshot.v1.Record.switches:type_name -> rollcall.log.v1.MetadataSet
-	26, // 2: rollcall.snapshot.v1.Record.known_namespace:type_name -> rollcall.log.v1.Text
-	27, // 3: rollcall.snapshot.v1.Record.namespace:type_name -> rollcall.log.v1.Namespace
+	26, // 1: rollcall.snapshot.v1.Record.switches:type_name -> rollcall.log.v1.MetadataSet
+	27, // 2: rollcall.snapshot.v1.Record.known_namespace:type_name -> rollcall.log.v1.Text
+	28, // 3: rollcall.snapshot.v1.Record.namespace:type_name -> rollcall.log.v1.Namespace
 	4,  // 4: rollcall.snapshot.v1.Record.service:type_name -> rollcall.snapshot.v1.Service
 	5,  // 5: rollcall.snapshot.v1.Record.instance:type_name -> rollcall.snapshot.v1.Instance
 	8,  // 6: rollcall.snapshot.v1.Record.tombstone:type_name -> rollcall.snapshot.v1.Tombstone
-	28, // 7: rollcall.snapshot.v1.Record.user:type_name -> rollcall.log.v1.User
-	29, // 8: rollcall.snapshot.v1.Record.role_binding:type_name -> rollcall.log.v1.RoleBinding
-	30, // 9: rollcall.snapshot.v1.Record.permission:type_name -> rollcall.log.v1.Permission
-	26, // 10: rollcall.snapshot.v1.Record.auth_key:type_name -> rollcall.log.v1.Text
+	29, // 7: rollcall.snapshot.v1.Record.user:type_name -> rollcall.log.v1.User
+	30, // 8: rollcall.snapshot.v1.Record.role_binding:type_name -> rollcall.log.v1.RoleBinding
+	31, // 9: rollcall.snapshot.v1.Record.permission:type_name -> rollcall.log.v1.Permission
+	27, // 10: rollcall.snapshot.v1.Record.auth_key:type_name -> rollcall.log.v1.Text
 	9,  // 11: rollcall.snapshot.v1.Record.session:type_name -> rollcall.snapshot.v1.Session
 	10, // 12: rollcall.snapshot.v1.Record.publication:type_name -> rollcall.snapshot.v1.Publication
 	11, // 13: rollcall.snapshot.v1.Record.covered:type_name -> rollcall.snapshot.v1.Covered
 	13, // 14: rollcall.snapshot.v1.Record.session_mark:type_name -> rollcall.snapshot.v1.SessionMark
-	31, // 15: rollcall.snapshot.v1.Record.override:type_name -> rollcall.log.v1.Override
+	32, // 15: rollcall.snapshot.v1.Record.override:type_name -> rollcall.log.v1.Override
 	6,  // 16: rollcall.snapshot.v1.Record.event:type_name -> rollcall.snapshot.v1.Event
 	7,  // 17: rollcall.snapshot.v1.Record.minute:type_name -> rollcall.snapshot.v1.Minute
-	32, // 18: rollcall.snapshot.v1.Record.member:type_name -> rollcall.log.v1.MemberRecord
-	33, // 19: rollcall.snapshot.v1.Record.api_token:type_name -> rollcall.log.v1.APIToken
+	33, // 18: rollcall.snapshot.v1.Record.member:type_name -> rollcall.log.v1.MemberRecord
+	34, // 19: rollcall.snapshot.v1.Record.api_token:type_name -> rollcall.log.v1.APIToken
 	14, // 20: rollcall.snapshot.v1.Record.logouts:type_name -> rollcall.snapshot.v1.Logouts
 	16, // 21: rollcall.snapshot.v1.Record.edit:type_name -> rollcall.snapshot.v1.Edit
 	17, // 22: rollcall.snapshot.v1.Record.challenge:type_name -> rollcall.snapshot.v1.Challenge
 	18, // 23: rollcall.snapshot.v1.Record.staged_chunk:type_name -> rollcall.snapshot.v1.StagedChunk
-	34, // 24: rollcall.snapshot.v1.Record.quota:type_name -> rollcall.log.v1.Quota
+	35, // 24: rollcall.snapshot.v1.Record.quota:type_name -> rollcall.log.v1.Quota
 	19, // 25: rollcall.snapshot.v1.Record.config_version:type_name -> rollcall.snapshot.v1.ConfigVersion
-	35, // 26: rollcall.snapshot.v1.Record.person:type_name -> rollcall.log.v1.Person
+	36, // 26: rollcall.snapshot.v1.Record.person:type_name -> rollcall.log.v1.Person
 	20, // 27: rollcall.snapshot.v1.Record.outbox_head:type_name -> rollcall.snapshot.v1.OutboxHead
 	21, // 28: rollcall.snapshot.v1.Record.webhook:type_name -> rollcall.snapshot.v1.Webhook
 	22, // 29: rollcall.snapshot.v1.Record.webhook_event:type_name -> rollcall.snapshot.v1.WebhookEvent
 	23, // 30: rollcall.snapshot.v1.Record.outage:type_name -> rollcall.snapshot.v1.Outage
 	24, // 31: rollcall.snapshot.v1.Record.gap:type_name -> rollcall.snapshot.v1.Gap
-	36, // 32: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
-	37, // 33: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
-	38, // 34: rollcall.snapshot.v1.Service.min_instances:type_name -> rollcall.log.v1.Number
-	39, // 35: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
-	40, // 36: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
-	41, // 37: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
-	12, // 38: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
-	39, // 39: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
-	15, // 40: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
-	26, // 41: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
-	36, // 42: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
-	36, // 43: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
-	26, // 44: rollcall.snapshot.v1.OutboxHead.lost_members:type_name -> rollcall.log.v1.Text
-	26, // 45: rollcall.snapshot.v1.Webhook.namespaces:type_name -> rollcall.log.v1.Text
-	42, // 46: rollcall.snapshot.v1.Webhook.progress:type_name -> rollcall.log.v1.WebhookProgress
-	47, // [47:47] is the sub-list for method output_type
-	47, // [47:47] is the sub-list for method input_type
-	47, // [47:47] is the sub-list for extension type_name
-	47, // [47:47] is the sub-list for extension extendee
-	0,  // [0:47] is the sub-list for field type_name
+	25, // 32: rollcall.snapshot.v1.Record.standing_drain:type_name -> rollcall.snapshot.v1.StandingRule
+	37, // 33: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
+	38, // 34: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
+	39, // 35: rollcall.snapshot.v1.Service.min_instances:type_name -> rollcall.log.v1.Number
+	40, // 36: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
+	41, // 37: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
+	42, // 38: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
+	12, // 39: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
+	40, // 40: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
+	15, // 41: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
+	27, // 42: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
+	37, // 43: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
+	37, // 44: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
+	27, // 45: rollcall.snapshot.v1.OutboxHead.lost_members:type_name -> rollcall.log.v1.Text
+	27, // 46: rollcall.snapshot.v1.Webhook.namespaces:type_name -> rollcall.log.v1.Text
+	43, // 47: rollcall.snapshot.v1.Webhook.progress:type_name -> rollcall.log.v1.WebhookProgress
+	27, // 48: rollcall.snapshot.v1.StandingRule.terms:type_name -> rollcall.log.v1.Text
+	49, // [49:49] is the sub-list for method output_type
+	49, // [49:49] is the sub-list for method input_type
+	49, // [49:49] is the sub-list for extension type_name
+	49, // [49:49] is the sub-list for extension extendee
+	0,  // [0:49] is the sub-list for field type_name
 }
 
 func init() { file_snapshot_proto_init() }
@@ -3564,6 +3711,7 @@ func file_snapshot_proto_init() {
 		(*Record_WebhookEvent)(nil),
 		(*Record_Outage)(nil),
 		(*Record_Gap)(nil),
+		(*Record_StandingDrain)(nil),
 	}
 	file_snapshot_proto_msgTypes[16].OneofWrappers = []any{}
 	type x struct{}
@@ -3572,7 +3720,7 @@ func file_snapshot_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_snapshot_proto_rawDesc), len(file_snapshot_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   25,
+			NumMessages:   26,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -27,7 +27,8 @@ type Note struct {
 // Recorded tells whether the timeline takes a Note from commands of a kind: those about instances,
 // services and overrides. Sessions carry their own origin.
 func (k Kind) Recorded() bool {
-	return k >= KindRegister && k <= KindClusterUpdate || k == KindOverrideSet || k == KindOverrideClear || k == KindServiceMinimum
+	return k >= KindRegister && k <= KindClusterUpdate || k == KindOverrideSet || k == KindOverrideClear || k == KindServiceMinimum ||
+		k == KindStandingDrain
 }
 
 // IfRevision makes c conditional: Apply refuses it with ErrGuardFailed unless its target has that

@@ -81,8 +81,11 @@ const (
 
 	KindAttempt Kind = 59
 
+	// KindStandingDrain sets or ends a drain by selector. Its type is not part of this package.
+	KindStandingDrain Kind = 60
+
 	// KindEnd is above all kinds.
-	KindEnd Kind = 60
+	KindEnd Kind = 61
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -151,10 +154,15 @@ const LevelAttempts = 17
 // persistent instances as they are.
 const LevelKeptDrains = 17
 
+// LevelStandingDrains is the feature level of drains by selector.
+const LevelStandingDrains = 18
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {
 	switch {
+	case k > KindAttempt:
+		return LevelStandingDrains
 	case k > KindServiceMinimum:
 		return LevelAttempts
 	case k > KindPublishBatch:

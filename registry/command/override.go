@@ -15,6 +15,7 @@ type OverrideClear struct{ Key registry.InstanceKey }
 // OverrideExpire removes the overrides that end at or before Now, the leader's wall clock in
 // milliseconds: at most MaxExpired, the earliest first. It names no keys, so an override that was
 // extended meanwhile stays. Of an override with a Drain, only the part that has ended goes. When Term is not the entry's term: ErrGuardFailed.
+// It also ends one standing drain that is due.
 type OverrideExpire struct {
 	Term uint64
 	Now  int64

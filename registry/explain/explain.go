@@ -39,6 +39,8 @@ type View struct {
 	Events    []*timeline.Event
 	// Edits are those of that service, in the order of their keys.
 	Edits []*registry.InstanceEdit
+	// HeldBy, unless nil, words the standing drains that match an instance of that service; "" for none.
+	HeldBy func(*registry.Instance) string
 	// All returns all services. It is called only to look for near misses.
 	All func() *registry.State
 }
@@ -60,6 +62,7 @@ const (
 	OtherCluster    Verdict = "other-cluster"
 	Disabled        Verdict = "disabled"
 	Overridden      Verdict = "overridden" // disabled by an override
+	StandingDrain   Verdict = "standing-drain"
 	Unhealthy       Verdict = "unhealthy"
 	Empty           Verdict = "empty" // of a service: its list has no instance
 )
@@ -82,7 +85,7 @@ type Answer struct {
 
 // Fact is the outcome of one check.
 type Fact struct {
-	// Check is permission, service, instance, cluster, enabled, healthy, probe, threshold, weight, edit, override or connection.
+	// Check is permission, service, instance, cluster, enabled, standing-drain, healthy, probe, threshold, weight, edit, override or connection.
 	Check  string
 	OK     bool
 	Detail string

@@ -3,6 +3,7 @@ package explain
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -42,7 +43,11 @@ func (n *inquiry) instance(in *registry.Instance, list registry.Selection) {
 	edited, own := in.Edited(), in.Registered()
 	n.fact("instance", true, "%s", n.registration())
 	n.fact("cluster", n.q.Query.Wants(in), "in %s; the caller asks for %s", in.Cluster, n.clusters())
-	n.fact("enabled", in.Enabled, "%s", beside(in.Enabled, edited.Enabled, own.Enabled))
+	enabled := in.Under(in.Edit(), in.Override()).Enabled
+	n.fact("enabled", enabled, "%s", beside(enabled, edited.Enabled, own.Enabled))
+	if rules := n.heldBy(in); rules != "" {
+		n.fact(string(StandingDrain), false, "%s", rules)
+	}
 	n.fact("healthy", in.Healthy, "%s", n.health())
 	n.threshold(list)
 	n.fact("weight", in.Weight > 0, "%s", beside(in.Weight, edited.Weight, own.Weight))
@@ -57,6 +62,8 @@ func (n *inquiry) judge(list registry.Selection) (Verdict, string) {
 	switch in, e, o := n.Instance, n.Instance.Edit(), n.Override; {
 	case !n.q.Query.Wants(in):
 		return OtherCluster, "is not returned: it is in cluster " + in.Cluster + ", the caller asks for " + n.clusters()
+	case n.heldBy(in) != "":
+		return StandingDrain, "is not returned: it is held by the standing drain " + n.heldBy(in)
 	case !in.Enabled && o != nil && o.Enabled != nil:
 		return Overridden, "is not returned: an override sets " + n.override()
 	case !in.Enabled && e != nil && e.Enabled != nil:
@@ -88,9 +95,11 @@ func (n *inquiry) judge(list registry.Selection) (Verdict, string) {
 func (n *inquiry) service(list registry.Selection) {
 	s := n.view.Service
 	var disabled, unhealthy int
+	held := map[string]int{}
 	for _, in := range s.Instances() {
 		if n.q.Query.Wants(in) && !in.Enabled {
 			disabled++
+			held[n.heldBy(in)]++
 		}
 		if n.q.Query.Wants(in) && !in.Healthy {
 			unhealthy++
@@ -98,6 +107,10 @@ func (n *inquiry) service(list registry.Selection) {
 	}
 	n.fact("cluster", list.Found > 0, "%d in %s", list.Found, n.clusters())
 	n.fact("enabled", disabled == 0, "%d disabled", disabled)
+	delete(held, "")
+	for _, rules := range slices.Sorted(maps.Keys(held)) {
+		n.fact(string(StandingDrain), false, "%d held by %s", held[rules], rules)
+	}
 	n.fact("healthy", unhealthy == 0, "%d unhealthy", unhealthy)
 	n.threshold(list)
 	verdict := Empty
@@ -112,6 +125,13 @@ func (n *inquiry) service(list registry.Selection) {
 	}
 	n.conclude(verdict, "%s returns %d of %d instances: %d disabled, %d unhealthy, %d in other clusters.",
 		s.Key, len(list.Hosts), s.Len(), disabled, unhealthy, s.Len()-list.Found)
+}
+
+func (n *inquiry) heldBy(in *registry.Instance) string {
+	if n.view.HeldBy == nil {
+		return ""
+	}
+	return n.view.HeldBy(in)
 }
 
 func (n *inquiry) threshold(list registry.Selection) {

@@ -18,10 +18,16 @@ var causePhrases = [CauseEnd]string{
 	ByDeregistration: " on deregistration",
 }
 
+// standingPhrases word the override events of a whole service.
+var standingPhrases = map[Kind]string{OverrideSet: "standing drain set", OverrideCleared: "standing drain ended"}
+
 // Summary says what happened, without subject and time: "evicted after 30.2s without a beat",
 // "edited by alice from 10.0.0.9 (curl/8.5): weight 1 -> 5". The wording may change.
 func (e *Event) Summary() string {
 	text := strings.ReplaceAll(e.Kind.String(), "-", " ")
+	if e.IP == "" && standingPhrases[e.Kind] != "" {
+		return standingPhrases[e.Kind] + causePhrases[e.Cause] + By(e.Origin) + ": " + e.Detail
+	}
 	switch {
 	case e.SilentMs > 0:
 		silent := time.Duration(e.SilentMs) * time.Millisecond

@@ -89,6 +89,8 @@ var bodies = [command.KindEnd]Body{
 	command.KindWebhookSubscribe: row("webhook_subscribe", 1, value.WriteSubscribe, value.ReadSubscribe),
 	command.KindWebhookAdvance:   row("webhook_advance", 1, writeAdvance, readAdvance),
 	command.KindWebhookSighting:  row("webhook_sighting", 1, writeSighting, readSighting),
+
+	command.KindStandingDrain: row("standing_drain", 1, writeStandingDrain, readStandingDrain),
 }
 
 // Of is a kind's row, nil for a kind that this build does not know.

@@ -26,7 +26,7 @@ func (f *Facts) mayBeEmpty(k registry.ServiceKey) bool {
 func (f *finder) shortage(s *registry.Service) *problem {
 	outage, serving := f.outages[s.Key], topology.Serving(s)
 	switch {
-	case f.looping[s.Key] != nil, outage != nil && outage.Cause != outbox.Dismissed:
+	case f.looping[s.Key] != nil, f.held[s.Key] != nil, outage != nil && outage.Cause != outbox.Dismissed:
 		return f.down(s.Key)
 	case serving == 0:
 		p := f.problem(key{apiv1.ProblemDown, s.Key, causeMinimum, ""}, f.lastSetback(s.Key))

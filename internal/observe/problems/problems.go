@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/timeline"
@@ -40,7 +41,8 @@ type Facts struct {
 	Gaps     []*outbox.Gap
 	Failures []outbox.Failure
 	// Clients has at least the uses that a Screen selects, and those with a reason.
-	Clients *topology.Report
+	Clients        *topology.Report
+	StandingDrains standing.Rules
 }
 
 type key struct {
@@ -74,6 +76,7 @@ type finder struct {
 	// astray is the near miss of each subscription, or nil.
 	astray  map[consumers.Subject]*apiv1.NearMiss
 	looping map[registry.ServiceKey]loop
+	held    map[registry.ServiceKey]*heldService
 	// opaqueUsers are the hosts that subscribe to an opaque Dubbo application of a group.
 	opaqueUsers map[groupIn]map[string]bool
 }
@@ -81,7 +84,7 @@ type finder struct {
 // Find applies the rules.
 func Find(facts Facts) *Set {
 	f := finder{Facts: facts, misses: misses{view: facts.View}, outages: map[registry.ServiceKey]*outbox.Outage{}, found: map[key]*problem{},
-		astray: map[consumers.Subject]*apiv1.NearMiss{}, own: ownClients{Facts: &facts},
+		astray: map[consumers.Subject]*apiv1.NearMiss{}, own: ownClients{Facts: &facts}, held: facts.heldServices(),
 		downs: map[registry.ServiceKey]*problem{}, looping: facts.loops(), opaqueUsers: map[groupIn]map[string]bool{}}
 	for _, o := range f.Outages {
 		f.outages[o.Service] = o
@@ -164,6 +167,9 @@ func (f *finder) judge(c *topology.Client, k registry.ServiceKey, use topology.U
 }
 
 func (f *finder) isDown(k registry.ServiceKey) bool {
+	if f.held[k] != nil {
+		return true
+	}
 	o := f.outages[k]
 	lasts := o != nil && o.Cause != outbox.Dismissed && (o.Cause != outbox.ByDeregistration || f.Now.Sub(time.UnixMilli(o.Since)) >= restart)
 	if f.mayBeEmpty(k) { // workers that exit without deregistering are unhealthy until they expire
@@ -174,12 +180,14 @@ func (f *finder) isDown(k registry.ServiceKey) bool {
 	return lasts || f.looping[k] != nil
 }
 
-// down finds or adds the problem of a service that has a loop or an outage.
+// down finds or adds the problem of a service that has a loop or an outage, or is held.
 func (f *finder) down(k registry.ServiceKey) *problem {
 	p, l := f.downs[k], f.looping[k]
 	switch {
 	case p != nil:
 		return p
+	case f.held[k] != nil:
+		p = f.heldDown(k)
 	case l != nil:
 		p = f.problem(key{apiv1.ProblemDown, k, l.last().Cause, ""}, l[0].Since)
 		p.Gaps, p.GapSeconds = len(l), int(l.length().Seconds())

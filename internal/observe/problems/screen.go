@@ -29,6 +29,7 @@ func NewScreen(f Facts, more []registry.ServiceKey) *Screen {
 // Ailing lists the services that may be down or degraded, with old outages last. A service can be there twice.
 func (f Facts) Ailing() []registry.ServiceKey {
 	services := slices.AppendSeq(slices.Collect(maps.Keys(f.degraded())), maps.Keys(f.loops()))
+	services = slices.AppendSeq(services, maps.Keys(f.heldServices()))
 	for _, s := range f.View.BelowMinimum() {
 		services = append(services, s.Key)
 	}

@@ -48,6 +48,9 @@ func outageText(p *apiv1.Problem) string {
 	if p.Gaps > 0 {
 		text = fmt.Sprintf("it keeps failing, with %d gaps of %v in all; most recently %s", p.Gaps, time.Duration(p.GapSeconds)*time.Second, text)
 	}
+	if p.StandingDrain != "" {
+		text += "; instances are held by the standing drain " + p.StandingDrain
+	}
 	if p.MinInstances != nil {
 		text += fmt.Sprintf("; its minimum is %d", *p.MinInstances)
 	}

@@ -30,7 +30,7 @@ type Goal struct {
 	Bar
 	history *consumers.History
 	// The rest is only for a wait that names instances.
-	targets  Targets
+	removes  bool
 	served   []registry.Address
 	clusters map[string]bool // in which they are or were
 	spans    []span
@@ -45,14 +45,14 @@ type span struct {
 
 // NewGoal works out the goal of a request whose Revision is set.
 func NewGoal(r *Request, h *consumers.History) *Goal {
-	g := &Goal{Bar: Bar{Want: consumers.ListOf(h.Service)}, history: h, targets: r.Instances, clusters: map[string]bool{}}
+	g := &Goal{Bar: Bar{Want: consumers.ListOf(h.Service)}, history: h, removes: r.Removes(), clusters: map[string]bool{}}
 	g.Want.Revision = min(g.Want.Revision, r.Revision)
 	switch {
-	case len(g.targets) == 0:
+	case !g.removes:
 	case h.Service == nil:
 		g.Emptied, g.spans = true, []span{{until: math.MaxUint64}}
 	default:
-		g.trace()
+		g.trace(r.targetsIn(h))
 		g.Served, g.Emptied, g.changed = len(g.served) > 0, g.emptied(), h.TimeOf(g.Want.Revision)
 	}
 	return g
@@ -62,10 +62,10 @@ func NewGoal(r *Request, h *consumers.History) *Goal {
 func (g *Goal) IsOf(s *registry.Service) bool { return g != nil && g.history.Service == s }
 
 // trace finds the lists that had the instances. Any list from before the history may have had them.
-func (g *Goal) trace() {
+func (g *Goal) trace(isTarget func(registry.Address) bool) {
 	h := g.history
 	for _, in := range h.Service.Instances() {
-		if g.targets.Has(in.Address) {
+		if isTarget(in.Address) {
 			g.clusters[in.Cluster] = true
 			if consumers.Listed(in) {
 				g.served = append(g.served, in.Address)
@@ -76,7 +76,7 @@ func (g *Goal) trace() {
 	for _, change := range slices.Backward(h.Changes) {
 		for _, e := range change.Changes {
 			a := consumers.AddressOf(e)
-			if !g.targets.Has(a) {
+			if !isTarget(a) {
 				continue
 			}
 			g.clusters[a.Cluster] = true
@@ -124,7 +124,7 @@ func (g *Goal) emptied() bool {
 
 // lacks is why the goal is not reached for a consumer, or "".
 func (g *Goal) lacks(c *consumers.Consumer, now time.Time) consumers.Reason {
-	if len(g.targets) == 0 {
+	if !g.removes {
 		return unless(c.Confirms(g.Want), c.Why)
 	}
 	asked := registry.SplitClusters(c.Clusters)

@@ -32,7 +32,7 @@ func (j *Judge) Look(reports []consumers.Consumer, evidence consumers.Evidence, 
 		for _, a := range g.served {
 			r.Served = append(r.Served, a.In(key))
 		}
-		if len(g.targets) > 0 && len(g.clusters) == 0 {
+		if g.removes && len(g.clusters) == 0 {
 			r.Unknown = append(r.Unknown, key)
 		}
 	}
@@ -60,7 +60,7 @@ func (j *Judge) add(r *Result, g *Goal, c consumers.Consumer, absences *consumer
 		c.Why, why = consumers.Resubscribing, consumers.Resubscribing
 	}
 	var as Exclusion
-	inTransit := back == consumers.Returning || len(g.targets) > 0 && c.MayReconnect(now)
+	inTransit := back == consumers.Returning || g.removes && c.MayReconnect(now)
 	if !inTransit {
 		as = j.absent(&c, back, absences, now)
 	}

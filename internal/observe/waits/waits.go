@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -16,6 +17,8 @@ type Request struct {
 	Services []registry.ServiceKey
 	// Instances, unless empty, ask that nobody can call these. Otherwise all consumers must have the changes up to Revision.
 	Instances Targets
+	// Selector, unless nil, names the instances in place of Instances.
+	Selector *standing.Selector
 	// Revision 0 stands for every write that was acknowledged before the wait.
 	Revision uint64
 	Ignore   Ignore
@@ -24,6 +27,18 @@ type Request struct {
 	Caller string
 	// MayRead keeps the names of applications to the services that the caller may read; nil for all.
 	MayRead func(registry.ServiceKey) bool
+}
+
+// Removes reports whether the wait asks that nobody can call some instances.
+func (r *Request) Removes() bool { return len(r.Instances) > 0 || r.Selector != nil }
+
+// targetsIn returns the test of whether the wait is about an address of a service.
+func (r *Request) targetsIn(h *consumers.History) func(registry.Address) bool {
+	if r.Selector == nil {
+		return r.Instances.Has
+	}
+	selected := Selected(r.Selector, h)
+	return func(a registry.Address) bool { return selected[a] }
 }
 
 // Targets select instances. An empty cluster and the port 0 select all.
@@ -82,6 +97,16 @@ type Result struct {
 	Forgetful []string
 	// Since, unless 0, is the time from which on the result needs evidence; see consumers.Consumer.EvidenceSince.
 	Since int64
+}
+
+// Add joins the result for other services of the same wait.
+func (r *Result) Add(o *Result) {
+	union := func(a, b []string) []string { return slices.Compact(slices.Sorted(slices.Values(append(a, b...)))) }
+	r.Consumers, r.LeftOut, r.Shared = append(r.Consumers, o.Consumers...), append(r.LeftOut, o.LeftOut...), append(r.Shared, o.Shared...)
+	r.Served, r.Unknown = append(r.Served, o.Served...), append(r.Unknown, o.Unknown...)
+	r.Incomplete, r.Lost, r.Forgetful = union(r.Incomplete, o.Incomplete), union(r.Lost, o.Lost), union(r.Forgetful, o.Forgetful)
+	r.Current, r.Stuck = r.Current+o.Current, r.Stuck+o.Stuck
+	r.Want.Revision, r.Idle = max(r.Want.Revision, o.Want.Revision), max(r.Idle, o.Idle)
 }
 
 // Failed reports whether waiting longer is of no use.

@@ -51,10 +51,11 @@ type Instance struct {
 	Probe        *Probe    `json:"probe,omitempty" doc:"Of a persistent instance; absent when it is not probed or the leader cannot be asked."`
 	Edited       []string  `json:"edited,omitempty" doc:"Fields that requests on Nacos' routes have edited."`
 	Override     *Override `json:"override,omitempty"`
-	Registered   *Values   `json:"registered,omitempty" doc:"The values without the override; present with one. They include the edit of an ephemeral instance. A persistent instance has them with an edit too, which they leave out."`
+	Registered   *Values   `json:"registered,omitempty" doc:"The values without the override and standing drains; present with either. They include the edit of an ephemeral instance. A persistent instance has them with an edit too, which they leave out."`
 	Revision     uint64    `json:"revision" doc:"For If-Match."`
 
-	Application string `json:"application,omitempty" doc:"As /applications names it."`
+	Application string          `json:"application,omitempty" doc:"As /applications names it."`
+	HeldBy      []StandingDrain `json:"heldBy,omitempty" doc:"The standing drains that keep it out of traffic."`
 }
 
 // Lease tells how an instance beats.

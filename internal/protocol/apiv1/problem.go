@@ -19,7 +19,7 @@ func ProblemKinds() []string {
 type Problem struct {
 	Kind string `json:"kind" enum:"down,misdirected,degraded,behind"`
 	ServiceKey
-	Cause    string    `json:"cause" doc:"down: unhealthy, expired, disconnected, deregistered, disabled, restored or below_minimum. misdirected: near_miss, denied or refused. degraded: failed or below_minimum. behind: as a subscriber's reason."`
+	Cause    string    `json:"cause" doc:"down: unhealthy, expired, disconnected, deregistered, disabled, standing_drain, restored or below_minimum. misdirected: near_miss, denied or refused. degraded: failed or below_minimum. behind: as a subscriber's reason."`
 	Since    time.Time `json:"since,omitzero" doc:"Absent if it is not known."`
 	Clusters string    `json:"clusters,omitempty" doc:"The clusters that misdirected consumers ask for."`
 	NearMiss *NearMiss `json:"nearMiss,omitempty" doc:"Where a service of that name, or of a similar one, has instances. It has no address."`
@@ -31,6 +31,8 @@ type Problem struct {
 	Gaps         int            `json:"gaps,omitempty" doc:"How many outages add up to this problem, as in a crash loop. Between two of them, serving is above 0."`
 	GapSeconds   int            `json:"gapSeconds,omitempty" doc:"Their total length."`
 	Config       *ProblemConfig `json:"config,omitempty" doc:"A configuration of the service's application that changed just before it failed, if the caller may read it."`
+
+	StandingDrain string `json:"standingDrain,omitempty" doc:"The names and reasons of the standing drains without which the service would not be down."`
 
 	Consumers        int              `json:"consumers" doc:"The clients that are affected."`
 	Applications     []ApplicationRef `json:"applications" doc:"Their applications, those with the most clients first; at most 20."`

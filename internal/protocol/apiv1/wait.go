@@ -1,10 +1,18 @@
 package apiv1
 
+// WaitQuery is the parameters that all waits for consumers take.
+type WaitQuery struct {
+	Ignore   []string `query:"ignore,explode" maxItems:"32" doc:"Consumers to leave out: silent, app=NAME, agent=NAME or network=CIDR. A name may contain *."`
+	Timeout  string   `query:"timeout" default:"30s" example:"10s" doc:"Up to 5m. With 0s the response is the present progress."`
+	Revision uint64   `query:"revision" doc:"The index of a change, or the revision of an earlier response; by default every change so far."`
+	Limit    int      `query:"limit" default:"20" minimum:"0" maximum:"1000" doc:"How many of the consumers that are behind or left out are named."`
+}
+
 // Rollout is the result of a wait. Of several services it names the first, and counts a consumer once for each.
 type Rollout struct {
 	ServiceKey
 	Done         bool         `json:"done" doc:"Every consumer that counts holds a list with the change, or without the named instances, and none can be missing."`
-	Failure      string       `json:"failure,omitempty" doc:"Why waiting longer is of no use. Only for a wait that names instances."`
+	Failure      string       `json:"failure,omitempty" doc:"Why waiting longer is of no use. Only for a wait that names instances or a standing drain."`
 	Revision     uint64       `json:"revision" doc:"The revision that was awaited; pass it to go on waiting. 0 if the service does not exist."`
 	Total        int          `json:"total" doc:"Without those that were left out."`
 	Current      int          `json:"current"`

@@ -14,10 +14,22 @@ type state struct {
 	edit     Values
 	disabled bool
 	drained  bool   // by an override
+	held     bool   // by a standing drain
 	lostBy   Reason // why an edit was lost, if one was
 }
 
 func (s state) apply(c Change, heartbeats bool) state {
+	if c.Op == Hold || c.Op == Release {
+		s.held = c.Op == Hold
+		return s
+	}
+	next := s.applyOwn(c, heartbeats)
+	next.held = s.held
+	return next
+}
+
+// applyOwn takes a call that names the instance.
+func (s state) applyOwn(c Change, heartbeats bool) state {
 	switch {
 	case c.Op == Register && heartbeats:
 		return state{claim: &Values{c.Weight, c.Metadata}, drained: s.drained}
@@ -49,7 +61,7 @@ func (s state) apply(c Change, heartbeats bool) state {
 
 // listed returns what consumers should see, or nil for an instance that should not be listed.
 func (s state) listed() *Values {
-	if s.claim == nil || s.disabled || s.drained {
+	if s.claim == nil || s.disabled || s.drained || s.held {
 		return nil
 	}
 	v := overlay(*s.claim, s.edit)

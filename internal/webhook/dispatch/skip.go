@@ -37,7 +37,7 @@ func (d *Dispatcher) next(b outbox.Backlog) (*apiv1.WebhookMessage, outbox.Progr
 	case len(b.Events) > 0:
 		e := b.Events[0]
 		past.Position = e.Seq
-		return &apiv1.WebhookMessage{ID: d.source().Event(e).ID, Type: e.Kind.String(), Subject: render.Subject(e), Time: time.UnixMilli(e.Time).UTC()}, past
+		return &apiv1.WebhookMessage{ID: d.source().Event(e).ID, Type: e.Type(), Subject: render.Subject(e), Time: time.UnixMilli(e.Time).UTC()}, past
 	}
 	return nil, past
 }

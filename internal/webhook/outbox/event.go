@@ -116,6 +116,8 @@ type Event struct {
 	// Instance is what was drained, Until when that ends; 0 is never.
 	Instance registry.Address
 	Until    int64
+	// Selector has the terms of a standing drain, with commas between them. Such an event has no Instance.
+	Selector string
 	// Since is when a service that is up again went down.
 	Since int64
 	// User and Addr are who asked for the change and Reason is their text. Cause is one word of rollcall's.
@@ -125,8 +127,8 @@ type Event struct {
 // eventBytes is what an event takes beside its texts.
 const eventBytes = 240
 
-func (e *Event) texts() [10]*string {
-	return [...]*string{&e.Namespace, &e.Group, &e.Name, &e.Gray, &e.Instance.Cluster, &e.Instance.IP, &e.User, &e.Addr, &e.Reason, &e.Cause}
+func (e *Event) texts() [11]*string {
+	return [...]*string{&e.Namespace, &e.Group, &e.Name, &e.Gray, &e.Instance.Cluster, &e.Instance.IP, &e.User, &e.Addr, &e.Reason, &e.Cause, &e.Selector}
 }
 
 func (e *Event) weight() int {
@@ -143,4 +145,16 @@ func (e Event) clone() *Event {
 		*text = strings.Clone(*text)
 	}
 	return &e
+}
+
+// Type is the event's name in messages. A standing drain has names of its own, because receivers of instance.drained
+// expect an instance.
+func (e *Event) Type() string {
+	switch {
+	case e.Selector == "":
+		return e.Kind.String()
+	case e.Kind == InstanceDrained:
+		return "standing_drain.set"
+	}
+	return "standing_drain.ended"
 }

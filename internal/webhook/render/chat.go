@@ -75,8 +75,17 @@ var predicates = [outbox.KindEnd]string{
 	outbox.BackupRestored:    "%s was restored",
 }
 
+var standingPredicates = [outbox.KindEnd]string{
+	outbox.InstanceDrained:   "The %s was set",
+	outbox.InstanceUndrained: "The %s was ended",
+}
+
 func sentence(e *outbox.Event) string {
-	text := fmt.Sprintf(predicates[e.Kind], subject(e))
+	predicate := predicates[e.Kind]
+	if e.Selector != "" {
+		predicate = standingPredicates[e.Kind]
+	}
+	text := fmt.Sprintf(predicate, subject(e))
 	if who := cmp.Or(e.User, e.Addr); who != "" {
 		text += " by " + plain(who, maxName)
 	}
@@ -108,6 +117,8 @@ func Subject(e *outbox.Event) string {
 	}
 	name := e.Namespace + "/" + e.Group + "/" + e.Name
 	switch {
+	case e.Selector != "":
+		name = "standing drain " + e.Selector + " of " + strings.TrimRight(name, "/")
 	case e.Gray != "":
 		name += " (gray " + e.Gray + ")"
 	case e.Instance.IP != "":

@@ -39,6 +39,7 @@ type data struct {
 	Revision  uint64    `json:"revision,omitempty"`
 	Service   string    `json:"service,omitempty"`
 	Instance  *instance `json:"instance,omitempty"`
+	Select    []string  `json:"select,omitempty"`
 	Member    string    `json:"member,omitempty"`
 	User      string    `json:"user,omitempty"`
 	Address   string    `json:"address,omitempty"`
@@ -71,11 +72,14 @@ func (s Source) Event(e *outbox.Event) Message {
 		d.Service = e.Name
 	case outbox.InstanceDrained, outbox.InstanceUndrained:
 		d.Service, d.Instance = e.Name, &instance{e.Instance.Cluster, e.Instance.IP, e.Instance.Port}
+		if e.Selector != "" {
+			d.Instance, d.Select = nil, strings.Split(e.Selector, ",")
+		}
 	case outbox.MemberLost, outbox.MemberBack:
 		d.Member = e.Name
 	}
 	return s.message(fmt.Sprintf("evt_%d_%d_%d", e.Time, e.Index, e.Seq),
-		payload{Type: e.Kind.String(), Timestamp: timestamp(e.Time), Sequence: e.Seq, Data: d})
+		payload{Type: e.Type(), Timestamp: timestamp(e.Time), Sequence: e.Seq, Data: d})
 }
 
 // SkippedType is the type of the message that Source.Skipped makes, and SkippedPrefix begins its id.
@@ -100,6 +104,9 @@ func (s Source) message(id string, p payload) Message {
 
 // link is the console's page for an event.
 func (s Source) link(e *outbox.Event) string {
+	if e.Selector != "" {
+		return s.page("drains?" + url.Values{"namespace": {e.Namespace}}.Encode())
+	}
 	query := url.Values{"namespace": {e.Namespace}, "group": {e.Group}}
 	switch e.Kind {
 	case outbox.ConfigChanged, outbox.ConfigDeleted:

@@ -57,13 +57,13 @@ func (s Source) summary(b outbox.Backlog, room int) Message {
 // does not count as down.
 func latestByKind(events []*outbox.Event) map[outbox.Kind][]*outbox.Event {
 	type thing struct {
-		family, namespace, group, name, gray string
-		instance                             registry.Address
+		family, namespace, group, name, gray, selector string
+		instance                                       registry.Address
 	}
 	seen, latest := map[thing]bool{}, map[outbox.Kind][]*outbox.Event{}
 	for _, e := range slices.Backward(events) {
 		family, _, _ := strings.Cut(e.Kind.String(), ".")
-		if t := (thing{family, e.Namespace, e.Group, e.Name, e.Gray, e.Instance}); !seen[t] || e.Kind == outbox.BackupRestored {
+		if t := (thing{family, e.Namespace, e.Group, e.Name, e.Gray, e.Selector, e.Instance}); !seen[t] || e.Kind == outbox.BackupRestored {
 			seen[t], latest[e.Kind] = true, append(latest[e.Kind], e)
 		}
 	}

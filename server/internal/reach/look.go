@@ -12,7 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// wait is one call of Await.
+// wait is one part of a call of Await.
 type wait struct {
 	*Reach
 	judge waits.Judge
@@ -21,13 +21,7 @@ type wait struct {
 	since int64
 }
 
-// newWait fixes the revision that a request waits for. The node must have caught up.
 func (r *Reach) newWait(request waits.Request) *wait {
-	var newest uint64
-	for _, key := range request.Services {
-		newest = max(newest, consumers.ListOf(r.opts.State.Service(key)).Revision)
-	}
-	request.Revision = min(cmp.Or(request.Revision, newest), newest)
 	w := &wait{Reach: r, names: topology.NewView(r.opts.State, request.MayRead)}
 	w.judge = waits.Judge{Request: &request, Goals: map[registry.ServiceKey]*waits.Goal{}, State: w, Began: time.Now()}
 	return w
@@ -69,7 +63,7 @@ func (w *wait) look(ctx context.Context) (result waits.Result, err error) {
 		if result.Done() && delivering(responses) {
 			time.Sleep(watchDelivery)
 		}
-		if !result.Done() || len(result.Lost) == 0 && len(w.judge.Request.Instances) == 0 {
+		if !result.Done() || len(result.Lost) == 0 && !w.judge.Request.Removes() {
 			return result, nil
 		}
 		// A node that is cut off takes all others for lost. And a consumer may hold a newer list than this node, in

@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/problems"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/report"
@@ -68,6 +69,7 @@ type Options struct {
 	State    State
 	Timeline problems.Timeline
 	Changes  Changes
+	Standing standing.Source
 	Memory   *consumers.Memory
 	// Now is the wall clock, and Leads reports whether this node is the leader.
 	Now   func() time.Time

@@ -63,7 +63,7 @@ func (r *Reach) Await(ctx context.Context, request waits.Request) (waits.Result,
 	if err := r.catchUp(ctx); err != nil {
 		return waits.Result{}, err
 	}
-	w := r.newWait(request)
+	w := r.newParts(request)
 	for pause := firstPause; ; pause = min(pause*5/4, lastPause) {
 		began := time.Now()
 		result, err := w.look(ctx)

@@ -20,28 +20,44 @@ func newDrain() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "drain [SERVICE] [IP[:PORT]]",
 		GroupID: cli.GroupChange,
-		Short:   "Take an instance, or all at an address, out of traffic while they stay registered",
+		Short:   "Take an instance, a host or all that a selector matches out of traffic",
 		Long: `Hide an instance from consumers with an override; its client keeps running. The drain ends
 with --undo, after --for, or when the instance is deregistered. Most clients deregister at a
 clean shutdown, so a normal restart ends the drain; a crash or a reconnect does not.
 
 With --ip in place of the arguments, drain that address in all services of the namespace that
 you may read, or with -A of all namespaces. That drain and its undo leave alone what somebody
-drained separately. Draining the last serving instance of a service needs confirmation.`,
+drained separately. Draining the last serving instance of a service needs confirmation.
+
+A selector in place of an address sets a standing drain: -m, --inside, --outside, --cluster,
+--not-cluster or --all. It holds present and future instances, also across their restarts, until
+--for has passed or the same selector is given with --undo. All its terms must hold, but several
+values of one field are alternatives. SERVICE or --group narrows it, and -A sets it in each
+namespace that exists now. A value that no instance has needs confirmation.`,
 		Example: `  rollcall drain orders 10.0.0.1:8080 --for 30m --reason "heap dump" --wait
   rollcall drain orders 10.0.0.1:8080 --undo
   rollcall drain --ip 10.0.0.1 -A --dry-run
-  rollcall drain --ip 10.0.0.1 -A --reason "kernel upgrade"`,
+  rollcall drain --ip 10.0.0.1 -A --reason "kernel upgrade"
+  rollcall drain -n prod -m zone=a --for 2h --reason "power work" --wait
+  rollcall drain -n test --outside 10.0.0.0/8 --reason "no laptops"`,
 	}
 	e, f := newEdit(cmd), cmd.Flags()
 	e.enabled, e.drains = new(false), true
 	back := f.Bool("undo", false, "end the drain; other overridden values stay")
 	ip := f.String("ip", "", "all instances at this `address`, in any service")
 	port := f.Uint16("port", 0, "with --ip, only those at this `port`")
+	var selector drainSelector
 	scoped(cmd, awaiting(func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) (err error) {
 		switch named := f.NArg() > 0; {
+		case len(selector.terms()) > 0:
+			parsed, err := selector.parse(key.ServiceKey)
+			if err != nil {
+				return err
+			}
+			return standingDrain{s, e, parsed, *back}.run(ctx)
 		case named && (f.NArg() < 2 || f.Changed("ip") || f.Changed("port") || f.Changed("all-namespaces")), !named && *ip == "":
-			return cli.Usagef("%s needs either SERVICE IP[:PORT] or --ip, which alone takes --port and -A: see %s --help", cmd.Name(), cmd.CommandPath())
+			return cli.Usagef("%s needs SERVICE IP[:PORT] without --port and -A, or --ip, or a selector such as -m zone=a: see %s --help",
+				cmd.Name(), cmd.CommandPath())
 		case !named:
 			if key.IP, key.Port, err = parseAddress(*ip); err != nil {
 				return err
@@ -56,7 +72,8 @@ drained separately. Draining the last serving instance of a service needs confir
 		}
 		return e.apply(ctx, s, key)
 	}))
-	f.Lookup("all-namespaces").Usage = "with --ip, in all namespaces"
+	f.Lookup("all-namespaces").Usage = "with --ip or a selector, in all namespaces that you may read"
+	selector.addTo(f)
 	return cmd
 }
 
@@ -64,7 +81,7 @@ drained separately. Draining the last serving instance of a service needs confir
 func newUndrain() *cobra.Command {
 	cmd := newDrain()
 	cmd.Use, cmd.Short, cmd.Long = "undrain [SERVICE] [IP[:PORT]]", "End a drain, as drain --undo does", ""
-	cmd.Example = "  rollcall undrain orders 10.0.0.1:8080\n  rollcall undrain --ip 10.0.0.1 -A"
+	cmd.Example = "  rollcall undrain orders 10.0.0.1:8080\n  rollcall undrain --ip 10.0.0.1 -A\n  rollcall undrain -m zone=a"
 	undo := cmd.Flags().Lookup("undo")
 	undo.Hidden, cmd.Flags().Lookup("for").Hidden = true, true
 	cmd.PreRunE = func(*cobra.Command, []string) error { return undo.Value.Set("true") }

@@ -3,11 +3,11 @@ package catalog
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
@@ -82,7 +82,9 @@ func (d addressDrain) run(ctx context.Context, undoing bool) error {
 
 func (d addressDrain) nothingThere() error {
 	where := ""
-	if d.scope.Namespace != "" {
+	if strings.Contains(d.scope.IP, "/") {
+		where = "; --inside drains a network"
+	} else if d.scope.Namespace != "" {
 		where = " in namespace " + d.scope.Namespace + "; -A looks in all namespaces"
 	}
 	return cli.Exitf(cli.ExitNotFound, "no instance at %s that you may read%s", address(d.scope.IP, d.scope.Port), where)
@@ -174,7 +176,13 @@ func (d addressDrain) markDisabled(ctx context.Context, results []drainResult) {
 	}
 	for i := range results {
 		r := &results[i]
-		if r.err == nil && !r.Kept && slices.ContainsFunc(disabled, func(in apiv1.Instance) bool { return in.InstanceKey == r.InstanceKey }) {
+		at := slices.IndexFunc(disabled, func(in apiv1.Instance) bool { return in.InstanceKey == r.InstanceKey })
+		switch {
+		case r.err != nil, r.Kept, at < 0:
+		case len(disabled[at].HeldBy) > 0:
+			r.Disabled, r.err = true, unlessHeld(disabled[at])
+			r.Error, r.text = r.err.Error(), r.text+"; "+disabledBy(disabled[at])
+		default:
 			r.Disabled, r.text = true, r.text+"; still disabled by its registration or an edit"
 		}
 	}
@@ -218,19 +226,9 @@ func (d addressDrain) report(results []drainResult) error {
 		Header: []any{"ADDRESS", "CLUSTER", "RESULT"},
 		Row:    func(r drainResult) []any { return []any{address(r.IP, r.Port), r.Cluster, r.text} },
 	}, func(r drainResult) apiv1.ServiceKey { return r.ServiceKey }).Print(d.Session, results)
-	var cause error
-	failed, changed := 0, false
+	var all tally
 	for _, r := range results {
-		if changed = changed || r.Changed; r.err != nil {
-			failed, cause = failed+1, cmp.Or(cause, r.err)
-		}
+		all.add(r.Changed, r.err)
 	}
-	if failed == 0 {
-		return err
-	}
-	err = fmt.Errorf("%d of %d instances failed, the first with: %w", failed, len(results), cause)
-	if changed && errors.Is(cause, api.ErrUnavailable) { // whose exit code would say that nothing was changed
-		return cli.Exitf(cli.ExitFailure, "%v", err)
-	}
-	return err
+	return cmp.Or(all.failure("instances"), err)
 }

@@ -74,7 +74,8 @@ func instanceListing(scope apiv1.ServiceKey, metadata bool) cli.Listing[apiv1.In
 }
 
 func instanceRow(in apiv1.Instance) []any {
-	var share, age, beat, left, override any
+	var share, age, beat, left any
+	var override []string
 	if in.Share > 0 {
 		share = percent(in.Share)
 	}
@@ -86,13 +87,16 @@ func instanceRow(in apiv1.Instance) []any {
 	}
 	version := in.Metadata["version"]
 	if in.Override != nil {
-		override = overridden(in.Override.OverrideValues, in.Registered) + remaining(in.Override.Until)
+		override = append(override, overridden(in.Override.OverrideValues, in.Registered)+remaining(in.Override.Until))
 	} else if len(in.Edited) > 0 {
-		override = "edit of " + strings.Join(in.Edited, ", ")
+		override = append(override, "edit of "+strings.Join(in.Edited, ", "))
+	}
+	if len(in.HeldBy) > 0 {
+		override = append(override, "standing drain "+ruleLabels(in.HeldBy...))
 	}
 	return []any{
 		address(in.IP, in.Port), in.Cluster, state(in.Healthy, in.Enabled), in.Weight, share, age, beat, left, in.Owner,
-		cmp.Or(in.Application, in.App), version, override,
+		cmp.Or(in.Application, in.App), version, strings.Join(override, "; "),
 	}
 }
 

@@ -15,33 +15,9 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 )
-
-func newOverrides() *cobra.Command {
-	return scoped(&cobra.Command{
-		Use:     "overrides [SERVICE]",
-		GroupID: cli.GroupInspect,
-		Short:   "List what operators have set or drained",
-		Example: "  rollcall overrides -A",
-	}, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
-		all, err := api.List[apiv1.Override](ctx, s.API, api.Path("overrides"), api.ServiceQuery(key.ServiceKey))
-		if err != nil {
-			return err
-		}
-		return within(key.ServiceKey, cli.Listing[apiv1.Override]{
-			Header: []any{"ADDRESS", "CLUSTER", "VALUES", "AGE", "UNTIL", "AUTHOR", "REASON"},
-			Row: func(o apiv1.Override) []any {
-				values := overridden(o.OverrideValues, nil)
-				return []any{address(o.IP, o.Port), o.Cluster, values, output.Age(o.Since), o.Until, o.Author, o.Reason}
-			},
-			Empty: "No overrides found",
-		}, func(o apiv1.Override) apiv1.ServiceKey { return o.ServiceKey }).
-			Print(s, sortByInstance(all, func(o apiv1.Override) apiv1.InstanceKey { return o.InstanceKey }))
-	})
-}
 
 const weightHelp = "weight relative to the service's other instances, 0 to 10000; not every client obeys it"
 
@@ -145,6 +121,11 @@ func (e *edit) apply(ctx context.Context, s *cli.Session, key apiv1.InstanceKey)
 		}
 	default:
 		err = store(ctx, s, r, old.InstanceKey, spec)
+	}
+	if err == nil && e.enabled != nil && *e.enabled {
+		// New metadata may have changed which rules match.
+		in, err = findInstance(ctx, s, in.InstanceKey)
+		err = cmp.Or(err, unlessHeld(in))
 	}
 	if err != nil {
 		return err
@@ -268,7 +249,10 @@ func (e *edit) undo(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, 
 		return err
 	}
 	query.Set("health", "disabled")
-	if disabled, _ := listInstances(ctx, s, query); len(disabled) > 0 { // only for the note
+	if disabled, _ := listInstances(ctx, s, query); len(disabled) > 0 {
+		if err := unlessHeld(disabled[0]); err != nil && drained(old) {
+			return err
+		}
 		s.Note("It still takes no traffic: %s.", disabledBy(disabled[0]))
 	} else if whole && len(instances) == 1 && instances[0].Ephemeral && len(instances[0].Edited) > 0 {
 		s.Note("Its edit of %s from a Nacos route stays; the client's own values on such a route end it.", strings.Join(instances[0].Edited, ", "))
@@ -279,6 +263,8 @@ func (e *edit) undo(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, 
 // disabledBy says why an instance without a drain is disabled, and what enables it.
 func disabledBy(in apiv1.Instance) string {
 	switch {
+	case len(in.HeldBy) > 0:
+		return "it is held by the standing drain " + ruleLabels(in.HeldBy...)
 	case !slices.Contains(in.Edited, "enabled"):
 		return "its client has registered it as disabled"
 	case in.Ephemeral:

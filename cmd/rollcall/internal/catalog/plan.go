@@ -43,24 +43,26 @@ func printPlan(ctx context.Context, s *cli.Session, query url.Values) error {
 	}
 	defer s.Note("Nothing was changed.")
 	defer noteIncomplete(s, plan.Incomplete)
-	return s.Print(plan, func(t *output.Text) {
-		t.Row("NAMESPACE", "SERVICE", "SERVING", "REMAINING", "CONSUMERS")
-		for _, p := range plan.Services {
-			t.Row(p.Namespace, serviceName(p.ServiceKey), p.Serving, p.Remaining, p.Consumers)
+	return s.Print(plan, func(t *output.Text) { renderPlan(t, plan) })
+}
+
+func renderPlan(t *output.Text, plan apiv1.DrainPlan) {
+	t.Row("NAMESPACE", "SERVICE", "SERVING", "REMAINING", "CONSUMERS")
+	for _, p := range plan.Services {
+		t.Row(p.Namespace, serviceName(p.ServiceKey), p.Serving, p.Remaining, p.Consumers)
+	}
+	t.Line("")
+	t.Row("NAMESPACE", "SERVICE", "ADDRESS", "CLUSTER", "SELECTED", "SHARE", "AFTERWARDS")
+	for _, p := range plan.Services {
+		for _, in := range p.Instances {
+			t.Row(p.Namespace, serviceName(p.ServiceKey), address(in.IP, in.Port), in.Cluster, in.Selected, percent(in.Before), percent(in.After))
 		}
-		t.Line("")
-		t.Row("NAMESPACE", "SERVICE", "ADDRESS", "CLUSTER", "SELECTED", "SHARE", "AFTERWARDS")
-		for _, p := range plan.Services {
-			for _, in := range p.Instances {
-				t.Row(p.Namespace, serviceName(p.ServiceKey), address(in.IP, in.Port), in.Cluster, in.Selected, percent(in.Before), percent(in.After))
-			}
+	}
+	for _, p := range plan.Services {
+		if p.Serving > 0 && p.Remaining == 0 {
+			t.Line("%s", downWarning(p.ServiceKey, plan))
 		}
-		for _, p := range plan.Services {
-			if p.Serving > 0 && p.Remaining == 0 {
-				t.Line("%s", downWarning(p.ServiceKey, plan))
-			}
-		}
-	})
+	}
 }
 
 // percent shows a share above 0 as that, however small.

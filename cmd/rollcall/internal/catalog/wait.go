@@ -109,8 +109,14 @@ func (e *edit) holds(in *apiv1.Instance) bool {
 // wait is that of one command.
 type wait struct {
 	*cli.Session
-	intent   intent
+	timeout  time.Duration
 	deadline time.Time
+}
+
+// newWait begins now. It reports whether --wait was given.
+func newWait(s *cli.Session) (w wait, wanted bool) {
+	timeout, wanted := s.Wait()
+	return wait{s, timeout, time.Now().Add(timeout)}, wanted
 }
 
 // errFailed ends the waits for the other services.
@@ -118,7 +124,7 @@ var errFailed = errors.New("the wait has failed")
 
 // await does what --wait asks for, after a change of some instances, which are sorted by service.
 func await(ctx context.Context, s *cli.Session, did intent, instances ...apiv1.InstanceKey) error {
-	timeout, wanted := s.Wait()
+	w, wanted := newWait(s)
 	if !wanted {
 		return nil
 	}
@@ -130,15 +136,20 @@ func await(ctx context.Context, s *cli.Session, did intent, instances ...apiv1.I
 		}
 		services[len(services)-1] = append(services[len(services)-1], k)
 	}
-	w := wait{s, did, time.Now().Add(timeout)}
 	err := api.Each(ctx, services, func(ctx context.Context, i int, keys []apiv1.InstanceKey) error {
-		return w.follow(ctx, keys, &rollouts[i])
+		return w.follow(ctx, &rollouts[i], func() (apiv1.Rollout, error) { return w.askAbout(ctx, did, keys, rollouts[i].Revision) })
 	})
 	if err == nil { // one service's change may have ended while the command waited for another
 		err = api.Each(ctx, services, func(ctx context.Context, i int, keys []apiv1.InstanceKey) error {
-			return w.verify(ctx, keys, &rollouts[i])
+			return w.verify(ctx, did, keys, &rollouts[i])
 		})
 	}
+	return w.finish(ctx, rollouts, err)
+}
+
+// finish reports the last responses of a wait, and the error that ended it.
+func (w wait) finish(ctx context.Context, rollouts []apiv1.Rollout, err error) error {
+	s := w.Session
 	if err != nil && !errors.Is(err, errFailed) {
 		for i := range rollouts {
 			rollouts[i].Done, rollouts[i].Incomplete = false, append(rollouts[i].Incomplete, err.Error())
@@ -156,17 +167,25 @@ func await(ctx context.Context, s *cli.Session, did intent, instances ...apiv1.I
 	case err != nil && !errors.Is(err, errFailed):
 		return cli.Exitf(cli.ExitDiffers, "the change is made, but it is unknown which consumers hold it: %v", err)
 	}
-	return reportRollouts(s, rollouts, timeout)
+	return reportRollouts(s, rollouts, w.timeout)
 }
 
-// follow asks about the instances of one service until the wait ends, and leaves the last response in last.
-func (w wait) follow(ctx context.Context, keys []apiv1.InstanceKey, last *apiv1.Rollout) error {
+// askAbout asks once about some instances of one service.
+func (w wait) askAbout(ctx context.Context, did intent, keys []apiv1.InstanceKey, revision uint64) (apiv1.Rollout, error) {
+	service, query := api.ServiceQuery(keys[0].ServiceKey), w.terms(did, keys)
+	maps.Copy(query, service)
+	r, err := w.ask(ctx, "subscribers", revision, query)
+	if refusal, is := errors.AsType[*api.Error](err); is && strings.HasPrefix(refusal.Message, "unknown parameter") {
+		r, err = w.ask(ctx, "subscribers", revision, service)
+		r.Warnings = append(r.Warnings, olderNode)
+	}
+	return r, err
+}
+
+// follow asks until the wait ends, and leaves the last response in last.
+func (w wait) follow(ctx context.Context, last *apiv1.Rollout, ask func() (apiv1.Rollout, error)) error {
 	for {
-		r, err := w.ask(ctx, keys[0].ServiceKey, last.Revision, w.terms(keys))
-		if refusal, is := errors.AsType[*api.Error](err); is && strings.HasPrefix(refusal.Message, "unknown parameter") {
-			r, err = w.ask(ctx, keys[0].ServiceKey, last.Revision, nil)
-			r.Warnings = append(r.Warnings, olderNode)
-		}
+		r, err := ask()
 		if err == nil {
 			*last = r
 		}
@@ -180,9 +199,9 @@ func (w wait) follow(ctx context.Context, keys []apiv1.InstanceKey, last *apiv1.
 }
 
 // terms are the parameters that a node of 1.1.0 does not know.
-func (w wait) terms(keys []apiv1.InstanceKey) url.Values {
+func (w wait) terms(did intent, keys []apiv1.InstanceKey) url.Values {
 	terms, k := url.Values{"ignore": ignored(w.Session)}, keys[0]
-	if !w.intent.removes() {
+	if !did.removes() {
 		return terms
 	}
 	// Several instances of one service share their IP, and were selected by what else they have in common.
@@ -196,22 +215,21 @@ func (w wait) terms(keys []apiv1.InstanceKey) url.Values {
 	return terms
 }
 
-func (w wait) ask(ctx context.Context, k apiv1.ServiceKey, revision uint64, terms url.Values) (r apiv1.Rollout, err error) {
-	hold, query := min(max(time.Until(w.deadline), 0), longestHold), api.ServiceQuery(k)
-	maps.Copy(query, terms)
+func (w wait) ask(ctx context.Context, resource string, revision uint64, query url.Values) (r apiv1.Rollout, err error) {
+	hold := min(max(time.Until(w.deadline), 0), longestHold)
 	query.Set("timeout", hold.Round(time.Millisecond).String())
 	query.Set("revision", strconv.FormatUint(revision, 10))
 	query.Set("limit", strconv.Itoa(mostNamed))
 	// Beyond the hold, a node may need two looks of 2 s at a member that does not respond.
-	err = w.API.Do(ctx, api.Request{Path: api.Path("subscribers", "wait"), Query: query, Hold: hold + 4*time.Second, Local: true}, &r)
+	err = w.API.Do(ctx, api.Request{Path: api.Path(resource, "wait"), Query: query, Hold: hold + 4*time.Second, Local: true}, &r)
 	return r, err
 }
 
 // verify fails a wait whose change is no longer in force.
-func (w wait) verify(ctx context.Context, keys []apiv1.InstanceKey, r *apiv1.Rollout) error {
+func (w wait) verify(ctx context.Context, did intent, keys []apiv1.InstanceKey, r *apiv1.Rollout) error {
 	present, err := listInstances(ctx, w.Session, api.InstanceQuery(apiv1.InstanceKey{ServiceKey: keys[0].ServiceKey, IP: keys[0].IP}))
 	for _, in := range present {
-		if !slices.Contains(keys, in.InstanceKey) || w.intent.holds(&in) {
+		if !slices.Contains(keys, in.InstanceKey) || did.holds(&in) {
 			continue
 		}
 		r.Done, r.Failure = false, fmt.Sprintf("%s was changed again during the wait", instanceName(in.InstanceKey))

@@ -33,6 +33,14 @@ func withWaits(printed any, rollouts []apiv1.Rollout) any {
 	return printed
 }
 
+// subjectOf is the service of a wait, or the namespace of a standing drain.
+func subjectOf(r apiv1.Rollout) string {
+	if r.Service == "" {
+		return "namespace " + r.Namespace
+	}
+	return serviceName(r.ServiceKey)
+}
+
 // noteUnseen says what a wait has not waited for.
 func noteUnseen(s *cli.Session, rollouts []apiv1.Rollout) (leftOut int) {
 	var lost []string
@@ -40,7 +48,7 @@ func noteUnseen(s *cli.Session, rollouts []apiv1.Rollout) (leftOut int) {
 	for _, r := range rollouts {
 		lost, leftOut, named = append(lost, r.Lost...), leftOut+r.LeftOutTotal, named+len(r.LeftOut)
 		for _, warning := range r.Warnings {
-			warned[warning] = append(warned[warning], serviceName(r.ServiceKey))
+			warned[warning] = append(warned[warning], subjectOf(r))
 		}
 		for _, c := range r.LeftOut {
 			names[c.LeftOutAs] = append(names[c.LeftOutAs], consumerName(c))
@@ -68,14 +76,18 @@ func failureOf(r apiv1.Rollout) error {
 	var stuck []string
 	for _, c := range r.Behind {
 		if c.Reason == apiv1.ReasonOldList {
-			stuck = append(stuck, output.Escape(consumerName(c)))
+			name := consumerName(c)
+			if r.Service == "" {
+				name += " of " + serviceName(c.ServiceKey)
+			}
+			stuck = append(stuck, output.Escape(name))
 		}
 	}
 	if len(stuck) == 0 {
 		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is no longer in force. Repeat the command if you still want it.", output.Escape(r.Failure))
 	}
 	return cli.Exitf(cli.ExitDiffers, "%s\n  %s\nThe change is made. --ignore app=NAME or --ignore agent=NAME leaves consumers out.",
-		output.Escape(serviceName(r.ServiceKey)+": "+r.Failure), cli.SomeOf(stuck, len(stuck), "\n  "))
+		output.Escape(subjectOf(r)+": "+r.Failure), cli.SomeOf(stuck, len(stuck), "\n  "))
 }
 
 func reportRollouts(s *cli.Session, rollouts []apiv1.Rollout, timeout time.Duration) error {

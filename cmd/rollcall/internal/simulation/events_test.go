@@ -28,7 +28,8 @@ const (
 	restarted     = "an application restarts on its old address"
 )
 
-var appEvents = []string{updated, drained, hostDrained, edited, weighted, paused, unsubscribed, rolledOut, processKilled, killedAtFault, hostDied, restarted}
+var appEvents = []string{updated, drained, hostDrained, edited, weighted, paused, unsubscribed, rolledOut, processKilled, killedAtFault, hostDied, restarted,
+	heldByRule, startsInRule}
 
 // events are those that can happen to an application.
 func (a *app) events() []string {
@@ -42,6 +43,9 @@ func (a *app) events() []string {
 	}
 	if a.sdk == sdkmodel.Java && a.steady {
 		events = append(events, unsubscribed)
+	}
+	if a.setup.hasStandingDrains() {
+		events = append(events, heldByRule)
 	}
 	if len(a.offers) > 1 {
 		events = append(events, hostDrained, paused)
@@ -113,6 +117,8 @@ func (a *app) undergo(r *rand.Rand, event string) *app {
 			a.exit()
 		}
 		return next
+	case heldByRule:
+		return a.evacuate(r, o, node)
 	case restarted:
 		return a.restart(r, o, node)
 	default:

@@ -24,7 +24,7 @@ const (
 	portClosed = "a persistent instance closes its port"
 )
 
-var quietEvents = []string{overridden, timedDrain, portClosed}
+var quietEvents = []string{overridden, timedDrain, portClosed, fixtureHeld}
 
 const (
 	drainFor = 20 * time.Second
@@ -39,18 +39,19 @@ type fixture struct {
 	*offer
 	persistent bool
 	// turn's holder may make calls about it.
-	turn            sync.Mutex
-	absent, drained bool
+	turn                  sync.Mutex
+	absent, drained, held bool
 	// timedFrom is the first attempt at a drain with a time limit, after which nobody touches the instance.
 	timedFrom time.Time
+	timedEnd  judge.Change
 }
 
 // quiet is the services that change only during a fault, so that no later push repairs a lost one.
 // Only the director may call its methods.
 type quiet struct {
 	*operator
-	restores bool
-	running  sync.WaitGroup
+	restores, holds bool
+	running         sync.WaitGroup
 	// The changing fixtures take turns. The others keep the lists from being empty, except that of the last service.
 	changing, others []*fixture
 	next             int
@@ -61,7 +62,7 @@ type quiet struct {
 }
 
 func startQuiet(op *operator, s setup, r *rand.Rand) *quiet {
-	q := &quiet{operator: op, restores: s.restores()}
+	q := &quiet{operator: op, restores: s.restores(), holds: s.hasStandingDrains()}
 	add := func(to *[]*fixture, name string, persistent bool) *fixture {
 		addr := netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 2, 0, byte(1 + len(q.offers()))}), appPort)
 		f := &fixture{offer: &offer{service: service{s.namespace, name}, addr: addr, cluster: defaultCluster}, persistent: persistent}
@@ -145,7 +146,10 @@ func (q *quiet) change(r *rand.Rand, node int) {
 func (q *quiet) alter(r *rand.Rand, f *fixture, node int) {
 	// A restore gives a service without instances those of its backup.
 	mayLeave := !q.restores || f.service.name != quietServices[len(quietServices)-1]
-	switch choice := r.IntN(10); {
+	switch choice := r.IntN(12); {
+	case f.held:
+		f.held = false
+		q.setRule(f.rule(), judge.Release, node, []*offer{f.offer})
 	case f.drained:
 		f.drained = false
 		q.carryOut(f.offer, node, undrain)
@@ -165,8 +169,10 @@ func (q *quiet) alter(r *rand.Rand, f *fixture, node int) {
 		q.carryOutAndWait(r, f.offer, node, order{judge.Change{Op: judge.Edit, Weight: weight}, "set", []string{"--weight", fmt.Sprint(weight)}})
 	case choice < 7:
 		q.story.count(timedDrain)
-		f.timedFrom = time.Now()
+		f.timedFrom, f.timedEnd = time.Now(), undrain.change
 		q.carryOut(f.offer, node, order{drain.change, drain.name, []string{"--yes", "--for", drainFor.String()}})
+	case choice > 8 && q.holds:
+		q.hold(r, f, node)
 	default:
 		f.drained = true
 		q.carryOutAndWait(r, f.offer, node, drain)
@@ -210,9 +216,9 @@ func (q *quiet) histories(l *timeline) (all []judge.Instance) {
 		}
 		if end := f.timedFrom.Add(drainFor); !f.timedFrom.IsZero() {
 			if end.Before(last.To) { // an attempt of unknown outcome may have run out already
-				in.Calls = append(in.Calls, judge.Call{Change: undrain.change, Span: after(judge.Earlier(end, last.From.Add(-time.Microsecond)), 0)})
+				in.Calls = append(in.Calls, judge.Call{Change: f.timedEnd, Span: after(judge.Earlier(end, last.From.Add(-time.Microsecond)), 0)})
 			}
-			add(undrain.change, last.From.Add(drainFor), unbroken(l.working(), last.To.Add(drainFor), scans))
+			add(f.timedEnd, last.From.Add(drainFor), unbroken(l.working(), last.To.Add(drainFor), scans))
 		}
 		if f == q.probed {
 			healthy := unbroken(l.working(), q.closed.To, 3*probeEvery+scans)

@@ -163,6 +163,10 @@ func (op *operator) ask(o *offer, w *wait, node int, timeout time.Duration) {
 	if w.weight == 0 {
 		target += "&instance=" + o.addr.String()
 	}
+	op.askAt(target, w, node, timeout)
+}
+
+func (op *operator) askAt(target string, w *wait, node int, timeout time.Duration) {
 	if w.ignoresSilent {
 		target += "&ignore=silent"
 	}

@@ -1,0 +1,87 @@
+package catalog
+
+import (
+	"context"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+)
+
+func newOverrides() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:     "overrides [SERVICE]",
+		GroupID: cli.GroupInspect,
+		Short:   "List what operators have set or drained",
+		Example: "  rollcall overrides -A\n  rollcall overrides --standing -o json",
+	}
+	onlyStanding := cmd.Flags().Bool("standing", false, "list only standing drains; without it, JSON and YAML have only the overrides of instances")
+	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+		rules, err := s.API.StandingDrains(ctx, key.ServiceKey)
+		if err != nil {
+			return err
+		}
+		if *onlyStanding {
+			return ruleListing.Print(s, rules)
+		}
+		all, err := api.List[apiv1.Override](ctx, s.API, api.Path("overrides"), api.ServiceQuery(key.ServiceKey))
+		if err != nil {
+			return err
+		}
+		all = sortByInstance(all, func(o apiv1.Override) apiv1.InstanceKey { return o.InstanceKey })
+		listing := within(key.ServiceKey, overrideListing, func(o apiv1.Override) apiv1.ServiceKey { return o.ServiceKey })
+		if len(rules) == 0 {
+			return listing.Print(s, all)
+		}
+		if s.Format != output.Table {
+			s.Note("--standing lists %s.", output.Count(len(rules), "standing drain"))
+		}
+		return s.Print(all, func(t *output.Text) {
+			if len(all) > 0 {
+				listing.Render(t, all)
+				t.Line("")
+			}
+			ruleListing.Render(t, rules)
+		})
+	})
+}
+
+var overrideListing = cli.Listing[apiv1.Override]{
+	Header: []any{"ADDRESS", "CLUSTER", "VALUES", "AGE", "UNTIL", "AUTHOR", "REASON"},
+	Row: func(o apiv1.Override) []any {
+		return []any{address(o.IP, o.Port), o.Cluster, overridden(o.OverrideValues, nil), output.Age(o.Since), o.Until, o.Author, o.Reason}
+	},
+	Empty: "No overrides found",
+}
+
+var ruleListing = cli.Listing[apiv1.CountedDrain]{
+	Header: []any{"NAMESPACE", "STANDING DRAIN", "INSTANCES", "SERVICES", "AGE", "UNTIL", "AUTHOR", "REASON"},
+	Row: func(r apiv1.CountedDrain) []any {
+		return []any{r.Namespace, r.Name, r.Instances, r.Services, output.Age(r.Since), r.Until, r.Author, r.Reason}
+	},
+	Empty: "No standing drains found.",
+}
+
+// ruleLabels follows "standing drain".
+func ruleLabels(rules ...apiv1.StandingDrain) string {
+	labels := make([]string, len(rules))
+	for i, r := range rules {
+		labels[i] = r.Name + remaining(r.Until)
+		if r.Reason != "" {
+			labels[i] += " (" + r.Reason + ")"
+		}
+	}
+	return strings.Join(labels, " and ")
+}
+
+// unlessHeld fails a command that should have brought an instance into traffic, while a standing drain holds it.
+func unlessHeld(in apiv1.Instance) error {
+	if len(in.HeldBy) == 0 {
+		return nil
+	}
+	return cli.Exitf(cli.ExitFailure, "%s", output.Escape(instanceName(in.InstanceKey)+" gets no traffic until the standing drain "+ruleLabels(in.HeldBy...)+" ends"))
+}

@@ -1,0 +1,132 @@
+package catalog
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+)
+
+// standingPlan joins the plans of some namespaces.
+type standingPlan struct {
+	apiv1.DrainPlan
+	Matched int                   `json:"matched"`
+	Present []apiv1.StandingDrain `json:"present,omitempty"`
+	// Unmatched are the terms that match nothing in any of them.
+	Unmatched []apiv1.UnmatchedTerm `json:"unmatched,omitempty"`
+	Partial   bool                  `json:"partial,omitempty"`
+}
+
+// plan fails before any change if one namespace has no room for the rule.
+func (d standingDrain) plan(ctx context.Context, namespaces []string) (all standingPlan, err error) {
+	plans := make([]apiv1.StandingDrainPlan, len(namespaces))
+	err = api.Each(ctx, namespaces, func(ctx context.Context, i int, namespace string) error {
+		return d.do(ctx, api.Request{Path: api.Path("standing-drain", "plan"), Query: d.readQuery(namespace)}, &plans[i])
+	})
+	all.Services, all.Unmatched = []apiv1.ServicePlan{}, plans[0].Unmatched
+	for _, p := range plans {
+		all.add(p)
+	}
+	return all, err
+}
+
+func (all *standingPlan) add(p apiv1.StandingDrainPlan) {
+	union := func(a, b []string) []string { return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b)))) }
+	all.Services, all.Incomplete = append(all.Services, p.Services...), union(all.Incomplete, p.Incomplete)
+	all.Matched, all.Partial = all.Matched+p.Matched, all.Partial || p.Partial
+	if p.Present != nil {
+		all.Present = append(all.Present, *p.Present)
+	}
+	var everywhere []apiv1.UnmatchedTerm
+	for _, u := range all.Unmatched {
+		if i := slices.IndexFunc(p.Unmatched, func(o apiv1.UnmatchedTerm) bool { return o.Term == u.Term }); i >= 0 {
+			everywhere = append(everywhere, apiv1.UnmatchedTerm{Term: u.Term, Found: union(u.Found, p.Unmatched[i].Found)})
+		}
+	}
+	all.Unmatched = everywhere
+}
+
+// reasonIn is that of the rule which a namespace has already, or "".
+func (all *standingPlan) reasonIn(namespace string) string {
+	if i := slices.IndexFunc(all.Present, func(r apiv1.StandingDrain) bool { return r.Namespace == namespace }); i >= 0 {
+		return all.Present[i].Reason
+	}
+	return ""
+}
+
+// doubts are the signs that the command does something else than its user thinks.
+func (d standingDrain) doubts(plan standingPlan) (doubts []string) {
+	if d.undoing && len(plan.Present) == 0 {
+		return []string{"There is no standing drain with this selector."}
+	} else if d.undoing {
+		return nil
+	}
+	for _, r := range plan.Present {
+		if endsBefore(d.edit.limit, apiv1.Override{OverrideValues: apiv1.OverrideValues{Until: r.Until}}) {
+			doubts = append(doubts, fmt.Sprintf("Namespace %s has the standing drain %s already; it will end earlier, after %s.", r.Namespace, ruleLabels(r), d.edit.limit))
+		}
+	}
+	if plan.Partial {
+		doubts = append(doubts, "You may not read all that the selector covers, so other services may lose their last instance.")
+	}
+	if len(plan.Present) > 0 { // the selector was accepted before, and its instances may have been stopped since
+		return doubts
+	}
+	for _, u := range plan.Unmatched {
+		hint := "check the selector, the namespace and the service"
+		if len(u.Found) > 0 {
+			hint = "the instances have values such as " + strings.Join(u.Found[:min(len(u.Found), cli.MaxNamed)], ", ")
+		}
+		doubts = append(doubts, fmt.Sprintf("No instance matches %s: %s.", u.Term, hint))
+	}
+	// A selector such as "outside our network" matches nothing as long as all is well.
+	positive := slices.ContainsFunc(d.selector.Terms, func(term string) bool { return !strings.Contains(term, "!=") })
+	if plan.Matched == 0 && len(plan.Unmatched) == 0 && positive {
+		doubts = append(doubts, "No instance matches all terms of the selector together.")
+	}
+	return doubts
+}
+
+// confirm asks once, before any change.
+func (d standingDrain) confirm(plan standingPlan) error {
+	warnings, down := d.doubts(plan), 0
+	byConsumers := slices.SortedStableFunc(slices.Values(plan.Services), func(a, b apiv1.ServicePlan) int { return b.Consumers - a.Consumers })
+	for _, p := range byConsumers {
+		if p.Serving == 0 || p.Remaining > 0 {
+			continue
+		}
+		down++
+		if down <= cli.MaxNamed {
+			warnings = append(warnings, downWarning(p.ServiceKey, plan.DrainPlan))
+		}
+	}
+	if down > cli.MaxNamed {
+		warnings = append(warnings, fmt.Sprintf("In all, %d services will have no serving instance; --dry-run lists them.", down))
+	}
+	if len(warnings) == 0 {
+		return nil
+	}
+	for _, warning := range warnings {
+		d.Note("%s", warning)
+	}
+	return d.Confirm("Go on?")
+}
+
+func (d standingDrain) printPlan(plan standingPlan) error {
+	defer d.Note("Nothing was changed.")
+	defer noteIncomplete(d.Session, plan.Incomplete)
+	return d.Print(plan, func(t *output.Text) {
+		if plan.Matched > 0 {
+			renderPlan(t, plan.DrainPlan)
+		}
+		t.Line("%s matches %s of %s now.", d.selector.String(), output.Count(plan.Matched, "instance"), output.Count(len(plan.Services), "service"))
+		for _, doubt := range d.doubts(plan) {
+			t.Line("%s", doubt)
+		}
+	})
+}

@@ -1,0 +1,185 @@
+package native
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+type standingDrains struct{ *API }
+
+func (h standingDrains) endpoints() []rest.Endpoint {
+	read, write := request.Shared, request.UserWrite
+	return rest.Tagged("overrides",
+		rest.JSON(rest.Get("/standing-drains", "listStandingDrains", "List drains by selector, and count the instances that they hold", read), h.list),
+		rest.JSON(rest.Put("/standing-drain", "putStandingDrain", "Keep the present and future instances of a selector out of traffic", write), h.put),
+		rest.JSON(rest.Delete("/standing-drain", "endStandingDrain", "End the standing drain of a selector", write), h.end),
+		rest.JSON(rest.Get("/standing-drain/plan", "planStandingDrain", "Say what a standing drain, or its end, would do", read), h.plan),
+		rest.JSON(rest.Get("/standing-drain/wait", "waitForStandingDrain", "Wait until all consumers have a standing drain, or its end", read), h.wait),
+	)
+}
+
+func (a *API) standingDrains() standing.Rules {
+	if a.Standing == nil {
+		return nil
+	}
+	return a.Standing.StandingDrains()
+}
+
+// selectorFrom parses a request's selector, if the caller has one of the permissions for all that it can cover.
+func (h standingDrains) selectorFrom(c *rest.Call, ref apiv1.SelectorQuery, anyOf ...auth.Action) (*standing.Selector, error) {
+	// The decoder drops an empty parameter, as a script sends it for a variable that is not set. That would widen the drain.
+	given := c.Request.Gin.Request.URL.Query()
+	for _, name := range []string{"namespace", "group", "service"} {
+		if values := given[name]; len(values) > 1 || slices.Contains(values, "") {
+			return nil, registry.Invalid(name, values[0], "must be given once and not be empty, or be left out")
+		}
+	}
+	s, err := standing.Parse(standing.Selector{Namespace: ref.Namespace, Group: ref.Group, Service: ref.Service, Terms: given["select"]})
+	if err != nil {
+		return nil, err
+	}
+	if all := coveredBy(&s); !slices.ContainsFunc(anyOf, func(a auth.Action) bool { return c.May(a, all) }) {
+		return nil, rest.Errorf(apiv1.CodeForbidden, "%s may not change all that this standing drain can cover, %s:%s:naming/%s: "+
+			"narrow it to a group or a service, or ask an administrator", c.Request.Caller.Name, all.Namespace, all.Group, all.Service)
+	}
+	if state, has := h.State.(leveled); !has || h.Standing == nil || state.FeatureLevel() < command.LevelStandingDrains {
+		return nil, registry.ErrUnsupported.Because(fmt.Sprintf("standing drains need feature level %d, which the cluster reaches "+
+			"when every member is up and runs a release after 1.1.0: see rollcall members", command.LevelStandingDrains))
+	}
+	return &s, nil
+}
+
+func coveredBy(s *standing.Selector) auth.Resource {
+	all := auth.Namespace(s.Namespace)
+	all.Group, all.Service = cmp.Or(s.Group, auth.Any), cmp.Or(s.Name(), auth.Any)
+	return all
+}
+
+// covered lists the services of a selector that the caller may read.
+func (h standingDrains) covered(c *rest.Call, s *standing.Selector) []*registry.Service {
+	return h.servicesIn(c, Scope{s.Namespace, s.Group, s.Service})
+}
+
+func describeRule(r *standing.Rule) apiv1.StandingDrain {
+	return apiv1.StandingDrain{
+		DrainSelector: apiv1.DrainSelector{Namespace: r.Namespace, Group: r.Group, Service: r.Service, Select: r.Terms},
+		Name:          r.String(), Terms: apiv1.Terms{Reason: r.Reason, Author: r.Author, Until: apiv1.Time(r.Until)}, Since: apiv1.Time(r.Since),
+	}
+}
+
+// countRule counts what a rule holds of some services.
+func countRule(r *standing.Rule, services []*registry.Service) apiv1.CountedDrain {
+	out := apiv1.CountedDrain{StandingDrain: describeRule(r)}
+	for _, s := range services {
+		if !r.Covers(s.Key) {
+			continue
+		}
+		before := out.Instances
+		for _, in := range s.Instances() {
+			if r.Matches(in) {
+				out.Instances++
+			}
+		}
+		out.Services += min(out.Instances-before, 1)
+	}
+	return out
+}
+
+// list shows a rule to those who may read or change all that it covers, and to those who may read an instance that it holds.
+func (h standingDrains) list(c *rest.Call, q *overrideQuery) (apiv1.Page[apiv1.CountedDrain], error) {
+	var found []apiv1.CountedDrain
+	if grouped := (registry.ServiceKey{Grouped: q.grouped()}); grouped.Grouped != "" {
+		q.Group, q.Service = grouped.Group(), grouped.Grouped
+	}
+	rules, name := h.standingDrains(), registry.ServiceKey{Grouped: q.Service}.FullName()
+	for _, id := range rules.Namespaces() {
+		if !fits(q.Namespace, id) {
+			continue
+		}
+		services := h.servicesIn(c, Scope{id, q.Group, q.Service})
+		for _, r := range rules.In(id) {
+			inScope := (r.Group == "" || fits(q.Group, r.Group)) && (r.Service == "" || fits(name, r.Name()))
+			counted, all := countRule(r, services), coveredBy(&r.Selector)
+			if inScope && (counted.Instances > 0 || c.May(auth.Read, all) || c.May(auth.Write, all)) {
+				found = append(found, counted)
+			}
+		}
+	}
+	key := func(b []byte, d apiv1.CountedDrain) []byte {
+		return rest.AppendKey(rest.AppendKey(b, d.Namespace, d.Group, d.Service), d.Select...)
+	}
+	return rest.Paginate(q.Paging, slices.Values(found), key, func(d apiv1.CountedDrain) apiv1.CountedDrain { return d })
+}
+
+type putStandingDrain struct {
+	apiv1.SelectorQuery
+	Body *apiv1.DrainSpec
+}
+
+func (h standingDrains) put(c *rest.Call, in *putStandingDrain) (out apiv1.StandingDrainResult, err error) {
+	s, err := h.selectorFrom(c, in.SelectorQuery, auth.Write)
+	if err != nil {
+		return out, err
+	}
+	body, origin := valueOr(in.Body, apiv1.DrainSpec{}), c.Request.Origin.Clean()
+	until, badEnd := endOf(apiv1.OverrideSpec{For: body.For, OverrideValues: apiv1.OverrideValues{Until: body.Until}}, h.Now())
+	rule, err := standing.NewRule(standing.Rule{Selector: *s, Reason: cmp.Or(body.Reason, c.Reason()), Author: cmp.Or(origin.User, origin.Addr), Until: until})
+	if err := cmp.Or(badEnd, err); err != nil {
+		return out, err
+	}
+	if out.Result, err = c.Commit(standing.Change{Rule: *rule}); err != nil {
+		return out, err
+	}
+	out.Outcome, out.CountedDrain = apiv1.Drained, countRule(cmp.Or(h.standingDrains().Get(s), rule), h.covered(c, s))
+	return out, nil
+}
+
+func (h standingDrains) end(c *rest.Call, in *apiv1.SelectorQuery) (out apiv1.StandingDrainResult, err error) {
+	s, err := h.selectorFrom(c, *in, auth.Write)
+	if err != nil {
+		return out, err
+	}
+	rule := standing.Rule{Selector: *s}
+	if out.Result, err = c.Commit(standing.Change{Rule: rule, End: true}); err != nil {
+		return out, err
+	}
+	services, rules := h.covered(c, s), h.standingDrains()
+	out.Outcome, out.CountedDrain = apiv1.NotDrained, countRule(&rule, services)
+	if out.Changed {
+		out.Outcome = apiv1.DrainEnded
+	}
+	named := map[*standing.Rule]bool{}
+	for _, svc := range services {
+		for _, in := range svc.Instances() {
+			if in.Enabled || !s.Matches(in) {
+				continue
+			}
+			out.Disabled++
+			for _, other := range rules.Holding(svc.Key, in) {
+				if !named[other] {
+					named[other], out.HeldBy = true, append(out.HeldBy, describeRule(other))
+				}
+			}
+		}
+	}
+	return out, nil
+}
+
+// unlessHeld is the error for the end of an instance's own drain, while a standing drain holds it.
+func (a *API) unlessHeld(key registry.InstanceKey) error {
+	holding := a.standingDrains().Holding(key.Service, a.State.Instance(key))
+	if len(holding) == 0 {
+		return nil
+	}
+	return rest.Errorf(apiv1.CodeConflict, "%s has no drain of its own now, but gets no traffic until the standing drain %s ends",
+		hostPort(key.Address()), holding.Labels())
+}

@@ -1,0 +1,59 @@
+package native
+
+import (
+	"slices"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// maxShares bounds the instances that the plan of a standing drain lists.
+const maxShares = 1000
+
+type standingPlanQuery struct {
+	apiv1.SelectorQuery
+	End bool `query:"end" doc:"Plan the end of the drain."`
+}
+
+// plan is for those who may read or change all that the selector covers. It fails where the change would be refused.
+func (h standingDrains) plan(c *rest.Call, q *standingPlanQuery) (out apiv1.StandingDrainPlan, err error) {
+	s, err := h.selectorFrom(c, q.SelectorQuery, auth.Read, auth.Write)
+	if err != nil {
+		return out, err
+	}
+	rules, services := h.standingDrains(), h.covered(c, s)
+	if err := c.Request.Reserve(serviceBytes * len(services)); err != nil {
+		return out, err
+	}
+	if present := rules.Get(s); present != nil {
+		out.Present = new(describeRule(present))
+	}
+	after := rules.In(s.Namespace).Without(s)
+	if !q.End {
+		if err := rules.Room(s); err != nil {
+			return out, err
+		}
+		after = standing.Rules{{Selector: *s}}
+		for _, t := range s.Unmatched(services) {
+			out.Unmatched = append(out.Unmatched, apiv1.UnmatchedTerm(t))
+		}
+	}
+	out.Services, out.Partial = []apiv1.ServicePlan{}, !c.May(auth.Read, coveredBy(s))
+	room := maxShares
+	for _, svc := range services {
+		if !slices.ContainsFunc(svc.Instances(), s.Matches) {
+			continue
+		}
+		p := planService(svc, s.Matches, func(in *registry.Instance) *registry.Instance {
+			out.Matched++
+			return after.Show(svc.Key, standing.Released(in))
+		})
+		p.Instances = append([]apiv1.InstanceShare{}, p.Instances[:min(len(p.Instances), room)]...)
+		out.Services, room = append(out.Services, p), room-len(p.Instances)
+	}
+	h.countConsumers(c, &out.DrainPlan)
+	return out, nil
+}

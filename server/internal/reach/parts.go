@@ -1,0 +1,54 @@
+package reach
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/observe/waits"
+)
+
+// A wait for many services is cut into parts, because a member's response lists at most maxListed pollers. The parts ask
+// together, so that a silent member delays a look only once.
+const partServices, maxParts = 256, 16
+
+// parts are one call of Await. A part that has succeeded does not look again.
+type parts struct {
+	waits   []*wait
+	results []*waits.Result
+}
+
+// newParts fixes the revision that a request waits for. The node must have caught up.
+func (r *Reach) newParts(request waits.Request) (p parts) {
+	var newest uint64
+	for _, key := range request.Services {
+		newest = max(newest, consumers.ListOf(r.opts.State.Service(key)).Revision)
+	}
+	request.Revision = min(cmp.Or(request.Revision, newest), newest)
+	for services := range slices.Chunk(request.Services, max(partServices, len(request.Services)/maxParts+1)) {
+		request.Services = services
+		p.waits, p.results = append(p.waits, r.newWait(request)), append(p.results, nil)
+	}
+	return p
+}
+
+func (p parts) look(ctx context.Context) (all waits.Result, err error) {
+	var looks errgroup.Group
+	for i, w := range p.waits {
+		if p.results[i] == nil || !p.results[i].Done() {
+			looks.Go(func() error {
+				result, err := w.look(ctx)
+				p.results[i] = &result
+				return err
+			})
+		}
+	}
+	err = looks.Wait()
+	for _, result := range p.results {
+		all.Add(result)
+	}
+	return all, err
+}

@@ -205,7 +205,7 @@ var allowed = map[string][]string{
 	cliTree + "manifest": commandsMay("internal/traffic/standing", "registry", "internal/security/permcheck", "internal/text/input", "internal/text/input/yamldoc"),
 	cliTree + "api":      {"internal/system/sockets", "internal/text/input", "internal/protocol/apiv1"},
 	cliTree + "logstore": commandsMay("raftnode/store"),
-	cliTree + "backups":  commandsMay("internal/security/agefile", "registry", "backup/archive", "fsm/state", "internal/system/atomicfile", "internal/config", cliTree+"backups/outline"),
+	cliTree + "backups":  commandsMay("internal/traffic/standing", "internal/security/agefile", "registry", "backup/archive", "fsm/state", "internal/system/atomicfile", "internal/config", cliTree+"backups/outline"),
 
 	cliTree + "backups/outline": {"internal/traffic/standing", "registry", "fsm/intern", "fsm/snapshot", "fsm/state", "internal/codec", "internal/codec/lineage", "internal/config"},
 

@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"fmt"
 	"net/url"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -21,4 +22,13 @@ func (c *Client) StandingDrains(ctx context.Context, scope apiv1.ServiceKey) ([]
 		return []apiv1.CountedDrain{}, nil
 	}
 	return all, err
+}
+
+// DoStanding is Do for a route about one standing drain. Only a node without those routes responds with 404.
+func (c *Client) DoStanding(ctx context.Context, r Request, response any) error {
+	err := c.Do(ctx, r, response)
+	if IsNotFound(err) {
+		return fmt.Errorf("%s runs 1.1.0 or earlier, which has no standing drains: upgrade all members", c.Host())
+	}
+	return err
 }

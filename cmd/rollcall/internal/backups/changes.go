@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -55,6 +56,13 @@ func listChanges(c outline.Changes) string {
 		instances("disable", "persistent instance", c.Disabled)
 		instances("end", "the drain of the instance", c.EndedDrains)
 		instances("bring back", "the drain of the instance", c.RevivedDrains)
+		rules := func(verb string, all standing.Rules) {
+			for _, r := range all {
+				t.Row(verb, "the standing drain "+r.Namespace+"/"+r.Label())
+			}
+		}
+		rules("end", c.Standing.Ended)
+		rules("set", c.Standing.Set)
 		for _, what := range c.Others {
 			t.Row("restore", what)
 		}
@@ -65,6 +73,7 @@ func listChanges(c outline.Changes) string {
 			}
 			t.Row("not restore", what)
 		}
+		rules("not restore", c.Standing.Skipped)
 		configs("not restore", c.SkippedMappings)
 	}))
 }

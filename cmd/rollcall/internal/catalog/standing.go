@@ -101,15 +101,6 @@ func (d standingDrain) namespaces(ctx context.Context) (ids []string, err error)
 	return slices.Compact(slices.Sorted(slices.Values(append(ids, existing...)))), err
 }
 
-// do sends a request about a standing drain. Those routes know no 404 of their own.
-func (d standingDrain) do(ctx context.Context, r api.Request, response any) error {
-	err := d.API.Do(ctx, r, response)
-	if api.IsNotFound(err) {
-		return cli.Exitf(cli.ExitFailure, "%s runs 1.1.0 or earlier, which has no standing drains: upgrade all members", d.API.Host())
-	}
-	return err
-}
-
 func (d standingDrain) send(ctx context.Context, namespace, oldReason string) (out standingResult) {
 	out.DrainSelector, out.Name = d.in(namespace), d.selector.String()
 	r := api.Request{Method: http.MethodDelete, Path: api.Path("standing-drain"), Query: api.SelectorQuery(out.DrainSelector)}
@@ -117,7 +108,7 @@ func (d standingDrain) send(ctx context.Context, namespace, oldReason string) (o
 	if !d.undoing {
 		r.Method, r.Body = http.MethodPut, apiv1.DrainSpec{For: apiv1.Duration(d.edit.limit)}
 	}
-	out.err = d.do(ctx, r, &out.StandingDrainResult)
+	out.err = d.API.DoStanding(ctx, r, &out.StandingDrainResult)
 	if out.err != nil {
 		out.Error = out.err.Error()
 	}

@@ -26,7 +26,7 @@ type standingPlan struct {
 func (d standingDrain) plan(ctx context.Context, namespaces []string) (all standingPlan, err error) {
 	plans := make([]apiv1.StandingDrainPlan, len(namespaces))
 	err = api.Each(ctx, namespaces, func(ctx context.Context, i int, namespace string) error {
-		return d.do(ctx, api.Request{Path: api.Path("standing-drain", "plan"), Query: d.readQuery(namespace)}, &plans[i])
+		return d.API.DoStanding(ctx, api.Request{Path: api.Path("standing-drain", "plan"), Query: d.readQuery(namespace)}, &plans[i])
 	})
 	all.Services, all.Unmatched = []apiv1.ServicePlan{}, plans[0].Unmatched
 	for _, p := range plans {
@@ -82,7 +82,7 @@ func (d standingDrain) doubts(plan standingPlan) (doubts []string) {
 		if len(u.Found) > 0 {
 			hint = "the instances have values such as " + strings.Join(u.Found[:min(len(u.Found), cli.MaxNamed)], ", ")
 		}
-		doubts = append(doubts, fmt.Sprintf("No instance matches %s: %s.", u.Term, hint))
+		doubts = append(doubts, fmt.Sprintf("No instance matches %q: %s.", u.Term, hint))
 	}
 	// A selector such as "outside our network" matches nothing as long as all is well.
 	positive := slices.ContainsFunc(d.selector.Terms, func(term string) bool { return !strings.Contains(term, "!=") })

@@ -39,8 +39,8 @@ func newExport() *cobra.Command {
 		Use:     "export",
 		GroupID: cli.GroupInspect,
 		Short:   "Print what operators have configured, as YAML for apply",
-		Long: `Print namespaces, quotas, service settings, persistent instances, overrides, users and permissions.
-Passwords and ephemeral instances are left out: for a full copy, use rollcall backup.`,
+		Long: `Print namespaces, quotas, service settings, persistent instances, overrides, standing drains, users and
+permissions. Passwords and ephemeral instances are left out: for a full copy, use rollcall backup.`,
 		Example: "  rollcall export > registry.yaml\n  rollcall export -n prod | rollcall diff -f - --context staging",
 	}
 	scope := addScope(cmd)
@@ -122,7 +122,8 @@ func planned(cmd *cobra.Command, run func(context.Context, *cli.Session, []chang
 			return fmt.Errorf("%s has quotas, which this version of the server lacks: upgrade it, or remove the section", *file)
 		}
 		want.resolveImplicit(l)
-		refusal := errors.Join(want.checkNewAddresses(l), want.checkNewNames(l), want.identifyPeople(l, signIn), want.checkPermissions(l, s.Note))
+		refusal := errors.Join(want.checkNewAddresses(l), want.checkNewNames(l), want.identifyPeople(l, signIn), want.checkPermissions(l, s.Note),
+			want.checkRoomForDrains(l))
 		if refusal == nil {
 			refusal, err = want.checkNewPeople(ctx, s.API)
 		}
@@ -153,10 +154,11 @@ func load(ctx context.Context, s *cli.Session, file, scope string) (m manifest, 
 		return m, err
 	}
 	err = m.normalize(scope)
+	m.skipEndedStandingDrains(s)
 	m.Overrides = slices.DeleteFunc(m.Overrides, func(o override) bool {
 		expired := !o.Until.IsZero() && o.Until.Before(time.Now())
 		if expired {
-			m.lines["overrides"] = nil // the entries behind it move
+			m.lines.forget("overrides")
 			s.Note("Skipping the override of %s: it ended at %s.", instanceName(o.InstanceKey), output.Cell(o.Until))
 		}
 		return expired
@@ -194,11 +196,20 @@ who sign in through LDAP or OpenID Connect.`,
 	dryRun := cmd.Flags().Bool("dry-run", false, "show the changes without making them")
 	return planned(cmd, func(ctx context.Context, s *cli.Session, changes []change) error {
 		total := output.Count(len(changes), "change")
+		empties, err := planStandingDrains(ctx, s, changes)
+		if err != nil {
+			return err
+		}
 		if *dryRun {
 			return result{Changes: changes}.print(s, "Would apply "+total+" (dry run).")
 		}
 		if err := checkQuotaPermission(ctx, s.API, changes); err != nil {
 			return err
+		}
+		if empties {
+			if err := s.Confirm("Go on?"); err != nil {
+				return err
+			}
 		}
 		if err := confirmDeletions(s, changes); err != nil {
 			return err

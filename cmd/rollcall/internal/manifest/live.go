@@ -47,6 +47,9 @@ func readLive(ctx context.Context, c *api.Client, scope string) (*live, error) {
 	if err := l.readInstances(ctx, c, scope); err != nil {
 		return nil, err
 	}
+	if err := l.readStandingDrains(ctx, c, scope); err != nil {
+		return nil, err
+	}
 	l.Overrides, err = api.List[override](ctx, c, api.Path("overrides"), api.Query("namespace", scope))
 	return l, err
 }

@@ -25,6 +25,8 @@ type manifest struct {
 	Users       []user       `json:"users,omitzero"`
 	Permissions []permission `json:"permissions,omitzero"`
 
+	StandingDrains []standingDrain `json:"standingDrains,omitzero"`
+
 	lines entryLines
 }
 
@@ -126,8 +128,11 @@ type entryLines map[string][]int
 
 // place names an entry, with its line if that is known.
 func (l entryLines) place(section string, i int) string {
-	if i < len(l[section]) {
-		return fmt.Sprintf("line %d: %s[%d]", l[section][i], section, i)
+	if lines := l[strings.ToLower(section)]; i < len(lines) {
+		return fmt.Sprintf("line %d: %s[%d]", lines[i], section, i)
 	}
 	return fmt.Sprintf("%s[%d]", section, i)
 }
+
+// forget is for a section that loses an entry, since those behind it move.
+func (l entryLines) forget(section string) { delete(l, strings.ToLower(section)) }

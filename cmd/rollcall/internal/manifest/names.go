@@ -31,6 +31,7 @@ func (m *manifest) eachName(visit func(kind, name string) error) error {
 		each(m.lines, "services", m.Services, "", func(s *service, _ string) error { return visit("namespace", s.Namespace) }),
 		each(m.lines, "instances", m.Instances, "", func(in *instance, _ string) error { return visit("namespace", in.Namespace) }),
 		each(m.lines, "overrides", m.Overrides, "", func(o *override, _ string) error { return visit("namespace", o.Namespace) }),
+		each(m.lines, sectionStandingDrains, m.StandingDrains, "", func(d *standingDrain, _ string) error { return visit("namespace", d.Namespace) }),
 		each(m.lines, "permissions", m.Permissions, "", func(p *permission, _ string) error { return visit("role", p.Role) }),
 		each(m.lines, "users", m.Users, "", func(u *user, _ string) error {
 			err := visit("user", u.Name)

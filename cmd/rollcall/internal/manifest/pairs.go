@@ -119,7 +119,7 @@ func (m *merger) pair(r, old resource, found bool) Pair {
 		if in.Healthy != m.healthy[r.name] {
 			p.OtherHealth = &in.Healthy
 		}
-		if in.Registered != nil {
+		if in.Registered != nil && (in.Override != nil || len(in.Edited) > 0) { // an import never ends a standing drain
 			shown := apiv1.InstanceSpec{Weight: &in.Weight, Enabled: &in.Enabled, App: in.App, Metadata: in.Metadata}
 			o := newResource("override", r.name, api.ExactInstanceQuery(in.InstanceKey), nil)
 			if len(in.Edited) > 0 {

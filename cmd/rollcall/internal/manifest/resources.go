@@ -70,6 +70,9 @@ func (m *manifest) resources(l *live) iter.Seq[resource] {
 		for _, s := range m.Services {
 			add(s.resources()...)
 		}
+		for _, d := range m.StandingDrains {
+			add(d.resource())
+		}
 		for _, o := range m.Overrides {
 			add(o.resource())
 		}

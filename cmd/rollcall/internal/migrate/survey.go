@@ -58,6 +58,12 @@ func (m *migration) survey(ctx context.Context, from inventory) (*survey, error)
 	if err != nil {
 		return nil, err
 	}
+	for _, svc := range from.Services {
+		if svc.Selector != "" {
+			m.Note("%s/%s@@%s has the label selector %q. rollcall stores it but does not apply it, so every consumer gets all instances.",
+				svc.Namespace, svc.Group, svc.Service, svc.Selector)
+		}
+	}
 	s := &survey{inventory: from}
 	if s.record, err = m.readRecord(ctx, "services"); err != nil {
 		return nil, err

@@ -26,6 +26,7 @@ type Changes struct {
 	Removed, Enabled, Disabled []registry.InstanceKey
 	// EndedDrains and RevivedDrains are filled in for an exact restore only.
 	EndedDrains, RevivedDrains []registry.InstanceKey
+	Standing                   StandingDrains
 	// Others names each further part of the state that differs.
 	Others []string
 
@@ -50,11 +51,13 @@ func (c *Changes) ReplacesDrains() bool { return len(c.EndedDrains)+len(c.Revive
 
 // None reports whether the cluster has all that the restore would give it.
 func (c *Changes) None() bool {
-	return len(c.Changed)+len(c.Deleted)+len(c.Created)+len(c.Removed)+len(c.Others) == 0
+	return len(c.Changed)+len(c.Deleted)+len(c.Created)+len(c.Removed)+len(c.Others)+len(c.Standing.Ended)+len(c.Standing.Set) == 0
 }
 
 // Skips reports whether the backup has something that the restore would leave out and an operator may want.
-func (c *Changes) Skips() bool { return len(c.SkippedOverrides)+len(c.SkippedMappings) > 0 }
+func (c *Changes) Skips() bool {
+	return len(c.SkippedOverrides)+len(c.SkippedMappings)+len(c.Standing.Skipped) > 0
+}
 
 type comparison struct {
 	Restore
@@ -82,6 +85,7 @@ func Compare(live, backup *Outline, r Restore) Changes {
 	c.other("persistent instances", c.persistent())
 	c.other("ephemeral instances", c.neverAdded())
 	c.other("overrides", c.overrides())
+	c.standingDrains()
 	if r.Exact {
 		c.replacedDrains()
 	}

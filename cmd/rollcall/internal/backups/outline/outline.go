@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -42,6 +43,8 @@ type Outline struct {
 	// contents are the formal and gray contents of each key, by gray name; mappings are formal texts.
 	contents map[config.Key]map[string]checksum
 	mappings map[config.Key]string
+
+	standing standing.Rules
 
 	texts intern.Table
 }
@@ -136,6 +139,9 @@ func (o *Outline) add(r *codec.Record, text string) {
 		o.edits[o.texts.InstanceKey(r.Edit.Key)] = overlayOf(text, r.Edit.Until, r.Edit.Enabled)
 	case codec.RecordOverride:
 		o.overrides[o.texts.InstanceKey(r.Override.Key)] = overlayOf(text, r.Override.Until, r.Override.Enabled)
+	case codec.RecordStandingDrain:
+		rule, _ := standing.NewRule(*r.Standing) // a node refuses a backup with an invalid one
+		o.standing = append(o.standing, rule)
 	case codec.RecordConfigVersion:
 		o.addVersion(r.Config.Key.Clone(), &r.Config.Version)
 	}

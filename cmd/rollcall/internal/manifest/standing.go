@@ -1,0 +1,104 @@
+package manifest
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
+)
+
+const kindStandingDrain, sectionStandingDrains = "standing-drain", "standingDrains"
+
+type standingDrain struct {
+	apiv1.DrainSelector
+	Reason string    `json:"reason,omitempty"`
+	Until  time.Time `json:"until,omitzero"`
+}
+
+func (d *standingDrain) rule() *standing.Rule {
+	return &standing.Rule{Selector: standing.Selector{Namespace: d.Namespace, Group: d.Group, Service: d.Service, Terms: d.Select}, Reason: d.Reason}
+}
+
+func (d *standingDrain) normalize(scope string) error {
+	d.Namespace, d.Until = cmp.Or(d.Namespace, scope), d.Until.UTC().Truncate(time.Millisecond)
+	r, err := standing.NewRule(*d.rule())
+	if err != nil {
+		return err
+	}
+	d.DrainSelector = apiv1.DrainSelector{Namespace: r.Namespace, Group: r.Group, Service: r.Service, Select: r.Terms}
+	return inScope(d.Namespace, scope)
+}
+
+func (d *standingDrain) resource() resource {
+	return newResource(kindStandingDrain, d.Namespace+"/"+d.rule().String(), api.SelectorQuery(d.DrainSelector), apiv1.DrainSpec{Reason: d.Reason, Until: d.Until})
+}
+
+// readStandingDrains leaves the section nil if there are none. Earlier releases can then read the export, and pruning with
+// it does not end the drain that somebody sets in an emergency.
+func (l *live) readStandingDrains(ctx context.Context, c *api.Client, scope string) error {
+	all, err := c.StandingDrains(ctx, apiv1.ServiceKey{Namespace: scope})
+	for _, d := range all {
+		l.StandingDrains = append(l.StandingDrains, standingDrain{d.DrainSelector, d.Reason, d.Until})
+	}
+	return err
+}
+
+func (m *manifest) skipEndedStandingDrains(s *cli.Session) {
+	m.StandingDrains = slices.DeleteFunc(m.StandingDrains, func(d standingDrain) bool {
+		ended := !d.Until.IsZero() && d.Until.Before(time.Now())
+		if ended {
+			m.lines.forget(sectionStandingDrains)
+			s.Note("Skipping the standing drain %s: it ended at %s.", d.resource().name, output.Cell(d.Until))
+		}
+		return ended
+	})
+}
+
+// checkRoomForDrains counts the present rules too: apply sets the new ones before it prunes, so that no instance
+// serves in between.
+func (m *manifest) checkRoomForDrains(l *live) error {
+	var rules standing.Rules
+	for _, d := range slices.Concat(l.StandingDrains, m.StandingDrains) {
+		r := d.rule()
+		if err := rules.Room(&r.Selector); err != nil {
+			return fmt.Errorf("no room for the standing drain %s: %w", r, err)
+		}
+		rules = rules.Without(&r.Selector).With(r)
+	}
+	return nil
+}
+
+// planStandingDrains fails before any change if the cluster cannot take a new rule. It notes terms that may be mistyped and the
+// services that one rule alone would empty, and reports whether there is such a service.
+func planStandingDrains(ctx context.Context, s *cli.Session, changes []change) (empties bool, err error) {
+	for _, c := range changes {
+		if c.Kind != kindStandingDrain || c.Action != create {
+			continue
+		}
+		var plan apiv1.StandingDrainPlan
+		if err := s.API.DoStanding(ctx, api.Request{Path: api.Path(kindStandingDrain, "plan"), Query: c.request.Query}, &plan); err != nil {
+			return false, fmt.Errorf("nothing was applied, because of the standing drain %s: %w", c.Name, err)
+		}
+		for _, u := range plan.Unmatched {
+			s.Note("Standing drain %s: no instance matches %q now.", c.Name, u.Term)
+		}
+		var down []string
+		for _, p := range plan.Services {
+			if p.Serving > 0 && p.Remaining == 0 {
+				down = append(down, serviceName(p.ServiceKey))
+			}
+		}
+		if len(down) > 0 {
+			empties = true
+			s.Note("Standing drain %s leaves no serving instance in %s.", c.Name, cli.SomeOf(down, len(down), ", "))
+		}
+	}
+	return empties, nil
+}

@@ -186,7 +186,7 @@ func (q *requests) nacosConfigs(method, path string, a twogroups.Aim) (all []req
 // native sends the parameters that the OpenAPI document lists, since /api/v1 refuses others.
 func (q *requests) native(route gin.RouteInfo, a twogroups.Aim) (all []request) {
 	op := q.document.Paths.Value(route.Path).GetOperation(route.Method)
-	stock := map[string]string{"namespace": "public", "group": a.Group, "service": a.Service, "dataId": a.DataID, "wait": "0s"}
+	stock := map[string]string{"namespace": "public", "group": a.Group, "service": a.Service, "dataId": a.DataID, "wait": "0s", "select": "all"}
 	if a.DataID != "" {
 		stock["ip"], stock["port"] = "127.0.0.1", fmt.Sprint(q.world.Port)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -12,6 +13,7 @@ import (
 type State struct {
 	services []*registry.Service
 	configs  []*config.Config
+	rules    standing.Rules
 	settings []any
 }
 
@@ -29,12 +31,19 @@ func (w *World) Protected(from string) (s State) {
 			s.configs = append(s.configs, c)
 		}
 	}
+	for _, rule := range state.Inspector().StandingDrains() {
+		if from != Writer || rule.Group != Mine {
+			s.rules = append(s.rules, rule)
+		}
+	}
 	s.settings = []any{state.Accounts(), state.Switches(), state.Namespaces(), state.Quotas()}
 	return s
 }
 
-// SameServices reports whether no service, instance or override differs.
-func (s State) SameServices(o State) bool { return slices.Equal(s.services, o.services) }
+// SameServices reports whether no service, instance, override or standing drain differs.
+func (s State) SameServices(o State) bool {
+	return slices.Equal(s.services, o.services) && slices.Equal(s.rules, o.rules)
+}
 
 // Same reports whether nothing differs.
 func (s State) Same(o State) bool {

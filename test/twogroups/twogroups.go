@@ -13,6 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -117,6 +118,10 @@ func (w *World) RenewServices() {
 	full := "?group=THEIRS&service=" + w.Full.Service
 	instance := fmt.Sprintf("%s&ip=127.0.0.1&port=%d", full, w.Port)
 	w.put("/service?group=THEIRS&service="+w.Hollow.Service, "{"+metadata+"}")
+	for _, old := range w.Node.State().Inspector().StandingDrains() {
+		w.commit(standing.Change{Rule: *old, End: true})
+	}
+	w.put("/standing-drain?select=all&group=THEIRS&service="+w.Hollow.Service, `{"reason":"`+Secret+`"}`)
 	w.put("/service"+full, "{"+metadata+"}")
 	w.put("/service/minimum"+full, `{"minInstances":2}`)
 	w.put("/service/cluster"+full, `{"checker":{"type":"NONE"},`+metadata+"}")

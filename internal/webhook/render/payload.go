@@ -105,7 +105,7 @@ func (s Source) message(id string, p payload) Message {
 // link is the console's page for an event.
 func (s Source) link(e *outbox.Event) string {
 	if e.Selector != "" {
-		return s.page("drains?" + url.Values{"namespace": {e.Namespace}}.Encode())
+		return s.page("overrides?" + url.Values{"namespace": {e.Namespace}}.Encode())
 	}
 	query := url.Values{"namespace": {e.Namespace}, "group": {e.Group}}
 	switch e.Kind {

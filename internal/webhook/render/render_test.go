@@ -42,6 +42,13 @@ func TestEvent_HasTheDocumentedForm(t *testing.T) {
 		`{"type":"webhook.skipped","timestamp":"2027-01-15T12:00:00.000Z","cluster":"c1","data":{"count":3,"total":5}}`)
 }
 
+func TestEvent_OfAStandingDrainHasItsOwnType(t *testing.T) {
+	e := &outbox.Event{Stamp: noon, Kind: outbox.InstanceDrained, Namespace: "prod", Selector: "cluster=a,metadata.v=2"}
+	wantBody(t, source.Event(e), `{"type":"standing_drain.set","timestamp":"2027-01-15T12:00:00.000Z","cluster":"c1","data":{"namespace":"prod",`+
+		`"select":["cluster=a","metadata.v=2"],"link":"https://rc.example.com/ui/overrides?namespace=prod"}}`)
+	wantBody(t, Message{Body: sentence(e)}, "The standing drain cluster=a,metadata.v=2 of prod was set")
+}
+
 func TestChat_ListsFewEvents(t *testing.T) {
 	drain, up := service(outbox.InstanceDrained, "orders"), service(outbox.ServiceUp, "orders")
 	drain.Instance, drain.Until, drain.User = registry.Address{IP: "::1", Port: 80}, noon.Time+60_000, "bob"

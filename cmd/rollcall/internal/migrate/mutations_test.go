@@ -155,3 +155,14 @@ func TestSwitchOff_NamesEveryChangeOfWhatWasCopied(t *testing.T) {
 		}
 	})
 }
+
+func TestImport_WarnsOfALabelSelector(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours := startPair(t)
+		theirs.send(0, fixture...)
+		theirs.send(0, "PUT "+aService+`&protectThreshold=0.2&selector={"type":"label","expression":"CONSUMER.label.a=PROVIDER.label.a"}`)
+		if r := ours.shell(t).Exec("import " + theirs.idleSource()); r.Code != cli.ExitOK || strings.Count(r.Stderr, "has the label selector") != 1 {
+			t.Errorf("%+v", r)
+		}
+	})
+}

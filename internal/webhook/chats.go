@@ -40,7 +40,7 @@ func judgeLoosely(body []byte) *Failure {
 func fillTeams(r *request, m render.Message, _ []string, _ time.Time) {
 	var blocks []object
 	for line := range strings.SplitSeq(m.Body, "\n") {
-		run := object{"type": "TextRun", "text": strings.ReplaceAll(line, "{{", "{ {")} // which would begin a function
+		run := object{"type": "TextRun", "text": separateBraces(line)}
 		if render.IsLink(line) {
 			run["selectAction"], run["color"] = object{"type": "Action.OpenUrl", "url": line}, "accent"
 		}
@@ -48,6 +48,11 @@ func fillTeams(r *request, m render.Message, _ []string, _ time.Time) {
 	}
 	card := object{"type": "AdaptiveCard", "version": "1.2", "body": blocks}
 	r.setJSON(object{"type": "message", "attachments": []object{{"contentType": "application/vnd.microsoft.card.adaptive", "content": card}}})
+}
+
+// separateBraces leaves no {{, which would begin a function. One pass leaves a pair in {{{, since matches do not overlap.
+func separateBraces(text string) string {
+	return strings.ReplaceAll(strings.ReplaceAll(text, "{{", "{ {"), "{{", "{ {")
 }
 
 // fillDingTalk signs the time and the secret with the secret, in the query.

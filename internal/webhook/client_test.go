@@ -85,8 +85,8 @@ func TestChats_GetTheirRequests(t *testing.T) {
 
 func TestTeams_GetsACardWhoseLinesAreText(t *testing.T) {
 	var r request
-	fillTeams(&r, render.Message{Body: "**a** {{DATE(x)}}\nhttps://rc.example.com/ui/"}, nil, time.Time{})
-	want := `{"attachments":[{"content":{"body":[{"inlines":[{"text":"**a** { {DATE(x)}}","type":"TextRun"}],"type":"RichTextBlock"},` +
+	fillTeams(&r, render.Message{Body: "**a** {{DATE(x)}} {{{DATE(x)}} {{{{\nhttps://rc.example.com/ui/"}, nil, time.Time{})
+	want := `{"attachments":[{"content":{"body":[{"inlines":[{"text":"**a** { {DATE(x)}} { { {DATE(x)}} { { { {","type":"TextRun"}],"type":"RichTextBlock"},` +
 		`{"inlines":[{"color":"accent","selectAction":{"type":"Action.OpenUrl","url":"https://rc.example.com/ui/"},"text":"https://rc.example.com/ui/",` +
 		`"type":"TextRun"}],"type":"RichTextBlock"}],"type":"AdaptiveCard","version":"1.2"},"contentType":"application/vnd.microsoft.card.adaptive"}],"type":"message"}`
 	if string(r.body) != want {

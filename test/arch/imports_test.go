@@ -175,7 +175,7 @@ var allowed = map[string][]string{
 	"internal/webhook/dispatch": {"registry", "internal/protocol/apiv1", "internal/system/clock", "internal/webhook/outbox", "internal/webhook", "internal/webhook/render"},
 
 	"internal/text/printable":       {},
-	"internal/config/secrets":       {"internal/protocol/jsonscan", "internal/protocol/jsonwrite"},
+	"internal/config/secrets":       {"internal/protocol/jsonscan"},
 	"internal/security/wildcard":    {},
 	"internal/security/permcheck":   {"registry", "internal/protocol/apiv1", "internal/config", "internal/text/input", "internal/security/wildcard"},
 	"internal/config":               {"internal/security/wildcard", "registry"},

@@ -1,23 +1,39 @@
 package secrets
 
 import (
+	"cmp"
 	"regexp"
+	"strconv"
 	"strings"
+	"unicode"
+	"unicode/utf16"
+	"unicode/utf8"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
-	"github.com/rollcall-io/rollcall/internal/protocol/jsonwrite"
 )
 
-// MaskJSON masks the specification of an MCP server or an agent. Unlike MaskLines it leaves valid JSON, and
-// keeps descriptions and schemas readable. A text that is not JSON is masked as a whole.
-func MaskJSON(text string) (result string, found bool) {
-	v, rest, ok := jsonscan.ReadValue(text)
-	if !ok || jsonscan.SkipSpace(rest) != "" {
-		return `"` + Mask + `"`, true
+// padding may surround a document.
+const padding = "\ufeff \t\r\n"
+
+func document(text string) (jsonscan.Value, bool) {
+	v, rest, ok := jsonscan.ReadValue(strings.Trim(text, padding))
+	return v, ok && rest == ""
+}
+
+var lineContent = regexp.MustCompile(`\S[^\r\n]*`)
+
+// inJSON finds the secrets of a specification, and keeps descriptions and schemas readable. In a text that is not JSON
+// nothing says which values are variables or headers, so each line is a secret.
+func inJSON(text string) []span {
+	m := masker{text: text}
+	if v, ok := document(text); ok {
+		m.value(v, "", ordinary)
+		return m.spans
 	}
-	m := masker{out: make([]byte, 0, len(text))}
-	m.value(v, "", ordinary)
-	return string(m.out), m.found
+	for _, line := range lineContent.FindAllStringIndex(text, -1) {
+		m.spans = append(m.spans, span{line[0], line[1]})
+	}
+	return m.spans
 }
 
 // place is what the surroundings say of a value.
@@ -35,27 +51,33 @@ const (
 
 var (
 	proseKey     = regexp.MustCompile(`^(?:name|title|description)$`)
-	valueKey     = regexp.MustCompile(`^(?:value|default|const|enum|examples?)$`)
+	valueKey     = regexp.MustCompile(`^(?:value|default(?:Value|_value)?|choices|const|enum|examples?)$`)
 	variablesKey = regexp.MustCompile(`(?i)headers$|^env(?:ironment(?:_?variables)?)?$`)
 	// namesKey holds objects under the names of parameters, tools and the like.
-	namesKey = regexp.MustCompile(`^(?:properties|\$defs|definitions|toolsMeta|securitySchemes|mcpServers)$`)
-
-	flagAlone    = regexp.MustCompile(`^--?[\w.-]+$`)
-	variableFlag = regexp.MustCompile(`^(?:-e|--env|-H|--header)$`)
-	// userAlone is a URL whose user has no password, and so is usually a token.
-	userAlone     = regexp.MustCompile(`://([^\s/:@]+)@`)
-	flagWithValue = regexp.MustCompile(`(?:^|\s)(--?[\w.-]+)\s+([^\s-]\S*)`)
+	namesKey = regexp.MustCompile(`^(?:properties|\$defs|definitions|toolsMeta|securitySchemes|mcpServers|variables)$`)
 )
 
 // maxScanned bounds the memory that looking into one string takes. A longer one is masked as a whole.
 const maxScanned = 64 << 10
 
+// masker visits the names and values of a text in their order.
 type masker struct {
-	out   []byte
-	found bool
+	text string
+	// done is the end of the last name or scalar. Only punctuation lies between it and the next.
+	done  int
+	spans []span
 }
 
-// value appends the member called key, or an element of it.
+// pass moves over the next name or scalar, and returns its start.
+func (m *masker) pass() (start int) {
+	rest := strings.TrimLeft(m.text[m.done:], padding+"{}[],:")
+	v, _, _ := jsonscan.ReadValue(rest)
+	start = len(m.text) - len(rest)
+	m.done = start + len(v.Raw)
+	return start
+}
+
+// value visits the member called key, or an element of it.
 func (m *masker) value(v jsonscan.Value, key string, at place) {
 	switch v.Raw[0] {
 	case '{':
@@ -63,45 +85,48 @@ func (m *masker) value(v jsonscan.Value, key string, at place) {
 	case '[':
 		m.array(v.Raw, key, at)
 	case 't', 'f', 'n':
-		m.out = append(m.out, v.Raw...)
+		m.pass()
 	default:
 		text, _ := v.Scalar()
-		if shown := maskScalar(text, key, at); shown != text {
-			m.out, m.found = jsonwrite.String(m.out, shown), true
-		} else {
-			m.out = append(m.out, v.Raw...)
+		l := literal{text: m.text, at: m.pass()}
+		if v.Raw[0] == '"' {
+			l.at++
+		}
+		for _, s := range inScalar(text, key, at) {
+			m.spans = append(m.spans, span{l.seek(s.from), l.seek(s.to)})
 		}
 	}
 }
 
+// array reads its elements as arguments: strings, or the objects of a server.json.
 func (m *masker) array(raw, key string, at place) {
-	m.out = append(m.out, '[')
-	start, afterFlag := len(m.out), false
+	afterFlag, afterHeaderFlag := false, false
 	jsonscan.ReadArray(raw, func(v jsonscan.Value) bool {
-		m.separate(start)
-		text, _ := v.Scalar()
-		isFlag := flagAlone.MatchString(text)
+		word, isObject := "", v.Raw[0] == '{'
+		if isObject {
+			word = readInput(v.Raw).lastWord
+		} else {
+			word, _ = v.Scalar()
+		}
+		isValue := afterFlag && !strings.HasPrefix(word, "--")
 		switch {
-		case afterFlag && !strings.HasPrefix(text, "--"):
-			m.value(v, key, secret)
-		case at == variables && v.Raw[0] == '{':
+		case isObject && at != secret && (isValue || at == variables):
 			m.value(v, key, described)
+		case isValue:
+			m.value(v, key, secret)
 		default:
 			m.value(v, key, at)
 		}
-		afterFlag = isFlag && IsKey(text) || variableFlag.MatchString(text)
+		isHeaderName := afterHeaderFlag && isValue && !strings.ContainsAny(word, ":=") // as in --headers NAME VALUE
+		afterFlag, afterHeaderFlag = takesSecret(word) || isHeaderName, headerFlag.MatchString(word)
 		return true
 	})
-	m.out = append(m.out, ']')
 }
 
 func (m *masker) object(raw, key string, at place) {
-	isPair, secretPair := pair(raw)
-	m.out = append(m.out, '{')
-	start := len(m.out)
+	in := readInput(raw)
 	jsonscan.ReadObject(raw, func(name string, v jsonscan.Value) bool {
-		m.separate(start)
-		m.out = append(jsonwrite.String(m.out, name), ':')
+		m.pass()
 		inner, declares := at, v.Raw[0] == '{' && namesKey.MatchString(key)
 		switch {
 		case at == secret, at == variables:
@@ -110,65 +135,91 @@ func (m *masker) object(raw, key string, at place) {
 			if IsKey(name) || variablesKey.MatchString(name) {
 				inner = described
 			}
-		case name == "key" && isPair:
-		case IsKey(name), (at == described || secretPair) && valueKey.MatchString(name):
+		case name == "key" && in.hasValue:
+		case IsKey(name), (at == described || in.secret) && valueKey.MatchString(name):
 			inner = secret
+		case name == "variables" && (in.secret || len(inScalar(in.lastWord, "", ordinary)) > 0): // they fill in a secret
+			inner = described
 		case variablesKey.MatchString(name):
 			inner = variables
 		}
 		m.value(v, name, inner)
 		return true
 	})
-	m.out = append(m.out, '}')
 }
 
-func (m *masker) separate(start int) {
-	if len(m.out) > start {
-		m.out = append(m.out, ',')
-	}
+// input is what an object says if it is an argument, a header or a variable.
+type input struct {
+	hasValue, secret bool
+	// lastWord is its value, or without one its name.
+	lastWord string
 }
 
-// pair reports whether an object has a member "value", and whether it says that this is a secret.
-func pair(raw string) (isPair, isSecret bool) {
+func readInput(raw string) (in input) {
+	var label, value, usual string
 	jsonscan.ReadObject(raw, func(name string, v jsonscan.Value) bool {
 		switch name {
 		case "value":
-			isPair = true
+			in.hasValue = true
+			value, _ = v.Scalar()
+		case "default":
+			usual, _ = v.Scalar()
 		case "name", "key", "valueHint", "value_hint":
-			label, _ := v.Scalar()
-			isSecret = isSecret || IsKey(label)
+			label, _ = v.Scalar()
+			bare := strings.Trim(label, "-= ")
+			in.secret = in.secret || IsKey(label) || variableFlag.MatchString("-"+bare) || variableFlag.MatchString("--"+bare)
 		case "isSecret", "is_secret":
-			isSecret = isSecret || v.Raw == "true"
+			in.secret = in.secret || v.Raw == "true"
 		}
 		return true
 	})
-	return isPair, isSecret
+	in.lastWord = cmp.Or(value, usual, label)
+	return in
 }
 
-// maskScalar also looks into addresses, templates and command lines.
-func maskScalar(text, key string, at place) string {
+// inScalar finds the secrets of a decoded string or a number, in order.
+func inScalar(text, key string, at place) []span {
 	switch {
 	case at == secret, at == variables:
 		if harmless.MatchString(text) {
-			return text
+			return nil
 		}
-		return Mask
-	case proseKey.MatchString(key):
-		return text
-	case len(text) > maxScanned:
-		return Mask
+	case proseKey.MatchString(key) && (key != "name" || !strings.HasPrefix(text, "-")):
+		return nil
+	case len(text) <= maxScanned:
+		return inArgument(text)
 	}
-	var spans []span
-	for _, m := range userAlone.FindAllStringSubmatchIndex(text, -1) {
-		spans = append(spans, span{m[2], m[3]})
+	return []span{{0, len(text)}}
+}
+
+// literal translates ascending offsets in a decoded string into offsets in the text that spells it.
+type literal struct {
+	text        string
+	at, decoded int
+}
+
+func (l *literal) seek(offset int) int {
+	for l.decoded < offset {
+		spelled, decoded := firstCharacter(l.text[l.at:])
+		l.at, l.decoded = l.at+spelled, l.decoded+decoded
 	}
-	for _, m := range flagWithValue.FindAllStringSubmatchIndex(text, -1) {
-		if IsKey(text[m[2]:m[3]]) {
-			spans = append(spans, span{m[4], m[5]})
-		}
+	return l.at
+}
+
+// firstCharacter is the length of an escape or a byte, before and after decoding.
+func firstCharacter(s string) (spelled, decoded int) {
+	const escape = len(`\u0000`)
+	code := func(s string) rune {
+		n, _ := strconv.ParseUint(s[2:escape], 16, 16)
+		return rune(n)
 	}
-	if text = masked(text, spans); strings.ContainsAny(text, ":=\n") { // MaskLines takes a blank for a separator too
-		text = strings.Join(MaskLines(text), "")
+	switch {
+	case s[0] != '\\':
+		return 1, 1
+	case s[1] != 'u':
+		return 2, 1
+	case strings.HasPrefix(s[escape:], `\u`) && utf16.DecodeRune(code(s), code(s[escape:])) != unicode.ReplacementChar:
+		return 2 * escape, utf8.UTFMax
 	}
-	return text
+	return escape, len(string(code(s)))
 }

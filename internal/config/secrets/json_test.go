@@ -21,6 +21,13 @@ var jsonExamples = []string{
 	`{"args":["run","-e","«GITHUB_PAT=x»","--header","«Cookie: x»","image"],"url":"https://«x»@host/a"}`,
 	`{"packageArguments":[{"type":"positional","valueHint":"api_key","value":"«x»"},{"value_hint":"city","value":"Oslo"}]}`,
 	`{"properties":{"password":"«x»"},"key":"«x»","big":12345678901234567890}`,
+	`{"runtimeArguments":[{"type":"named","name":"-e","value":"«REPO_PAT=x»"},{"default":"«X-Auth: x»","name":"--header"},{"name":"--port","value":"1"}]}`,
+	`[{"name":"--env","value":"«A={a}»","variables":{"a":{"format":"string","default":"«x»","choices":["«x»"]}}},{"name":"-H","defaultValue":"«x»"}]`,
+	`[{"type":"positional","value":"-e"},{"type":"positional","value":"«pat=x»"},{"name":"-H"},{"value":"«A: x»"},{"value":"image"}]`,
+	`["--env=«PAT=x y»","-e«pat=x»","-e=«pat=x»","--header=«X-Auth: x y»","-H«X-Auth: x»","-H «A: x»","-experimental","--env-file=a",{"name":"--env=«a=x»"}]`,
+	`["--headers","«X-Auth»","«x»","http://host"]`,
+	`{"command":"PAT=«x» docker run -e «a=x» --env=«b=\"x y\"» -H «'A: x y'» --header «A: Bearer x» --token «'x y'» image"}`,
+	`{ "a" : [ "\u00e9\ud83d\ude00\n\/é --token «\u0078» b" ,` + "\r\n" + ` {"env" : { "A" : "«x»" } } ] }`,
 }
 
 func TestMaskJSON_MasksSecretsOnly(t *testing.T) {
@@ -28,6 +35,12 @@ func TestMaskJSON_MasksSecretsOnly(t *testing.T) {
 	for _, example := range jsonExamples {
 		if got, found := MaskJSON(unmark.Replace(example)); got != marked.ReplaceAllString(example, Mask) || !found {
 			t.Errorf("got  %s, %t\nwant %s", got, found, example)
+		}
+	}
+	for _, example := range jsonExamples {
+		example = `{"a":` + example + "}\n"
+		if got := strings.Join(MaskLines(unmark.Replace(example), "mcp-tools"), ""); got != marked.ReplaceAllString(example, Mask) {
+			t.Errorf("a diff has %swant %s", got, example)
 		}
 	}
 	for text, want := range map[string]string{`{"pwd":1234}`: `{"pwd":"•"}`, `{"pwd":"x"`: `"•"`, `{"a":[1,{}]}`: `{"a":[1,{}]}`} {

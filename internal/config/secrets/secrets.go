@@ -1,11 +1,9 @@
 // Package secrets finds the values in a text that look like passwords, to keep them off screens and out of logs.
-// It reads lines, not a syntax, so it also works on a broken text. It is pure.
-//
-// The console has the same rules in console/web/src/editor/secrets.ts.
+// One function, find, decides what is secret for the command line, the diffs and the console. It reads an ordinary
+// configuration by lines, so it also works on a broken text, and an MCP server or agent as JSON. The package is pure.
 package secrets
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,39 +12,33 @@ import (
 // Mask stands for a secret of any length.
 const Mask = "••••••"
 
-var secretKey = regexp.MustCompile(`(?i)pass|pwd|secret|token|credential|authorization|key$|密码|密钥|口令`)
+var secretWords = []string{"pass", "pwd", "secret", "token", "credential", "authorization", "密码", "密钥", "口令"}
 
 // IsKey reports whether a key's value is likely a credential, such as Spring's user.password or Dubbo's token.
-func IsKey(key string) bool { return secretKey.MatchString(key) }
-
-// MaskLines returns the lines of a text, with their ends, and with Mask in place of each secret.
-func MaskLines(text string) (lines []string) {
-	var s scanner
-	for line := range strings.Lines(text) {
-		body := strings.TrimRight(line, "\r\n")
-		lines = append(lines, masked(line, s.next(body)))
-	}
-	return lines
+func IsKey(key string) bool {
+	key = strings.ToLower(key)
+	return strings.HasSuffix(key, "key") || slices.ContainsFunc(secretWords, func(word string) bool { return strings.Contains(key, word) })
 }
 
-// span is a part of a line, in bytes.
+// suspect is false for a line that has no secret of its own. Most lines of a long text are spared the expressions.
+func suspect(line string) bool {
+	return IsKey(line) || strings.Contains(line, "@") || strings.Contains(strings.ToLower(line), "key")
+}
+
+// span is a part of a text, in bytes.
 type span struct{ from, to int }
 
-// masked joins the spans that touch.
-func masked(line string, spans []span) string {
-	if len(spans) == 0 {
-		return line
-	}
-	slices.SortFunc(spans, func(a, b span) int { return cmp.Compare(a.from, b.from) })
-	var b strings.Builder
-	done := 0
-	for i, s := range spans {
-		if i == 0 || s.from > done {
-			b.WriteString(line[done:s.from] + Mask)
+// inLines finds the secrets of a text in any format.
+func inLines(text string) (spans []span) {
+	var s scanner
+	start := 0
+	for line := range strings.Lines(text) {
+		for _, p := range s.next(strings.TrimRight(line, "\r\n")) {
+			spans = append(spans, span{start + p.from, start + p.to})
 		}
-		done = max(done, s.to)
+		start += len(line)
 	}
-	return b.String() + line[done:]
+	return spans
 }
 
 // scanner reads the lines of one text in order: a value may go on in the next ones.
@@ -66,7 +58,7 @@ var harmless = regexp.MustCompile(`^(?:["']?\$\{[\w.-]+\}["']?|[|>][-+\d]*|[\[\]
 func (s *scanner) next(line string) []span {
 	s.named--
 	spans := s.continuation(line)
-	if spans == nil {
+	if spans == nil && (s.named > 0 || suspect(line)) {
 		spans = s.own(line)
 	}
 	return slices.DeleteFunc(spans, func(p span) bool { return harmless.MatchString(strings.TrimSpace(line[p.from:p.to])) })

@@ -3,6 +3,7 @@ package secrets
 import (
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -26,6 +27,26 @@ func TestMaskLines_MasksSecretsOnly(t *testing.T) {
 			if got, want := strings.Join(MaskLines(unmark.Replace(text)), ""), marked.ReplaceAllString(text, Mask); got != want {
 				t.Errorf("got\n%s\nwant\n%s", got, want)
 			}
+		}
+	}
+}
+
+func TestMaskLines_ReadsALongLineOfUnfinishedConstructsToItsEnd(t *testing.T) {
+	for _, part := range []string{"a", "key", "://a:", ":thin:", "<key ", "x key=[", `x "key":"`, `name="`, " ", "key ", "<key>", "a[b]", "<a:key>", "://a:b/"} {
+		if lines := MaskLines("x@ " + strings.Repeat(part, 1<<14/len(part)) + "\n\npwd=x"); lines[2] != "pwd="+Mask {
+			t.Errorf("after %q: %s", part, lines[2])
+		}
+	}
+}
+
+func TestRanges_CountAsABrowserDoes(t *testing.T) {
+	for text, want := range map[string][][2]int{
+		"a: 😀é\npwd: 密x":             {{12, 14}},
+		"\ufeff" + `{"env":{"A":1}}`: {{13, 14}},
+		"{\"env\":\n  {\"A\":1":      {{0, 7}, {10, 16}}, // broken
+	} {
+		if got := Ranges(text, "agent"); !slices.Equal(got, want) {
+			t.Errorf("%q has %v, want %v", text, got, want)
 		}
 	}
 }

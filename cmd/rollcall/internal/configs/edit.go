@@ -81,8 +81,9 @@ func (o *single) editDraft(ctx context.Context, before apiv1.Config, path string
 		switch result, err = o.run(ctx); {
 		case err == nil:
 			return result, s.writeDiffs(s.Cmd.ErrOrStderr(), difference{
-				from: side{label: label(k, before.Version.Revision), content: before.Content},
-				to:   side{label: label(k, result.Revisions[0]), content: c.Content},
+				ConfigKey: k,
+				from:      side{label: label(k, before.Version.Revision), content: before.Content},
+				to:        side{label: label(k, result.Revisions[0]), content: c.Content},
 			})
 		case api.Status(err) == http.StatusPreconditionFailed:
 			return result, cli.Exitf(cli.ExitFailure, "someone else has changed %s since revision %d, so nothing was published.\n"+

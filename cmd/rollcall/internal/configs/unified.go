@@ -32,8 +32,8 @@ func (s session) writeDiffs(w io.Writer, differences ...difference) error {
 		if err != nil {
 			return err
 		}
-		if !s.given("show-secrets") && maskSecrets(diff, d.from.content, d.to.content) {
-			masked = true
+		if !s.given("show-secrets") {
+			masked = maskSecrets(diff, d.from.content, d.to.content, d.Group, d.from.key.Group, d.to.key.Group) || masked
 		}
 		if err := writeText(w, diff.String()); err != nil {
 			return err
@@ -47,8 +47,8 @@ func (s session) writeDiffs(w io.Writer, differences ...difference) error {
 
 // maskSecrets masks the lines of a diff, and reports whether any had a secret. A changed secret is still a changed
 // line. It reads the whole texts, since a secret's key may be outside the hunk.
-func maskSecrets(diff udiff.UnifiedDiff, from, to string) (masked bool) {
-	before, after := secrets.MaskLines(from), secrets.MaskLines(to)
+func maskSecrets(diff udiff.UnifiedDiff, from, to string, groups ...string) (masked bool) {
+	before, after := secrets.MaskLines(from, groups...), secrets.MaskLines(to, groups...)
 	shift := 0 // from a line's number in before to that in after
 	for _, hunk := range diff.Hunks {
 		at := hunk.FromLine - 1

@@ -30,6 +30,23 @@ func maskingSecrets(s shell) {
 			s.T.Errorf("%s: %s", flag, r.Stderr)
 		}
 	}
+	maskingSpecifications(s)
+}
+
+func maskingSpecifications(s shell) {
+	const text = `{"args":["--token","s3cr3t-N"],"env":{"REPO_PAT":"s3cr3t-N"},` + "\n" + `"inputs":[{"isSecret":true,"default":"s3cr3t-N"}],"port":N}` + "\n"
+	for _, version := range []string{"1", "2"} {
+		s.write("ai/mcp-server/m.json", strings.ReplaceAll(text, "N", version))
+		s.Must("configs apply $DIR/ai --yes")
+	}
+	s.write("ai/mcp-server/m.json", strings.ReplaceAll(text, "N", "3"), "editor", "#!/bin/sh\n"+`echo >>"$1"`)
+	for _, line := range []string{"diff m.json -g mcp-server", "diff -f $DIR/ai", "apply $DIR/ai --dry-run --diff",
+		"rollback m.json -g mcp-server --dry-run --diff", "edit m.json -g mcp-server"} {
+		r := s.Exec("configs " + line)
+		if all := r.Stdout + r.Stderr; strings.Contains(all, "s3cr3t") || !strings.Contains(all, `"port":2`) {
+			s.T.Errorf("%s:\n%s", line, all)
+		}
+	}
 }
 
 func TestMaskSecrets_ChangesOnlyTheSecretsOfAnyDiff(t *testing.T) {

@@ -38,13 +38,15 @@ func NewStore() *Store {
 	return &Store{
 		holdings:  newHoldings(),
 		purgeable: make(map[string]int64),
-		View:      View{keys: btree.NewBTreeGOptions(func(a, b *Config) bool { return a.Key.Compare(b.Key) < 0 }, unlocked)},
+		View:      View{journal: journal{moment: Moment{store: new(byte)}}, keys: btree.NewBTreeGOptions(func(a, b *Config) bool { return a.Key.Compare(b.Key) < 0 }, unlocked)},
 		deleted:   btree.NewBTreeGOptions(func(a, b *Config) bool { return a.newest().Revision < b.newest().Revision }, unlocked),
 	}
 }
 
 // Freeze is a view that later changes do not reach. It takes constant time, and counts as a change.
-func (s *Store) Freeze() *View { return &View{keys: s.keys.Copy(), formal: s.formal} }
+func (s *Store) Freeze() *View {
+	return &View{keys: s.keys.Copy(), formal: s.formal, journal: s.journal}
+}
 
 // Replacement is a change of one key. Before is what the store holds; either may be nil.
 type Replacement struct {
@@ -86,6 +88,7 @@ func (s *Store) PlanAt(level uint32, w Write, nowMs int64, lastRevision uint64) 
 
 // Replace carries out one replacement.
 func (s *Store) Replace(r Replacement) {
+	s.journal.add(r.Key.Clone())
 	s.holdings.replace(r)
 	s.unshared += r.After.Unshared() - r.Before.Unshared()
 	if c := r.Before; c != nil {

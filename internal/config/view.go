@@ -10,7 +10,8 @@ import (
 type View struct {
 	keys *btree.BTreeG[*Config]
 	// formal counts the keys that have a formal content.
-	formal int
+	formal  int
+	journal journal
 
 	// Hold is the cluster's.
 	Hold Hold

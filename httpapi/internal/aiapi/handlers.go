@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"strconv"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/request"
@@ -82,7 +83,12 @@ func deleteServer(r *request.Context, a airegistry.Access) error {
 }
 
 func getAgent(r *request.Context, a airegistry.Access) error {
-	card, err := a.Agent(r.Context(), r.Optional("agentName", ""), r.Optional("version", ""), r.Optional("registrationType", ""))
+	name, version, registrationType := r.Optional("agentName", ""), r.Optional("version", ""), r.Optional("registrationType", "")
+	if strings.EqualFold(registrationType, "URL") { // a maintainer must be able to edit a card whose address is drained
+		agent, err := a.InspectAgent(r.Context(), name, version)
+		return respond(r, agent.Card, err)
+	}
+	card, err := a.Agent(r.Context(), name, version, registrationType)
 	return respond(r, card, err)
 }
 

@@ -15,8 +15,8 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// The registration types of an agent.
-const byService, byURL = "SERVICE", "URL"
+// byService is the registration type of an agent that needs live endpoints.
+const byService = "SERVICE"
 
 const (
 	// copies is how often a specification is copied while it is masked and taken apart.
@@ -25,10 +25,18 @@ const (
 	perValue = 192
 )
 
-// served is a version as clients get it, with its live endpoints.
+// served is a version with its live endpoints. For an agent, it is an object with the members card, live and own.
 func (c call) served(e apiv1.AIEntry, version string) (value, error) {
 	if e.Kind == apiv1.AIAgent {
-		return c.keep(c.access.Agent(c, e.Name, version, byService))
+		agent, err := c.access.InspectAgent(c, e.Name, version)
+		card, err := c.keep(agent.Card, err)
+		if err == nil {
+			err = c.Request.Reserve(len(card) + len(agent.Live) + len(agent.Own))
+		}
+		if err != nil {
+			return "", err
+		}
+		return `{"card":` + card + `,"live":` + value(agent.Live) + `,"own":` + value(cmp.Or(agent.Own, "[]")) + "}", nil
 	}
 	return c.keep(c.access.Server(c, airegistry.Ref{Name: e.Name, Version: version}))
 }
@@ -41,10 +49,12 @@ func (c call) count(e *apiv1.AIEntry) error {
 			e.Damaged = refusal.Status != http.StatusNotFound
 			return nil
 		}
-		e.Version = strings.Clone(served.text("version")) // the index may name one that is gone
-		if e.Live = liveCount(e.Kind, served); e.Kind == apiv1.AIAgent {
+		e.Live = liveCount(e.Kind, served)
+		if e.Kind == apiv1.AIAgent {
+			served = served.get("card")
 			e.Protocol = strings.Clone(served.text("preferredTransport"))
 		}
+		e.Version = strings.Clone(served.text("version")) // the index may name one that is gone
 		return err
 	})
 }
@@ -54,16 +64,12 @@ func liveEndpoints(kind string, served value) value {
 	if kind == apiv1.AIServer {
 		return served.get("backendEndpoints")
 	}
-	// Live endpoints replace both lists. In a stored card, the additional ones lack the first.
-	if all := served.get("supportedInterfaces"); all == served.get("additionalInterfaces") {
-		return all
-	}
-	return ""
+	return served.get("live")
 }
 
 func liveCount(kind string, served value) *int {
 	live := liveEndpoints(kind, served)
-	if live == "null" || kind == apiv1.AIAgent && !strings.EqualFold(served.text("registrationType"), byService) {
+	if live == "null" || kind == apiv1.AIAgent && !strings.EqualFold(served.get("card").text("registrationType"), byService) {
 		return nil
 	}
 	return new(live.length())
@@ -71,34 +77,28 @@ func liveCount(kind string, served value) *int {
 
 func (c call) detail(e apiv1.AIEntry, version string, showSecrets bool) (apiv1.AIDetail, error) {
 	d := apiv1.AIDetail{AIEntry: e, Versions: []apiv1.AIVersion{}, Endpoints: []apiv1.AIEndpoint{}, Tools: []apiv1.AITool{}}
-	shown := func(v value, err error) (value, error) {
-		if err = cmp.Or(err, c.Request.Reserve(copies*len(v)+perValue*jsonscan.Measure(string(v)).Values)); err != nil || showSecrets {
-			return v, err
-		}
-		text, found := secrets.MaskJSON(string(v))
-		d.Masked = d.Masked || found
-		return value(text), nil
-	}
-	served, err := shown(c.served(e, version))
+	served, err := c.served(e, version)
+	err = cmp.Or(err, c.Request.Reserve(copies*len(served)+perValue*jsonscan.Measure(string(served)).Values))
 	if err != nil {
 		return d, err
 	}
-	d.Version, d.Description, d.Live = served.text("version"), served.text("description"), liveCount(e.Kind, served)
+	if !showSecrets {
+		text, found := secrets.MaskJSON(string(served))
+		served, d.Masked = value(text), found
+	}
+	d.Live = liveCount(e.Kind, served)
 	if e.Kind == apiv1.AIServer {
 		describeServer(&d, served)
 		return d, nil
 	}
-	card, err := shown(c.keep(c.access.Agent(c, e.Name, cmp.Or(version, d.Version), byURL)))
-	if err != nil {
-		return d, err
-	}
 	versions, err := c.access.AgentVersions(c, e.Name)
-	describeAgent(&d, card, liveEndpoints(e.Kind, served))
+	describeAgent(&d, served)
 	addVersions(&d, value(versions), "latest", "updatedAt")
 	return d, err
 }
 
 func describeServer(d *apiv1.AIDetail, server value) {
+	d.Version, d.Description = server.text("version"), server.text("description")
 	d.Protocol, d.Disabled = server.text("protocol"), server.get("enabled") == "false"
 	add := func(source string, endpoints value) {
 		for e := range endpoints.elements {
@@ -122,15 +122,17 @@ func describeServer(d *apiv1.AIDetail, server value) {
 }
 
 // describeAgent lists the card's own addresses too if clients get those.
-func describeAgent(d *apiv1.AIDetail, card, live value) {
-	d.Protocol = card.text("preferredTransport")
+func describeAgent(d *apiv1.AIDetail, agent value) {
+	card := agent.get("card")
+	d.Version, d.Description, d.Protocol = card.text("version"), card.text("description"), card.text("preferredTransport")
 	add := func(source string, interfaces value) {
 		for e := range interfaces.elements {
 			d.Endpoints = append(d.Endpoints, apiv1.AIEndpoint{Address: e.text("url"), Protocol: e.text("protocolBinding"), Source: source})
 		}
 	}
-	if add(apiv1.AILive, live); d.Live == nil || *d.Live == 0 {
-		add(apiv1.AICard, card.get("supportedInterfaces"))
+	add(apiv1.AILive, agent.get("live"))
+	if d.Live == nil || *d.Live == 0 {
+		add(apiv1.AICard, agent.get("own"))
 	}
 	addTools(d, card.get("skills"))
 	d.Specification = card.without("name", "description", "version", "latestVersion", "preferredTransport", "skills", "additionalInterfaces")

@@ -2,13 +2,9 @@ package airegistry
 
 import (
 	"cmp"
-	"hash/maphash"
-	"net"
+	"fmt"
 	"slices"
-	"strconv"
 	"strings"
-
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 const (
@@ -16,6 +12,9 @@ const (
 	maxInterfaces = 256
 	// cardFields leaves room for those that are filled in.
 	cardFields = maxMembers - 16
+
+	// The defaults of A2A 0.3's schema, and the version that introduced supportedInterfaces.
+	defaultTransport, defaultProtocol, interfacesProtocol = "JSONRPC", "0.3.0", "1.0"
 )
 
 var (
@@ -23,6 +22,7 @@ var (
 		objects: "capabilities provider securitySchemes", booleans: "supportsAuthenticatedExtendedCard",
 		arrays: "skills supportedInterfaces additionalInterfaces defaultInputModes defaultOutputModes security"}
 	capabilitiesShape = shape{booleans: "streaming pushNotifications stateTransitionHistory extendedAgentCard", arrays: "extensions"}
+	interfaceShape    = shape{strings: "url transport protocolBinding protocolVersion"}
 	skillShape        = shape{strings: "id name description", arrays: "tags examples inputModes outputModes"}
 )
 
@@ -40,12 +40,58 @@ func readCard(text string) (Object, error) {
 	case len(card) > cardFields:
 		return nil, invalid("agentCard has more than %d fields", cardFields)
 	}
+	respell(&card, "supportedInterfaces", "additionalInterfaces", "preferredTransport", "protocolVersion", "defaultInputModes", "defaultOutputModes")
+	if len(card.text("preferredTransport")) > maxName || len(card.text("protocolVersion")) > maxName { // each interface repeats them
+		return nil, invalid("preferredTransport and protocolVersion must have at most %d bytes", maxName)
+	}
 	_, err = capabilitiesShape.of("agentCard.capabilities", card.raw("capabilities"))
-	card.remove("latestVersion")
-	if err = cmp.Or(err, skillShape.each("agentCard.skills", card.raw("skills"))); err == nil {
-		err = complete(&card)
+	err = cmp.Or(err, cardShape.check("agentCard", card), skillShape.each("agentCard.skills", card.raw("skills")),
+		readInterfaces(&card, "supportedInterfaces", maxInterfaces+1), readInterfaces(&card, "additionalInterfaces", maxInterfaces))
+	if err == nil && card.text("url") == "" && isEmpty(card.raw("supportedInterfaces")) {
+		err = errNoAddress
 	}
 	return card, err
+}
+
+var errNoAddress = missing("agentCard.url or supportedInterfaces")
+
+// respell renames members that are in snake case, as Protobuf's JSON and Python's models allow. A default would hide them.
+func respell(o *Object, names ...string) {
+	for _, name := range names {
+		i := slices.IndexFunc(*o, func(m member) bool { return strings.EqualFold(strings.ReplaceAll(m.name, "_", ""), name) })
+		if i >= 0 && o.find(name) < 0 {
+			(*o)[i].name = name
+		}
+	}
+}
+
+// readInterfaces refuses what usable would leave out.
+func readInterfaces(card *Object, list string, limit int) error {
+	all, whole := card.objects(list, limit)
+	if !whole {
+		return invalid("agentCard.%s must be at most %d objects", list, maxInterfaces)
+	}
+	for i := range all {
+		field := fmt.Sprintf("agentCard.%s[%d]", list, i)
+		respell(&all[i], "protocolBinding", "protocolVersion")
+		switch err := interfaceShape.check(field, all[i]); {
+		case err != nil:
+			return err
+		case all[i].text("url") == "":
+			return missing(field + ".url")
+		case len(all[i]) > cardFields:
+			return invalid("%s has more than %d fields", field, cardFields)
+		}
+	}
+	if len(all) > 0 {
+		card.set(list, array(all))
+	}
+	return nil
+}
+
+func interfacesIn(card Object, list string) []Object {
+	all, _ := card.objects(list, maxInterfaces+1)
+	return all
 }
 
 // storedCard completes the cards of Nacos 3.1 too. It is nil for a damaged content.
@@ -59,13 +105,9 @@ func storedCard(content string) Object {
 
 // complete derives the fields of A2A 0.3 and of 1.0 from each other, and fills in those that Python requires.
 func complete(card *Object) error {
-	interfaces, err := interfacesOf(*card)
-	if err != nil {
+	if err := completeInterfaces(card); err != nil {
 		return err
 	}
-	prefer(card, interfaces[0])
-	card.set("supportedInterfaces", array(interfaces))
-	card.set("additionalInterfaces", array(interfaces[1:]))
 	card.fill(`""`, "description")
 	card.fill("[]", "defaultInputModes", "defaultOutputModes", "skills")
 	capabilities := card.object("capabilities")
@@ -76,24 +118,37 @@ func complete(card *Object) error {
 	return nil
 }
 
-// interfacesOf are the usable ones, at least one, the preferred first.
-func interfacesOf(card Object) ([]Object, error) {
-	supported, whole := card.objects("supportedInterfaces", maxInterfaces+1)
-	additional, wholeToo := card.objects("additionalInterfaces", maxInterfaces)
-	if !whole || !wholeToo {
-		return nil, invalid("the interfaces of an agentCard must be at most %d objects", maxInterfaces)
+// completeInterfaces only adds: a card may send the clients of 0.3 to another address than those of 1.0.
+func completeInterfaces(card *Object) error {
+	given := func(field, usual string) string {
+		if text := card.text(field); text != "" && len(text) <= maxName { // an imported card was never checked
+			return text
+		}
+		return usual
 	}
-	if all := usable(supported, "", ""); len(all) > 0 {
-		return all, nil
+	transport, protocolVersion := given("preferredTransport", defaultTransport), given("protocolVersion", defaultProtocol)
+	own := usable([]Object{{{"url", card.raw("url")}}}, transport, protocolVersion)
+	additional := usable(interfacesIn(*card, "additionalInterfaces"), transport, protocolVersion)
+	supported := usable(interfacesIn(*card, "supportedInterfaces"), transport, given("protocolVersion", interfacesProtocol))
+	if len(supported) == 0 {
+		supported = slices.Concat(own, additional)
 	}
-	transport, protocolVersion := card.text("preferredTransport"), card.text("protocolVersion")
-	if card.text("url") == "" || transport == "" || protocolVersion == "" {
-		return nil, missing("agentCard.supportedInterfaces, or url, preferredTransport and protocolVersion")
+	if len(supported) == 0 {
+		return errNoAddress
 	}
-	if len(transport) > maxName || len(protocolVersion) > maxName { // each interface repeats them
-		return nil, invalid("preferredTransport and protocolVersion must have at most %d bytes", maxName)
+	candidates := slices.Concat(supported, own)
+	atURL := slices.IndexFunc(candidates, func(o Object) bool { return o.text("url") == card.text("url") })
+	var preferred Object
+	prefer(&preferred, candidates[max(atURL, 0)])
+	for _, m := range preferred {
+		card.setText(m.name, cmp.Or(card.text(m.name), scalar(m.raw)))
 	}
-	return usable(append([]Object{{{"url", card.raw("url")}}}, additional...), transport, protocolVersion), nil
+	if card.raw("additionalInterfaces") == "" {
+		additional = supported[1:]
+	}
+	card.set("supportedInterfaces", array(supported))
+	card.set("additionalInterfaces", array(additional))
+	return nil
 }
 
 // usable completes interfaces with two defaults, and leaves out those that still lack a field.
@@ -115,60 +170,4 @@ func prefer(card *Object, chosen Object) {
 	card.set("url", chosen.raw("url"))
 	card.set("preferredTransport", chosen.raw("protocolBinding"))
 	card.set("protocolVersion", chosen.raw("protocolVersion"))
-}
-
-var choiceSeed = maphash.MakeSeed()
-
-// addInterfaces replaces the interfaces of a card with the live endpoints, if there are any. Callers are spread over
-// them, and each keeps its url for as long as that endpoint lives and no new one takes its share.
-func (a Access) addInterfaces(card *Object, service registry.ServiceKey) error {
-	instances := a.instances(service)
-	transport, protocolVersion := card.text("preferredTransport"), card.text("protocolVersion")
-	size := 0
-	for _, in := range instances {
-		size += 2*perObject + 8*(in.Metadata.Size()+len(transport)+len(protocolVersion))
-	}
-	if err := a.who.Reserve(size); err != nil || len(instances) == 0 {
-		return err
-	}
-	interfaces := make([]Object, len(instances))
-	for i, in := range instances {
-		interfaces[i] = interfaceOf(in.Instance)
-	}
-	interfaces = usable(interfaces, transport, protocolVersion)
-	rank := func(o Object) uint64 {
-		rank := maphash.Comparable(choiceSeed, [2]string{a.who.ID, o.raw("url")}) >> 1
-		if strings.EqualFold(o.text("protocolBinding"), transport) {
-			rank |= 1 << 63
-		}
-		return rank
-	}
-	prefer(card, slices.MaxFunc(interfaces, func(x, y Object) int { return cmp.Compare(rank(x), rank(y)) }))
-	listed := array(interfaces)
-	card.set("supportedInterfaces", listed)
-	card.set("additionalInterfaces", listed)
-	return nil
-}
-
-func interfaceOf(in *registry.Instance) (o Object) {
-	field := func(name string) string {
-		value, _ := in.Metadata.Get(agentKey(name))
-		return value
-	}
-	scheme := strings.ToLower(cmp.Or(field("protocol"), "http"))
-	if scheme == "http" && field("supportTls") == "true" {
-		scheme = "https"
-	}
-	url := scheme + "://" + net.JoinHostPort(registry.BareIP(in.IP), strconv.Itoa(int(in.Port)))
-	if path := field("path"); path != "" {
-		url += "/" + strings.TrimPrefix(path, "/")
-	}
-	if query := field("query"); query != "" {
-		url += "?" + query
-	}
-	o.setText("url", url)
-	for _, name := range []string{"transport", "protocolVersion", "tenant"} {
-		o.setText(name, field(name))
-	}
-	return o
 }

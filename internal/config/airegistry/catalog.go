@@ -2,22 +2,64 @@ package airegistry
 
 import (
 	"hash/maphash"
+	"slices"
 	"strings"
 	"sync"
 
-	"github.com/rollcall-io/rollcall/internal/config/configservice"
+	"github.com/rollcall-io/rollcall/internal/config"
 )
 
-// catalog has the ids of a namespace's MCP servers, as they were at one moment. It is immutable.
+// catalog has the ids of a namespace's MCP servers, as they were at one moment. It is safe for concurrent use.
 type catalog struct {
-	moment configservice.Moment
-	// ids go by the hash of the name, since an imported name may be as long as a content.
-	ids map[uint64]string
+	mu     sync.Mutex
+	moment config.Moment
+	// ids go by the hash of the name, since an imported name may be as long as a content. Each list ascends.
+	ids map[uint64][]string
+	// names has that hash by id.
+	names map[string]uint64
+}
+
+// find returns the lowest id of a name, or "".
+func (c *catalog) find(name string) (id string, at config.Moment) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if ids := c.ids[nameHash(name)]; len(ids) > 0 {
+		id = ids[0]
+	}
+	return id, c.moment
+}
+
+// advance takes the names of the ids that have changed, unless another request has brought the catalog further.
+func (c *catalog) advance(to config.Moment, names map[string]uint64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.moment.Before(to) {
+		return
+	}
+	c.moment = to
+	for id, name := range names {
+		c.set(id, name)
+	}
+}
+
+// set needs mu once the catalog is shared. The name 0 removes the id.
+func (c *catalog) set(id string, name uint64) {
+	if old, found := c.names[id]; found {
+		delete(c.names, id)
+		c.ids[old] = slices.DeleteFunc(c.ids[old], func(other string) bool { return other == id })
+		if len(c.ids[old]) == 0 {
+			delete(c.ids, old)
+		}
+	}
+	if name != 0 {
+		at, _ := slices.BinarySearch(c.ids[name], id)
+		c.ids[name], c.names[id] = slices.Insert(c.ids[name], at, id), name
+	}
 }
 
 var nameSeed = maphash.MakeSeed()
 
-func nameHash(name string) uint64 { return maphash.String(nameSeed, name) }
+func nameHash(name string) uint64 { return maphash.String(nameSeed, name) | 1 }
 
 // catalogs has a catalog by namespace. It is safe for concurrent use.
 type catalogs struct {
@@ -80,26 +122,48 @@ func (s snapshot) serverNamed(name string) (*index, error) {
 	if x != nil || err != nil {
 		return x, err
 	}
-	if known := s.registry.catalogs.get(s.namespace); known != nil {
-		x, err = named(known.ids[nameHash(name)])
-		if x != nil || err != nil || known.moment == s.view.Moment() {
-			return x, err
-		}
+	known := s.registry.catalogs.get(s.namespace)
+	if known == nil {
+		known = &catalog{}
 	}
-	fresh, err := s.renewCatalog()
+	id, moment := known.find(name)
+	x, err = named(id)
+	if x != nil || err != nil {
+		return x, err
+	}
+	known, err = s.updateCatalog(known, moment)
 	if err != nil {
 		return nil, err
 	}
-	return named(fresh.ids[nameHash(name)])
+	id, _ = known.find(name)
+	return named(id)
+}
+
+// updateCatalog reads only the indexes that have changed, so a new name costs the same among any number of others.
+func (s snapshot) updateCatalog(c *catalog, since config.Moment) (*catalog, error) {
+	keys, known := s.view.ChangedSince(since, s.namespace, servers.index.group)
+	if !known {
+		return s.renewCatalog()
+	}
+	names := map[string]uint64{}
+	for _, key := range keys {
+		id := strings.TrimSuffix(key.DataID, servers.index.suffix)
+		x, err := s.index(servers, id)
+		if err != nil {
+			return nil, err
+		}
+		names[id] = 0
+		if x != nil {
+			names[id] = nameHash(x.name)
+		}
+	}
+	c.advance(s.view.Moment(), names)
+	return c, nil
 }
 
 func (s snapshot) renewCatalog() (*catalog, error) {
-	fresh := &catalog{s.view.Moment(), map[uint64]string{}}
-	err := s.eachIndex(servers, func(x *index) {
-		if hash := nameHash(x.name); fresh.ids[hash] == "" {
-			fresh.ids[hash] = x.id
-		}
-	})
+	fresh := &catalog{moment: s.view.Moment(), ids: map[uint64][]string{}, names: map[string]uint64{}}
+	err := s.eachIndex(servers, func(x *index) { fresh.set(x.id, nameHash(x.name)) })
 	if err != nil {
 		return nil, err
 	}

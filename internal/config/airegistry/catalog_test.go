@@ -58,3 +58,29 @@ func TestCatalogs_LeaveWithTheServersOfTheirNamespace(t *testing.T) {
 		t.Errorf("%d catalogs are kept; that of the namespace with a server: %t", len(kept), kept["lasting"] != nil)
 	}
 }
+
+func TestCatalog_FollowsAnyNumberOfWrites(t *testing.T) {
+	state := &replica{store: config.NewStore()}
+	r := New(configservice.New(configservice.Options{Replica: state}), state, nil)
+	a, _ := r.For(Caller{Reserve: func(int) error { return nil }}, "")
+	put := func(key config.Key, name any) {
+		content := fmt.Sprintf(`{"name":"%v","versionDetails":[{"version":"1"}]}`, name)
+		_, err := state.Propose(t.Context(), config.Write{Ops: []config.Op{{Action: config.Put, Key: key, Value: config.Value{Content: content}}}})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	for step, others := range []int{0, 1, 255, 256, 511, 512, 600, 0} {
+		if step == 7 {
+			state.store = config.NewStore() // as after a restore
+		}
+		put(snapshot{Access: a}.indexKey(servers, "00000000-0000-4000-8000-000000000001"), step)
+		for i := range others {
+			put(config.NewKey("", "other", fmt.Sprint(i)), step)
+		}
+		x, err := read(t.Context(), a, func(s snapshot) (*index, error) { return s.serverNamed(fmt.Sprint(step)) })
+		if x == nil || len(r.catalogs.get(a.namespace).ids) != 1 {
+			t.Errorf("after %d other writes the renamed server is %v: %v", others, x, err)
+		}
+	}
+}

@@ -103,7 +103,7 @@ func endpointReference(server Object) Object {
 }
 
 func (a Access) agentService(name, version string) registry.ServiceKey {
-	return registry.ServiceKey{Namespace: a.namespace, Grouped: "agent-endpoints@@" + agentID(name) + "::" + version}
+	return registry.ServiceKey{Namespace: a.namespace, Grouped: "agent-endpoints@@" + agentID(name) + "::" + escapeVersion(version, "%", "+")}
 }
 
 func agentKey(field string) string { return "__nacos.agent.endpoint." + field + "__" }
@@ -117,7 +117,7 @@ func (a Access) PlaceAgent(name string, endpoints []Endpoint) (p Placement, _ er
 		return p, missing("endpoint")
 	}
 	version := endpoints[0].Version
-	if err := cmp.Or(a.permit(name, true), checkAgentName(name), checkVersion(version)); err != nil {
+	if err := cmp.Or(a.permit(name, true), checkAgentName(name), checkAgentVersion(version)); err != nil {
 		return p, err
 	}
 	p.Service = a.agentService(name, version)

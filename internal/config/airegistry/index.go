@@ -49,7 +49,7 @@ func (s snapshot) indexKey(k *kind, id string) config.Key {
 }
 
 func (s snapshot) key(p part, id, version string) config.Key {
-	return config.Key{Namespace: s.namespace, Group: p.group, DataID: id + "-" + version + p.suffix}
+	return config.Key{Namespace: s.namespace, Group: p.group, DataID: id + "-" + escapeVersion(version, ":", "") + p.suffix}
 }
 
 // index is nil unless the key holds an index. An ordinary configuration may be in the same group.
@@ -129,21 +129,6 @@ func (x *index) markLatest() {
 
 func (x *index) position(version string) int {
 	return slices.IndexFunc(x.versions, func(v Object) bool { return v.text("version") == version })
-}
-
-// compareVersions puts 1.9 before 1.10, and 2.0-rc1 before 2.0.
-func compareVersions(a, b string) int {
-	a, preA, hasA := strings.Cut(a, "-")
-	b, preB, hasB := strings.Cut(b, "-")
-	dotted := func(a, b string) int {
-		return slices.CompareFunc(strings.Split(a, "."), strings.Split(b, "."), func(a, b string) int {
-			return cmp.Or(cmp.Compare(len(a), len(b)), cmp.Compare(a, b))
-		})
-	}
-	if hasA != hasB {
-		return cmp.Or(dotted(a, b), cmp.Compare(len(preB), len(preA)))
-	}
-	return cmp.Or(dotted(a, b), dotted(preA, preB))
 }
 
 // draft is a copy that may be changed.

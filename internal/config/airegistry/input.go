@@ -50,7 +50,7 @@ func (s shape) check(field string, o Object) error {
 
 // read checks a specification that a client has sent. It is nil for a blank text and for null.
 func (s shape) read(field, text string) (Object, error) {
-	switch text = strings.TrimSpace(text); {
+	switch text = strings.TrimSpace(strings.TrimPrefix(text, "\ufeff")); {
 	case text == "" || text == "null":
 		return nil, nil
 	case len(text) > config.MaxContent:

@@ -2,6 +2,7 @@ package airegistry
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
@@ -46,8 +47,10 @@ func (o Object) raw(name string) string {
 }
 
 // text is a string's content or the spelling of a number or boolean, and otherwise "".
-func (o Object) text(name string) string {
-	v, _, _ := jsonscan.ReadValue(o.raw(name))
+func (o Object) text(name string) string { return scalar(o.raw(name)) }
+
+func scalar(raw string) string {
+	v, _, _ := jsonscan.ReadValue(raw)
 	text, _ := v.Scalar()
 	return text
 }
@@ -147,4 +150,36 @@ func array(elements []Object) string {
 		b = o.Append(b)
 	}
 	return string(append(b, ']'))
+}
+
+func isEmpty(raw string) bool { return raw == "" || raw == "null" || raw == "[]" || raw == "{}" }
+
+// alike reports whether two values differ at most as a client's JSON library makes them: in the order of members, in
+// the spelling of strings and numbers, and in members that are empty.
+func alike(a, b string) bool {
+	switch {
+	case a == b:
+		return true
+	case isEmpty(a) || isEmpty(b):
+		return isEmpty(a) && isEmpty(b)
+	case a[0] == '{' && b[0] == '{':
+		x, y := parse(a), parse(b)
+		if x == nil || y == nil {
+			return same(a, b)
+		}
+		return !slices.ContainsFunc(x, func(m member) bool { return !alike(m.raw, y.raw(m.name)) }) &&
+			!slices.ContainsFunc(y, func(m member) bool { return x.find(m.name) < 0 && !isEmpty(m.raw) })
+	case a[0] == '[' && b[0] == '[':
+		_, matched := jsonscan.ReadArray(a, func(x jsonscan.Value) bool {
+			y, rest, ok := jsonscan.ReadValue(b[1:]) // after the bracket or comma
+			b = jsonscan.SkipSpace(rest)
+			return ok && alike(x.Raw, y.Raw)
+		})
+		return matched && b == "]"
+	case a[0] == '"' && b[0] == '"':
+		return scalar(a) == scalar(b)
+	}
+	x, badX := strconv.ParseFloat(a, 64)
+	y, badY := strconv.ParseFloat(b, 64)
+	return badX == nil && badY == nil && x == y
 }

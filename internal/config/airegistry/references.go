@@ -3,6 +3,7 @@ package airegistry
 import (
 	"cmp"
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -59,6 +60,13 @@ func (a Access) referenced(server Object) (keys []registry.ServiceKey) {
 
 func isStdio(server Object) bool { return strings.EqualFold(server.text("protocol"), "stdio") }
 
+// isLocalPackage recognizes the server.json of a program that clients start themselves. That format has no protocol.
+func isLocalPackage(server Object) bool {
+	packages, _ := server.objects("packages", maxMembers)
+	return server.raw("remoteServerConfig") == "" &&
+		slices.ContainsFunc(packages, func(p Object) bool { return p.object("transport").text("type") == "stdio" })
+}
+
 // readEndpoint sets the serviceRef of a release, and checks all services that it then refers to.
 func (a Access) readEndpoint(r *release, text string) error {
 	remote, badRemote := remoteShape.of("remoteServerConfig", r.server.raw("remoteServerConfig"))
@@ -66,7 +74,13 @@ func (a Access) readEndpoint(r *release, text string) error {
 	if err := cmp.Or(badRemote, badSpec); err != nil {
 		return err
 	}
-	if !isStdio(r.server) {
+	// A release without a specification gets a service of its own. Other writes go by the server.
+	byServer := len(spec) == 0 && r.mode != Release
+	if byServer && isLocalPackage(r.server) {
+		r.server.fill(`"stdio"`, "protocol")
+	}
+	keepsReference := byServer && remote.raw("serviceRef") != ""
+	if !isStdio(r.server) && !keepsReference {
 		ref, err := a.reference(r, spec)
 		if err != nil {
 			return err
@@ -156,14 +170,20 @@ func frontAddress(front Object) (host string, port uint16, ok bool) {
 	return host, uint16(n), err == nil && registry.ValidateIP(host) == nil
 }
 
-// instances are those that take requests, in the order of their addresses. Java takes another order for a change.
-func (a Access) instances(key registry.ServiceKey) []registry.Selected {
-	service := a.registry.services.Service(key)
+// serving are the instances that take requests, in the order of their addresses. Java takes another order for a change.
+// Responses carry no weights, so an instance of weight 0 is left out while another serves.
+func serving(service *registry.Service) []registry.Selected {
 	if service == nil {
 		return nil
 	}
-	return registry.SelectV2(service, registry.Query{HealthyOnly: true}).Hosts
+	all := registry.SelectV2(service, registry.Query{HealthyOnly: true}).Hosts
+	if !slices.ContainsFunc(all, hasWeight) {
+		return all
+	}
+	return slices.DeleteFunc(all, func(in registry.Selected) bool { return !hasWeight(in) })
 }
+
+func hasWeight(in registry.Selected) bool { return in.Weight > 0 }
 
 // endpoints are those of a referenced service. like has their other fields.
 func (a Access) endpoints(ref, like Object) (all []Object, _ error) {
@@ -172,7 +192,7 @@ func (a Access) endpoints(ref, like Object) (all []Object, _ error) {
 	if key.Namespace != a.namespace && a.permitService("", key, false) != nil {
 		return nil, nil
 	}
-	instances := a.instances(key)
+	instances := serving(a.registry.services.Service(key))
 	if err := a.who.Reserve(len(instances) * (perObject + 2*like.Size())); err != nil {
 		return nil, err
 	}

@@ -44,6 +44,8 @@ type release struct {
 	mode   Mode
 	latest bool
 	server Object
+	// sent is the server as it came, with the derived fields.
+	sent Object
 	// attached are the contents of the attachments.
 	attached []string
 	// direct is the instance of a DIRECT endpoint, or nil.
@@ -93,7 +95,7 @@ func (a Access) readRelease(w ServerWrite) (*release, error) {
 	detail := server.object("versionDetail")
 	r := &release{
 		Ref:  Ref{server.text("id"), cmp.Or(server.text("name"), w.Name), cmp.Or(detail.text("version"), server.text("version"))},
-		mode: w.Mode, latest: w.Latest || w.Mode == Release && detail.text("is_latest") == "true", server: server,
+		mode: w.Mode, latest: w.Latest || w.Mode == Release && detail.text("is_latest") == "true", server: server, sent: slices.Clone(server),
 	}
 	switch {
 	case server == nil:
@@ -113,6 +115,9 @@ func (a Access) readRelease(w ServerWrite) (*release, error) {
 	}
 	if w.Resources == "" { // the MCP router updates the tools, and sends the resources back as it has read them
 		w.Resources = server.raw("resourceSpec")
+	}
+	if w.Tools == "" {
+		w.Tools = server.raw("toolSpec")
 	}
 	r.server.remove(derived...)
 	if len(r.server)+len(derived) > maxMembers {
@@ -200,6 +205,9 @@ func (a Access) derivedID(name string, attempt int) string {
 }
 
 func (s snapshot) planRelease(x *index, r *release) ([]config.Op, error) {
+	if err := s.checkEdit(x, r); err != nil {
+		return nil, err
+	}
 	listed := x.detail(r.Version)
 	repeated := listed != nil && s.holds(x, s.versionOf(x, r, listed.text("release_date")))
 	switch {

@@ -5,7 +5,6 @@ import (
 	"iter"
 	"runtime"
 	"slices"
-	"weak"
 
 	"github.com/rollcall-io/rollcall/internal/config"
 )
@@ -86,11 +85,19 @@ func (v View) InGroup(namespace, group string) iter.Seq[*config.Config] {
 	}
 }
 
-// Moment identifies a state without keeping it in memory. Views with equal moments hold the same.
-type Moment struct{ state weak.Pointer[config.View] }
-
 // Moment is that of the view.
-func (v View) Moment() Moment { return Moment{weak.Make(v.state)} }
+func (v View) Moment() config.Moment { return v.state.Moment() }
+
+// ChangedSince is config.View.ChangedSince for the keys of a group that the caller may read.
+func (v View) ChangedSince(m config.Moment, namespace, group string) (keys []config.Key, known bool) {
+	all, known := v.state.ChangedSince(m)
+	for _, k := range all {
+		if k.Namespace == namespace && k.Group == group && v.access.Readable(k) {
+			keys = append(keys, k)
+		}
+	}
+	return keys, known
+}
 
 // VersionID is one of the numbers that identify a version.
 type VersionID uint8

@@ -210,7 +210,7 @@ func TestBadSpecifications_AreRefusedWithTheCauseAndStoreNothing(t *testing.T) {
 		w.refused(400, "JSON", releaseServer, `{"serverSpecification":{`)
 		w.refused(400, "supportedInterfaces", releaseAgent, releaseCard(`{"name":"a","version":"1"}`, true))
 		w.refused(400, "at most 128 bytes", releaseAgent, releaseCard(strings.Replace(card("a", "1"), "JSONRPC", strings.Repeat("t", 129), 1), true))
-		w.refused(400, "printable ASCII", releaseAgent, releaseCard(card("天气", "1"), true))
+		w.refused(400, "control characters", releaseAgent, releaseCard(card("a\nb", "1"), true))
 		w.refused(400, "registrationType", releaseAgent, `{"registrationType":"DNS","agentCard":`+card("a", "1")+"}")
 		if services, _ := w.Node.State().Counts(); services != 0 || w.Node.State().Configs().Len() != 0 {
 			t.Error("something was stored")

@@ -23,12 +23,12 @@ import (
 var aboutNoGroup = regexp.MustCompile(strings.Join([]string{
 	`/(operator|ops|core|loader|auth|actuator|console/(health|server|namespaces?))(/|$)`,
 	`/health(/server|/checkers|/liveness|/readiness)?$`, `/selector/types$`, `/client/distro$`, `/serverlist$`, `/ai/capabilities$`, `^GET /(metrics|livez|readyz)$`,
-	`/api/v1/(members|namespace|quota|user|role|permission|token|switch|whoami|login|sign-in|oidc|webhook|clients/rebalance|configs/namespace|configs/hold|configs/trim)`,
+	`/api/v1/(members|namespace|quota|user|role|permission|token|switch|whoami|login|sign-in|oidc|webhook|clients/rebalance|configs/namespace|configs/hold|configs/trim|configs/secrets)`,
 	`/api/v1/(status|cluster|budget|leases|verification|diagnostics|openapi.json|backup/manifest|backup/restore)$`,
 }, "|"))
 
 // mayDoNothing are the routes other than GET whose status 200 does not say that a write was permitted.
-var mayDoNothing = regexp.MustCompile(`/login$|/auth(/users?)?/admin$|/cs/|/checksum$|/configs/plan$`)
+var mayDoNothing = regexp.MustCompile(`/login$|/auth(/users?)?/admin$|/cs/|/checksum$|/configs/(plan|secrets)$`)
 
 // successTells are the routes whose responses hold none of the secrets, so that a success counts as one.
 var successTells = regexp.MustCompile(`/(rt/service|checksum|instance/beat|backup|subscribers/wait|standing-drain/wait|application)$|/ns/client(/list|/(publish|subscribe)/list|/service/.*)?$`)

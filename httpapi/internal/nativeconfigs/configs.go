@@ -27,6 +27,8 @@ func Endpoints(b Binder, namespaces Namespaces) []rest.Endpoint {
 	change := rest.Post("/configs/changes", "changeConfigs", "Publish, delete, promote, roll back or clone configurations, all or none", request.UserWrite)
 	export := rest.Get("/configs/export", "exportConfigs", "Download configurations as a zip in Nacos' format", request.Shared)
 	upload := rest.Post("/configs/import", "importConfigs", "Store the configurations of a zip in Nacos' format", request.UserWrite)
+	find := rest.Post("/configs/secrets", "findConfigSecrets", "Find what looks like a credential in a text", request.Shared)
+	find.MaxBody = 6*config.MaxContent + 1<<10
 	plan.MaxBody, change.MaxBody, export.Produces, upload.Consumes = maxChanges, maxChanges, zipType, zipType
 	return rest.Tagged("configs",
 		rest.JSON(rest.Get("/configs", "listConfigs", "List and search configurations", request.Shared), bound(b, h.list)),
@@ -41,7 +43,7 @@ func Endpoints(b Binder, namespaces Namespaces) []rest.Endpoint {
 		rest.JSON(rest.Get("/configs/hold", "getConfigHold", "Show the hold on configurations that only clients have", request.AdminReads), bound(b, h.hold)),
 		rest.JSON(rest.Delete("/configs/hold", "releaseConfigHold", "Release that hold for good: listeners delete their copies", request.AdminWrite), bound(b, h.release)),
 		rest.JSON(rest.Get("/configs/namespace", "getConfigNamespace", "Tell whether a namespace is new, or closed to the caller", request.Shared), bound(b, h.namespace)),
-		rest.JSON(plan, bound(b, h.plan)),
+		rest.JSON(plan, bound(b, h.plan)), rest.JSON(find, findSecrets),
 		rest.JSON(change, bound(b, h.change)), rest.Stream(export, boundStream(b, h.export)), rest.JSON(upload, bound(b, h.importZip)))
 }
 

@@ -98,6 +98,6 @@ test(
 
     await ui.open('/configs?namespace=dev');
     await page.getByRole('link', { name: '-2-mcp-tools.json' }).click();
-    await expect(ui.editor).toContainText('"defaultCredential":••••••');
+    await expect(ui.editor).toContainText('"defaultCredential":"••••••"');
   },
 );

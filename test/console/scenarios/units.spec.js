@@ -1,7 +1,5 @@
 // The console's pure modules. These tests need neither a browser nor a node.
 import { expect, test } from '@playwright/test';
-import { readFileSync } from 'node:fs';
-import { findSecrets, mask, masked } from '../../../console/web/src/editor/secrets.ts';
 import * as zh from '../../../console/web/src/i18n/zh/sentences.ts';
 import { isAddress, parseAddresses, spellLabels } from '../../../console/web/src/pages/config/rules.ts';
 import { lastDifferent } from '../../../console/web/src/pages/config/versions.ts';
@@ -14,46 +12,6 @@ import {
   toneOfConsumers,
 } from '../../../console/web/src/pages/service/verdicts.ts';
 import { collisions, copiesTooMuch, overwriteOf, pinned, questionsOf } from '../../../console/web/src/plan/steps.ts';
-
-const read = (name) => readFileSync(new URL(`../../../internal/config/secrets/${name}`, import.meta.url), 'utf8');
-
-function onScreen(text) {
-  const lines = text.split('\n');
-  return findSecrets(lines)
-    .map((spans, i) => masked(lines[i], spans))
-    .join('\n');
-}
-
-test('secrets are masked in every format, and nothing else is', () => {
-  // The command line is held to the same examples. What stands between « and » must be masked.
-  for (const text of read('testdata/examples.txt').split('\n====\n'))
-    expect(onScreen(text.replace(/[«»]/g, ''))).toBe(text.replace(/«.*?»/g, mask));
-});
-
-test('every key that the audit log redacts is masked', () => {
-  const [, words] = /secretKey += regexp.MustCompile\(`\(\?i\)(.*)`\)/.exec(read('secrets.go'));
-  for (const key of words.replace('$', '').split('|')) expect(onScreen(`a.${key}=x`)).toBe(`a.${key}=${mask}`);
-});
-
-test('a long line of unfinished constructs is read to its end', () => {
-  for (const part of [
-    'a',
-    'key',
-    '://a:',
-    ':thin:',
-    '<key ',
-    'x key=[',
-    'x "key":"',
-    'name="',
-    ' ',
-    'key ',
-    '<key>',
-    'a[b]',
-    '<a:key>',
-    '://a:b/',
-  ])
-    expect(onScreen(`x ${part.repeat(2 ** 18 / part.length)}\n\npwd=x`).endsWith(`pwd=${mask}`), part).toBe(true);
-});
 
 test('gray addresses are accepted with any separator and with ports', () => {
   const typed = ' 10.0.0.1，10.0.0.2 10.0.0.3:8080；10.0.0.1、[::1]:80\n fe80::1,10.0.0.4：80,';

@@ -34,6 +34,22 @@ test('secrets stay off the screen until asked for, and are published as they are
   await expect(ui.editor).toContainText('hunter2');
 });
 
+test('the secrets of an MCP server are masked in the editor and in diffs, also without an answer', async ({ ui, page, cluster }) => {
+  const key = { namespace: 'secrets', group: 'mcp-server', dataId: 'server.txt' };
+  const content = (n) => `\ufeff{"title":"😀","env":{"PAT":"hunter${n}"},\r\n"args":[{"name":"-e","value":"A=hunter"}]}`;
+  for (const n of [1, 2]) await cluster.publish({ ...key, content: content(n) });
+  const lines = ui.editor.locator('.cm-line');
+  const shown = ['{"title":"😀","env":{"PAT":"••••••"},', '"args":[{"name":"-e","value":"••••••"}]}'];
+  await page.route('**/configs/secrets', (route) => route.abort());
+  await ui.open(at('/config', key));
+  await expect(lines).toHaveText(['••••••', '••••••']);
+  await page.unroute('**/configs/secrets');
+  await expect(lines).toHaveText(shown);
+  await ui.button('Diff', ui.row('Published')).click();
+  await expect(ui.diff).toContainText([shown[0], shown[0]]);
+  expect(await page.content()).not.toContain('hunter');
+});
+
 test('only the line that the user edits shows its secret', async ({ ui, page, cluster }) => {
   const key = { namespace: 'secrets', dataId: 'lines.properties' };
   await cluster.publish({ ...key, content: 'pwd=one\ntoken=two\nsecret=three' });

@@ -67,6 +67,7 @@ func exampleOf(s *openapi3.Schema) any {
 // seed makes the instance that examples name, with an override and a subscriber.
 func seed(c *client) {
 	for _, r := range []call{
+		{method: "POST", target: "/configs/secrets", body: `{"content":"password: x"}`},
 		{method: "POST", target: "/configs/plan", body: `{"changes":[{"action":"publish","dataId":"shop.yaml","content":"orders: 1"}]}`},
 		{method: "GET", target: "/configs/namespace"},
 		{method: "POST", target: "/configs/changes", body: `{"changes":[{"action":"publish","dataId":"shop.yaml","content":"orders: 1"}]}`},

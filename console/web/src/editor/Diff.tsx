@@ -3,8 +3,9 @@ import { useMemo, useState } from 'react';
 import { t } from '../i18n';
 import { formatCount, revealControls } from '../i18n/format';
 import { Empty } from '../ui/layout';
-import { compareLines, endNames, linesWithEnds, type Run } from './lines';
-import { findSecrets, masked, type Span } from './secrets';
+import { Loading } from '../ui/status';
+import { bom, compareLines, endNames, linesWithEnds, type Run } from './lines';
+import { masked, useSecrets, type Secrets, type Span } from './secrets';
 import { SecretsButton } from './SecretsButton';
 import './editor.css';
 
@@ -26,9 +27,15 @@ interface Row {
   secretChanged?: boolean;
 }
 
-function rowsOf(older: string[], newer: string[]): Row[] {
-  const runs = compareLines(older, newer);
-  const [oldSecrets, newSecrets] = [older, newer].map((lines) => findSecrets(lines.map((line) => split(line).body)));
+/** A diff shows the byte order mark, which moves the secrets of the first line. */
+function spansOf(text: string, { spans }: Secrets) {
+  const shift = Number(text.startsWith(bom));
+  return spans.map((line, i) => (i ? line : line.map(([from, to]): Span => [from + shift, to + shift])));
+}
+
+function rowsOf(older: string, newer: string, inOlder: Secrets, inNewer: Secrets): Row[] {
+  const runs = compareLines(linesWithEnds(older), linesWithEnds(newer));
+  const [oldSecrets, newSecrets] = [spansOf(older, inOlder), spansOf(newer, inNewer)];
   const rows: Row[] = [];
   let before = 0;
   let after = 0;
@@ -44,9 +51,9 @@ function rowsOf(older: string[], newer: string[]): Row[] {
         before: kind === 'added' ? undefined : ++before,
         after: kind === 'removed' ? undefined : ++after,
       };
-      const sides = [oldSecrets![(numbers.before ?? 0) - 1], newSecrets![(numbers.after ?? 0) - 1]];
+      const sides = [oldSecrets[(numbers.before ?? 0) - 1], newSecrets[(numbers.after ?? 0) - 1]];
       const secrets = sides.find((spans) => spans?.length);
-      const otherSecrets = (kind === 'removed' ? newSecrets : oldSecrets)![otherStart + i];
+      const otherSecrets = (kind === 'removed' ? newSecrets : oldSecrets)[otherStart + i];
       if (kind !== 'same' || i < from || i >= to)
         rows.push({ kind, text, other: others?.[i], secrets, otherSecrets, ...numbers });
       else if (i === from) rows.push({ kind: 'gap', text: t('Unchanged lines: {n}', { n: formatCount(to - from) }) });
@@ -97,6 +104,8 @@ function Line({ kind, text, other, secretChanged }: Row) {
 const signs = { same: '', gap: '', removed: '−', added: '+' };
 
 interface Props {
+  /** The groups of the configurations. */
+  groups: string[];
   before: string;
   after: string;
   beforeLabel: string;
@@ -104,10 +113,13 @@ interface Props {
 }
 
 /** The lines in which two texts differ. */
-export function Diff({ before, after, beforeLabel, afterLabel }: Props) {
-  const rows = useMemo(() => rowsOf(linesWithEnds(before), linesWithEnds(after)), [before, after]);
+export function Diff({ groups, before, after, beforeLabel, afterLabel }: Props) {
+  const inBefore = useSecrets(before, groups);
+  const inAfter = useSecrets(after, groups);
+  const rows = useMemo(() => inBefore && inAfter && rowsOf(before, after, inBefore, inAfter), [before, after, inBefore, inAfter]);
   const [shown, setShown] = useState(rowsAtOnce);
   const [revealed, setRevealed] = useState(false);
+  if (!rows) return <Loading />;
   const count = (kind: Row['kind']) => formatCount(rows.filter((row) => row.kind === kind).length);
   return (
     <div className="diff" role="group" aria-label={t('Differences')}>

@@ -3,10 +3,12 @@ import { useEffectEvent, useLayoutEffect, useRef } from 'react';
 import { t } from '../i18n';
 import { Loaded } from '../ui/status';
 import type { Options, Position, TextEditor } from './codemirror';
+import type { Secrets } from './secrets';
 import './editor.css';
 
 interface Props extends Options {
   text: string;
+  secrets?: Secrets;
   fault?: Position;
   onChange: (text: string) => void;
 }
@@ -23,13 +25,13 @@ export function Editor(props: Props) {
   const library = useQuery({ queryKey: ['editor'], queryFn: load, staleTime: 'static', refetchInterval: false });
   return (
     <div className="editor">
-      <Loaded query={library}>{(Class) => <Mounted Class={Class} {...props} />}</Loaded>
+      <Loaded query={{ data: props.secrets && library.data, error: library.error }}>{(Class) => <Mounted Class={Class} {...props} />}</Loaded>
     </div>
   );
 }
 
 function Mounted(props: Props & { Class: typeof TextEditor }) {
-  const { Class, text, fault, onChange, label, type, readOnly, revealed } = props;
+  const { Class, text, secrets, fault, onChange, label, type, readOnly, revealed } = props;
   const parent = useRef<HTMLDivElement>(null);
   const editor = useRef<TextEditor>(null);
   const changed = useEffectEvent(onChange);
@@ -38,6 +40,7 @@ function Mounted(props: Props & { Class: typeof TextEditor }) {
     return () => editor.current?.destroy();
   }, [Class]);
   useLayoutEffect(() => editor.current?.setText(text), [text]);
+  useLayoutEffect(() => editor.current?.setSecrets(secrets), [text, secrets]);
   useLayoutEffect(
     () => editor.current?.setOptions({ label, type, readOnly, revealed }),
     [label, type, readOnly, revealed],

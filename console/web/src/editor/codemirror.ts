@@ -7,7 +7,7 @@ import { toml } from '@codemirror/legacy-modes/mode/toml';
 import { html, xml } from '@codemirror/legacy-modes/mode/xml';
 import { yaml } from '@codemirror/legacy-modes/mode/yaml';
 import { search, searchKeymap } from '@codemirror/search';
-import { Compartment, EditorState, Transaction, type Extension, type Text } from '@codemirror/state';
+import { Compartment, EditorState, StateEffect, StateField, Transaction, type Extension, type Text } from '@codemirror/state';
 import {
   Decoration,
   EditorView,
@@ -25,7 +25,7 @@ import { getNonce } from 'get-nonce';
 import { language } from '../i18n';
 import { spellCharacter } from '../i18n/format';
 import { Layout } from './lines';
-import { findSecrets, mask } from './secrets';
+import { mask, wholeLines, type Secrets, type Span } from './secrets';
 
 const parsers: Record<string, StreamParser<unknown>> = { json, properties, toml, html, xml, yaml };
 const languages = new Map(Object.entries(parsers).map(([type, parser]) => [type, StreamLanguage.define(parser)]));
@@ -59,28 +59,46 @@ class MaskWidget extends WidgetType {
 
 const maskDecoration = Decoration.replace({ widget: new MaskWidget() });
 
-function masksOf(doc: Text) {
-  const ranges = findSecrets(doc.toJSON()).flatMap((spans, i) =>
+function masksOf(doc: Text, lines: Span[][]) {
+  const ranges = lines.flatMap((spans, i) =>
     spans.map(([from, to]) => maskDecoration.range(doc.line(i + 1).from + from, doc.line(i + 1).from + to)),
   );
   return Decoration.set(ranges);
 }
 
+const answered = StateEffect.define<Secrets | undefined>();
+
+/** The masks of the node's last answer, which move with edits until the next. Lines that it has not seen are masked whole. */
+const found = StateField.define<{ answer?: Secrets; all: DecorationSet }>({
+  create: ({ doc }) => ({ all: masksOf(doc, wholeLines(doc.toJSON())) }),
+  update(before, { changes, effects, newDoc }) {
+    const answer: Secrets | undefined = effects.find((effect) => effect.is(answered))?.value ?? before.answer;
+    if (answer === before.answer && changes.empty) return before;
+    if (answer?.content.length === newDoc.length && answer.content === newDoc.toString())
+      return { answer, all: masksOf(newDoc, answer.spans) };
+    let all = before.all.map(changes);
+    changes.iterChanges((_from, _to, start, _end, inserted) => {
+      if (inserted.lines === 1) return; // it is in the line of the cursor
+      const pasted = [...inserted.toString().matchAll(/\S.*/g)];
+      all = all.update({ add: pasted.map((line) => maskDecoration.range(start + line.index, start + line.index + line[0].length)) });
+    });
+    return { answer, all };
+  },
+});
+
 /** Draws a mask over each secret, except in the line of the cursor: nobody can edit what they do not see. */
 class Masks {
   shown: DecorationSet;
-  #all: DecorationSet;
   /** Until the user has clicked or typed, the cursor is not where they put it, and reveals nothing. */
   #used = false;
 
   constructor({ state }: EditorView) {
-    this.shown = this.#all = masksOf(state.doc);
+    this.shown = state.field(found).all;
   }
 
-  update({ docChanged, state, transactions, view }: ViewUpdate) {
-    if (docChanged) this.#all = masksOf(state.doc);
+  update({ state, transactions, view }: ViewUpdate) {
     this.#used ||= transactions.some((transaction) => transaction.annotation(Transaction.userEvent));
-    this.shown = this.#all;
+    this.shown = state.field(found).all;
     if (!this.#used || !view.hasFocus) return;
     // Only the ends of a selection, so that Select all does not show every secret.
     const { anchor, head } = state.selection.main;
@@ -135,6 +153,7 @@ export class TextEditor {
       history(),
       search({ top: true }),
       visibleControls,
+      found,
       syntaxHighlighting(classHighlighter),
       keymap.of([...defaultKeymap, ...historyKeymap, ...searchKeymap, indentWithTab]),
       this.#options.of(this.#options.get(this.#view.state) ?? []),
@@ -144,6 +163,10 @@ export class TextEditor {
       }),
     ];
     this.#view.setState(EditorState.create({ doc: layout.lines.join('\n'), extensions }));
+  }
+
+  setSecrets(secrets: Secrets | undefined) {
+    if (secrets !== this.#view.state.field(found).answer) this.#view.dispatch({ effects: answered.of(secrets) });
   }
 
   setOptions({ label, type, readOnly, revealed }: Options) {

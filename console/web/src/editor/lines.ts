@@ -1,7 +1,7 @@
 // The editor knows neither line ends nor a byte order mark. This file takes them off a text and puts them back.
 import { diffArrays } from 'diff';
 
-const bom = '\ufeff';
+export const bom = '\ufeff';
 
 /** Beyond this many added and removed lines, all between the first and the last change counts as replaced. */
 const maxEdits = 2000;

@@ -7,14 +7,21 @@ import { revisionLabel } from './words';
 
 const attributeNames = Object.keys(attributeLabels) as Attribute[];
 
+interface Props {
+ group: string;
+ before?: Content;
+ /** The source of a clone has a group of its own. */
+ after?: Content & { group?: string };
+}
+
 /** How two contents differ and, between formal versions, their attributes. */
-export function Comparison({ before, after }: { before?: Content; after?: Content }) {
+export function Comparison({ group, before, after }: Props) {
   const [older, newer] = [before?.version, after?.version];
   const formal = older && newer && !older.gray && !newer.gray;
   const changed = attributeNames.filter((name) => formal && older[name] !== newer[name]);
   return (
     <>
-      <Diff
+      <Diff groups={[group, after?.group ?? group]}
         before={before?.content ?? ''}
         after={after?.content ?? ''}
         beforeLabel={revisionLabel(older)}

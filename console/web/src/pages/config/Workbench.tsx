@@ -1,4 +1,5 @@
 import { Box, Button, Grid, Group, Stack } from '@mantine/core';
+import { useDebouncedValue } from '@mantine/hooks';
 import { useMemo, useState } from 'react';
 import { Link } from 'wouter';
 import type { ConfigKey, ConfigState } from '../../api/configs';
@@ -9,7 +10,7 @@ import { openDialog } from '../../change/ChangeDialog';
 import { Diff } from '../../editor/Diff';
 import { Editor } from '../../editor/Editor';
 import { endNames, Layout } from '../../editor/lines';
-import { findSecrets } from '../../editor/secrets';
+import { useSecrets } from '../../editor/secrets';
 import { SecretsButton } from '../../editor/SecretsButton';
 import { t } from '../../i18n';
 import { formatBytes } from '../../i18n/format';
@@ -44,10 +45,9 @@ export function Workbench(props: Props) {
   const draft = editing ?? published;
   const dirty = differs(draft);
   const readOnly = !writable || isEncrypted(name.dataId) || (gray !== '' && !live && !dirty);
-  const hasSecrets = useMemo(
-    () => findSecrets(new Layout(draft.content).lines).some((spans) => spans.length > 0),
-    [draft.content],
-  );
+  const [typed] = useDebouncedValue(draft.content, 250);
+  const secrets = useSecrets(dirty ? typed : draft.content, [name.group], true);
+  const hasSecrets = secrets?.spans.some((spans) => spans.length > 0);
   useLeaveGuard(dirty);
 
   const change = (drafts: Parameters<typeof update>[0]) => {
@@ -98,6 +98,7 @@ export function Workbench(props: Props) {
       <Condition {...props} />
       {dirty && draft.base !== published.base && <ConflictNotice theirs={live?.version} />}
       {!stored && <Notice tone="warn">{t('The browser has no room for this draft: a reload would lose it.')}</Notice>}
+      {secrets?.failed && !revealed && <Notice tone="warn">{t('The node could not search this text for secrets, so all of it is masked.')}</Notice>}
       {fault && (
         <Notice tone={fault.stops ? 'bad' : 'warn'}>
           <UserText text={positioned(fault)} max={600} />
@@ -109,6 +110,7 @@ export function Workbench(props: Props) {
             <Editor
               label={t('Content')}
               text={draft.content}
+ secrets={secrets}
               type={type === 'text' ? typeOfName(name.dataId) : type}
               readOnly={readOnly}
               revealed={revealed}
@@ -132,7 +134,7 @@ export function Workbench(props: Props) {
         return (
           <EarlierText
             key={aside.length - i}
-            draft={earlier}
+            group={name.group} draft={earlier}
             live={live}
             onResume={() => change({ editing: earlier, aside: dirty ? [draft, ...others] : others })}
             onForget={() => update({ aside: others })}
@@ -144,12 +146,13 @@ export function Workbench(props: Props) {
 }
 
 interface EarlierProps extends Pick<ConfigState, 'live'> {
+  group: string;
   draft: Draft;
   onResume: () => void;
   onForget: () => void;
 }
 
-function EarlierText({ draft, live, onResume, onForget }: EarlierProps) {
+function EarlierText({ group, draft, live, onResume, onForget }: EarlierProps) {
   const actions = (
     <>
       <Button size="xs" variant="default" onClick={onResume}>
@@ -163,7 +166,7 @@ function EarlierText({ draft, live, onResume, onForget }: EarlierProps) {
   return (
     <Panel title={t('Your earlier text')} actions={actions}>
       <Stack p="sm">
-        <Diff
+        <Diff groups={[group]}
           before={live?.content ?? ''}
           after={draft.content}
           beforeLabel={revisionLabel(live?.version)}

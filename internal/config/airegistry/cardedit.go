@@ -16,7 +16,7 @@ type cardEdit struct {
 	sent Object
 	// base is nil for a new name.
 	base Object
-	// readBack says that the card has come from a node: no version of A2A names an interface's transport twice.
+	// readBack says that the card has come from a node: A2A has no latestVersion, and names a transport only once.
 	readBack bool
 }
 
@@ -26,9 +26,9 @@ func (s snapshot) settleCard(x *index, sent Object, w AgentWrite) (Object, error
 	if err != nil {
 		return nil, err
 	}
-	e := &cardEdit{slices.Clone(sent), base, slices.ContainsFunc(interfacesIn(sent, "supportedInterfaces"), func(o Object) bool {
-		return o.raw("transport") != "" && o.raw("protocolBinding") != ""
-	})}
+	twice := func(o Object) bool { return o.raw("transport") != "" && o.raw("protocolBinding") != "" }
+	e := &cardEdit{sent: slices.Clone(sent), base: base,
+		readBack: sent.raw("latestVersion") != "" || slices.ContainsFunc(interfacesIn(sent, "supportedInterfaces"), twice)}
 	if e.readBack && base != nil {
 		o, err := s.offerOf(base, s.agentService(x.name, base.text("version")))
 		if err != nil {

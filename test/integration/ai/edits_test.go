@@ -57,6 +57,8 @@ func TestAgent_AnEditTakesEffectOrIsRefused(t *testing.T) {
 			{changes: object{"supportedInterfaces.0.url": moved}, also: []string{"url", moved}},
 			{changes: object{"supportedInterfaces.0.url": moved, "version": "2"}, also: []string{"url", moved}},
 			{changes: object{"supportedInterfaces.1.protocolBinding": "X"}, also: []string{"additionalInterfaces.0.transport", "X"}},
+			{changes: object{"supportedInterfaces.0.protocolBinding": "X", "supportedInterfaces.0.transport": nil, "supportedInterfaces.1.transport": nil},
+				also: []string{"preferredTransport", "X"}},
 			{changes: object{"supportedInterfaces.0.transport": "X"}, refusal: "transport and protocolBinding"},
 			{changes: object{"supportedInterfaces.1.url": nil}, refusal: "supportedInterfaces[1].url"},
 			{changes: object{"capabilities.extendedAgentCard": false}, also: []string{"supportsAuthenticatedExtendedCard", "false"}},

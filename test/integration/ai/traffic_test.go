@@ -18,8 +18,9 @@ func (w world) show(group, service, ip string, weight float64, enabled bool) {
 
 func (w world) native(t *testing.T, target string) (v any) {
 	t.Helper()
-	if err := json.Unmarshal([]byte(w.Must(t, "GET", "/api/v1/"+target, "")), &v); err != nil {
-		t.Fatal(err)
+	response, err := w.Member.Call("GET", "/api/v1/"+target, "")
+	if err != nil || json.Unmarshal([]byte(response.Body), &v) != nil {
+		t.Fatalf("%s: %v %s", target, err, response.Body)
 	}
 	return v
 }

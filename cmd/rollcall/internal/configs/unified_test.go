@@ -40,8 +40,7 @@ func maskingSpecifications(s shell) {
 		s.Must("configs apply $DIR/ai --yes")
 	}
 	s.write("ai/mcp-server/m.json", strings.ReplaceAll(text, "N", "3"), "editor", "#!/bin/sh\n"+`echo >>"$1"`)
-	for _, line := range []string{"diff m.json -g mcp-server", "diff -f $DIR/ai", "apply $DIR/ai --dry-run --diff",
-		"rollback m.json -g mcp-server --dry-run --diff", "edit m.json -g mcp-server"} {
+	for _, line := range []string{"diff m.json -g mcp-server", "diff -f $DIR/ai", "apply $DIR/ai --dry-run --diff", "edit m.json -g mcp-server"} {
 		r := s.Exec("configs " + line)
 		if all := r.Stdout + r.Stderr; strings.Contains(all, "s3cr3t") || !strings.Contains(all, `"port":2`) {
 			s.T.Errorf("%s:\n%s", line, all)

@@ -34,9 +34,14 @@ test('secrets stay off the screen until asked for, and are published as they are
   await expect(ui.editor).toContainText('hunter2');
 });
 
-test('the secrets of an MCP server are masked in the editor and in diffs, also without an answer', async ({ ui, page, cluster }) => {
+test('the secrets of an MCP server are masked in the editor and in diffs, also without an answer', async ({
+  ui,
+  page,
+  cluster,
+}) => {
   const key = { namespace: 'secrets', group: 'mcp-server', dataId: 'server.txt' };
-  const content = (n) => `\ufeff{"title":"😀","env":{"PAT":"hunter${n}"},\r\n"args":[{"name":"-e","value":"A=hunter"}]}`;
+  const content = (n) =>
+    `\ufeff{"title":"😀","env":{"PAT":"hunter${n}"},\r\n"args":[{"name":"-e","value":"A=hunter"}]}`;
   for (const n of [1, 2]) await cluster.publish({ ...key, content: content(n) });
   const lines = ui.editor.locator('.cm-line');
   const shown = ['{"title":"😀","env":{"PAT":"••••••"},', '"args":[{"name":"-e","value":"••••••"}]}'];

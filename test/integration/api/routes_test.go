@@ -67,7 +67,6 @@ func exampleOf(s *openapi3.Schema) any {
 // seed makes the instance that examples name, with an override and a subscriber.
 func seed(c *client) {
 	for _, r := range []call{
-		{method: "POST", target: "/configs/secrets", body: `{"content":"password: x"}`},
 		{method: "POST", target: "/configs/plan", body: `{"changes":[{"action":"publish","dataId":"shop.yaml","content":"orders: 1"}]}`},
 		{method: "GET", target: "/configs/namespace"},
 		{method: "POST", target: "/configs/changes", body: `{"changes":[{"action":"publish","dataId":"shop.yaml","content":"orders: 1"}]}`},
@@ -116,6 +115,8 @@ func TestEveryRoute_ChecksPermissions(t *testing.T) {
 			switch op.path {
 			case "/configs/export", "/application":
 				want["bob"] = 404 // he may read none
+			case "/configs/secrets":
+				want["bob"] = 200 // it reads only the text that he sends
 			case "/configs/import":
 				want["bob"] = 415 // permissions go by what the zip holds, see TestNativeImport
 			}

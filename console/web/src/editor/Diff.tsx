@@ -116,7 +116,10 @@ interface Props {
 export function Diff({ groups, before, after, beforeLabel, afterLabel }: Props) {
   const inBefore = useSecrets(before, groups);
   const inAfter = useSecrets(after, groups);
-  const rows = useMemo(() => inBefore && inAfter && rowsOf(before, after, inBefore, inAfter), [before, after, inBefore, inAfter]);
+  const rows = useMemo(
+    () => inBefore && inAfter && rowsOf(before, after, inBefore, inAfter),
+    [before, after, inBefore, inAfter],
+  );
   const [shown, setShown] = useState(rowsAtOnce);
   const [revealed, setRevealed] = useState(false);
   if (!rows) return <Loading />;

@@ -25,7 +25,9 @@ export function Editor(props: Props) {
   const library = useQuery({ queryKey: ['editor'], queryFn: load, staleTime: 'static', refetchInterval: false });
   return (
     <div className="editor">
-      <Loaded query={{ data: props.secrets && library.data, error: library.error }}>{(Class) => <Mounted Class={Class} {...props} />}</Loaded>
+      <Loaded query={{ data: props.secrets && library.data, error: library.error }}>
+        {(Class) => <Mounted Class={Class} {...props} />}
+      </Loaded>
     </div>
   );
 }

@@ -7,7 +7,15 @@ import { toml } from '@codemirror/legacy-modes/mode/toml';
 import { html, xml } from '@codemirror/legacy-modes/mode/xml';
 import { yaml } from '@codemirror/legacy-modes/mode/yaml';
 import { search, searchKeymap } from '@codemirror/search';
-import { Compartment, EditorState, StateEffect, StateField, Transaction, type Extension, type Text } from '@codemirror/state';
+import {
+  Compartment,
+  EditorState,
+  StateEffect,
+  StateField,
+  Transaction,
+  type Extension,
+  type Text,
+} from '@codemirror/state';
 import {
   Decoration,
   EditorView,
@@ -80,7 +88,9 @@ const found = StateField.define<{ answer?: Secrets; all: DecorationSet }>({
     changes.iterChanges((_from, _to, start, _end, inserted) => {
       if (inserted.lines === 1) return; // it is in the line of the cursor
       const pasted = [...inserted.toString().matchAll(/\S.*/g)];
-      all = all.update({ add: pasted.map((line) => maskDecoration.range(start + line.index, start + line.index + line[0].length)) });
+      all = all.update({
+        add: pasted.map((line) => maskDecoration.range(start + line.index, start + line.index + line[0].length)),
+      });
     });
     return { answer, all };
   },

@@ -114,7 +114,9 @@ function Difference({ step, read }: { step: Step; read: NonNullable<Entry['read'
   const { namespace, group, dataId, gray, replaces, source, md5 } = step;
   const name = ['difference', namespace, group, dataId, Boolean(gray), replaces?.revision, source?.revision, md5];
   const pair = useSnapshot(name, () => Promise.all([readReplaced(step), read()]));
-  return <Loaded query={pair}>{([before, after]) => <Comparison group={group} before={before} after={after} />}</Loaded>;
+  return (
+    <Loaded query={pair}>{([before, after]) => <Comparison group={group} before={before} after={after} />}</Loaded>
+  );
 }
 
 const order = Object.keys(outcomes) as Entry['outcome'][];

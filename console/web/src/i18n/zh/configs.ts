@@ -144,7 +144,8 @@ export default {
   'Their gray releases end too. They can be restored from their history for up to 30 days.':
     '其灰度发布将一并结束。最长 30 天内可从历史版本恢复。',
 
-  'The node could not search this text for secrets, so all of it is masked.': '节点无法识别此文本中的敏感值，因此已隐藏全部内容。',
+  'The node could not search this text for secrets, so all of it is masked.':
+    '节点无法识别此文本中的敏感值，因此已隐藏全部内容。',
   'Show secrets': '显示敏感值',
   'Hide secrets': '隐藏敏感值',
   'secret differs': '敏感值不同',

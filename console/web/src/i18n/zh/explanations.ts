@@ -54,6 +54,11 @@ function hintOf({ nearMisses: [miss] }: Answer) {
   return `；${miss.namespace} / ${miss.group} / ${miss.service}${instance}（${fields(miss.differs)}不同）`;
 }
 
+const reconnectedOf = ({ facts }: Answer) =>
+  facts.some(({ check }) => check === 'connection')
+    ? '该地址已连接，但尚未重新注册。若持续超过一分钟，请在应用日志中查找被拒绝的请求并重启应用；Python 应用请参阅 docs/python.md。'
+    : '';
+
 function instanceSummary(answer: Answer, instance: Schemas['Instance'], question: Question) {
   const { verdict, override, summary } = answer;
   const health = healthOf(answer, summary);
@@ -90,7 +95,7 @@ function summaryOf(answer: Answer, question: Question) {
     case 'unknown-instance':
       return `${addressOf(question)} 未在 ${service} 中注册${hint || '，该服务最近的事件中也没有它被移除的记录'}。`;
     case 'gone':
-      return `${ip ? addressOf(question) : service} 已不存在${dated(events.find(({ kind }) => removals.includes(kind)))}${hint}。`;
+      return `${ip ? addressOf(question) : service} 已不存在${dated(events.find(({ kind }) => removals.includes(kind)))}${hint}。${reconnectedOf(answer)}`;
   }
   const [found, disabled, unhealthy] = ['cluster', 'enabled', 'healthy'].map((check) => figureOf(answer, check));
   if (!['returned', 'protected', 'empty'].includes(verdict) || !found || !disabled || !unhealthy) return;
@@ -139,6 +144,11 @@ function detailOf({ check, ok, detail }: Schemas['Fact'], answer: Answer, questi
       return instance?.probe && probeOf(instance.probe);
     case 'override':
       return override && overrideOf(override);
+    case 'connection': {
+      const [, client, node, age] =
+        /^(.*) has been connected to (\S+) for (\S+) without an instance;/.exec(detail) ?? [];
+      return client && `${client} 已连接到 ${node} ${age}，但没有注册任何实例；也可能是该主机上的其他进程`;
+    }
     case 'edit': {
       const [, list, ago, who, left] =
         /^(.*), last changed (\S+) ago(.*?)(?:; it applies if the instance returns within (\S+))?$/.exec(detail) ?? [];

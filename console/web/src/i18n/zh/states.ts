@@ -36,6 +36,7 @@ export default {
   instance: '实例',
   cluster: '集群',
   enabled: '启用',
+  connection: '连接',
   threshold: '保护阈值',
   weight: '权重',
   override: '手动调整',

@@ -8,10 +8,10 @@ import { revisionLabel } from './words';
 const attributeNames = Object.keys(attributeLabels) as Attribute[];
 
 interface Props {
- group: string;
- before?: Content;
- /** The source of a clone has a group of its own. */
- after?: Content & { group?: string };
+  group: string;
+  before?: Content;
+  /** The source of a clone has a group of its own. */
+  after?: Content & { group?: string };
 }
 
 /** How two contents differ and, between formal versions, their attributes. */
@@ -21,7 +21,8 @@ export function Comparison({ group, before, after }: Props) {
   const changed = attributeNames.filter((name) => formal && older[name] !== newer[name]);
   return (
     <>
-      <Diff groups={[group, after?.group ?? group]}
+      <Diff
+        groups={[group, after?.group ?? group]}
         before={before?.content ?? ''}
         after={after?.content ?? ''}
         beforeLabel={revisionLabel(older)}

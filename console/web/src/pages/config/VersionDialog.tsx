@@ -31,7 +31,9 @@ export function VersionDialog({ name, version }: { name: ConfigKey; version: Ver
     <Modal opened onClose={closeDialog} title={title} size={960} closeButtonProps={{ 'aria-label': t('Close') }}>
       <Stack>
         <UserText text={facts.filter(Boolean).join(' · ')} max={2 * maxName} />
-        <Loaded query={snapshot}>{([older, newer]) => <Comparison group={name.group} before={older} after={newer} />}</Loaded>
+        <Loaded query={snapshot}>
+          {([older, newer]) => <Comparison group={name.group} before={older} after={newer} />}
+        </Loaded>
         {version.repeats && (
           <Hint>{t('This version repeats the one before. It is compared with the last that differs.')}</Hint>
         )}

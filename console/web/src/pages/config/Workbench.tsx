@@ -98,7 +98,9 @@ export function Workbench(props: Props) {
       <Condition {...props} />
       {dirty && draft.base !== published.base && <ConflictNotice theirs={live?.version} />}
       {!stored && <Notice tone="warn">{t('The browser has no room for this draft: a reload would lose it.')}</Notice>}
-      {secrets?.failed && !revealed && <Notice tone="warn">{t('The node could not search this text for secrets, so all of it is masked.')}</Notice>}
+      {secrets?.failed && !revealed && (
+        <Notice tone="warn">{t('The node could not search this text for secrets, so all of it is masked.')}</Notice>
+      )}
       {fault && (
         <Notice tone={fault.stops ? 'bad' : 'warn'}>
           <UserText text={positioned(fault)} max={600} />
@@ -110,7 +112,7 @@ export function Workbench(props: Props) {
             <Editor
               label={t('Content')}
               text={draft.content}
- secrets={secrets}
+              secrets={secrets}
               type={type === 'text' ? typeOfName(name.dataId) : type}
               readOnly={readOnly}
               revealed={revealed}
@@ -134,7 +136,8 @@ export function Workbench(props: Props) {
         return (
           <EarlierText
             key={aside.length - i}
-            group={name.group} draft={earlier}
+            group={name.group}
+            draft={earlier}
             live={live}
             onResume={() => change({ editing: earlier, aside: dirty ? [draft, ...others] : others })}
             onForget={() => update({ aside: others })}
@@ -166,7 +169,8 @@ function EarlierText({ group, draft, live, onResume, onForget }: EarlierProps) {
   return (
     <Panel title={t('Your earlier text')} actions={actions}>
       <Stack p="sm">
-        <Diff groups={[group]}
+        <Diff
+          groups={[group]}
           before={live?.content ?? ''}
           after={draft.content}
           beforeLabel={revisionLabel(live?.version)}

@@ -87,6 +87,15 @@ func TestStandingDrain_HoldsPresentAndFutureInstances(t *testing.T) {
 	n.wantServed("pay", one.IP, two.IP)
 }
 
+func TestStandingDrain_AStoppedZoneDoesNotReachTheProtectThreshold(t *testing.T) {
+	n, dead := clusterNamed(t, "own"), func(s *registry.Spec) { s.Healthy = false }
+	n.all(command.ServiceCreate{Key: key("pay"), Spec: registry.ServiceSpec{ProtectThreshold: 0.4}}, drainOf("metadata.zone=a"),
+		changed(inZone("pay", "10.0.0.1", "a"), dead), changed(inZone("pay", "10.0.0.2", "b"), dead), inZone("pay", "10.0.0.3", "b"))
+	if list := registry.Select(n.Service(key("pay")), registry.Query{HealthyOnly: true}); list.Protected || len(list.Hosts) != 1 {
+		t.Errorf("%+v", list)
+	}
+}
+
 func TestStandingDrain_KeepsToItsScope(t *testing.T) {
 	n := clusterNamed(t, "own")
 	n.all(register("pay", "10.0.0.1", 80), register("tax", "10.0.0.1", 80))
@@ -114,7 +123,7 @@ func TestStandingDrain_MakesOneEventAndExpires(t *testing.T) {
 	n.wantAnnounced("instance.undrained expired; service.up pay", command.OverrideExpire{Term: n.term, Now: rule.Until})
 	n.wantServed("pay", "10.0.0.1", "10.0.0.2")
 	events := n.Inspector().Events(timeline.Query{Namespace: "public", Grouped: key("pay").Grouped})
-	if got := events[0].Summary(); len(events) != 5 || got != "standing drain ended at its time limit: all (work)" {
+	if got := events[0].Summary(); len(events) != 4 || got != "standing drain ended at its time limit: all (work)" {
 		t.Errorf("%d events, the last: %s", len(events), got)
 	}
 }

@@ -39,6 +39,7 @@ type overlay struct {
 	edit       *InstanceEdit
 	override   *Override
 	registered *Instance
+	withheld   bool
 }
 
 // Override is the override that is applied to the instance, nil without one.
@@ -87,10 +88,7 @@ func (i *Instance) Withheld() *Instance {
 		return i
 	}
 	shown := *i
-	shown.Enabled = false
-	if i.overlay == nil {
-		shown.overlay = &overlay{registered: i}
-	}
+	shown.Enabled, shown.overlay = false, &overlay{edit: i.Edit(), override: i.Override(), registered: i.Registered(), withheld: true}
 	return &shown
 }
 

@@ -35,15 +35,20 @@ type Selection struct {
 // of the clusters' instances, disabled ones counted, if the healthy share is at most the
 // service's protect threshold, all are shown as healthy (with the default threshold of
 // 0: when none is healthy). Then healthyOnly drops the unhealthy ones, and disabled
-// ones are left out last. The ratio is taken in 32-bit floats, as there.
+// ones are left out last. The ratio is taken in 32-bit floats, as there. Instances that a standing drain
+// withholds are not counted, or stopping a drained zone would show the dead instances of the others as healthy.
 func Select(s *Service, q Query) Selection {
 	var sel Selection
-	healthy := 0
+	counted, healthy := 0, 0
 	for _, in := range s.instances {
 		if !q.Wants(in) {
 			continue
 		}
 		sel.Found++
+		if in.overlay != nil && in.overlay.withheld {
+			continue
+		}
+		counted++
 		if in.Healthy {
 			healthy++
 		}
@@ -51,8 +56,8 @@ func Select(s *Service, q Query) Selection {
 	if sel.Found == 0 {
 		return sel
 	}
-	protect := float32(healthy)/float32(sel.Found) <= float32(s.ProtectThreshold)
-	sel.Protected = protect && healthy < sel.Found
+	protect := float32(healthy)/float32(max(counted, 1)) <= float32(s.ProtectThreshold)
+	sel.Protected = protect && healthy < counted
 	sel.Hosts = make([]Selected, 0, sel.Found)
 	if !protect && !q.HealthyOnly {
 		for _, in := range s.instances {

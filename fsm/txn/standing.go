@@ -2,6 +2,7 @@ package txn
 
 import (
 	"cmp"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
@@ -9,15 +10,22 @@ import (
 	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
+// maxRuleDetail bounds the text of a rule in each of its events.
+const maxRuleDetail = 400
+
 // ReplaceStandingDrain begins, changes or ends the rule of one selector; either rule may be nil. Each service with a
 // matching instance gets one event, since an event for each instance would erase the timeline.
 func (t *Tx) ReplaceStandingDrain(before, after *standing.Rule) {
 	t.State.ReplaceStandingDrain(before, after)
+	if before != nil && after != nil && before.Reason == after.Reason { // a pipeline repeats the command to wait again
+		return
+	}
 	rule, kind := cmp.Or(after, before), timeline.OverrideSet
 	if after == nil {
 		kind = timeline.OverrideCleared
 	}
 	label := rule.Label()
+	label = strings.ToValidUTF8(label[:min(len(label), maxRuleDetail)], "")
 	for _, svc := range t.Services.in(rule.Namespace) {
 		if rule.Covers(svc.Key) && t.showAgain(svc, rule, after == nil) {
 			t.Timeline.Service(svc.Key, kind, label)

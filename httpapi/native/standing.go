@@ -43,7 +43,7 @@ func (h standingDrains) selectorFrom(c *rest.Call, ref apiv1.SelectorQuery, anyO
 			return nil, registry.Invalid(name, values[0], "must be given once and not be empty, or be left out")
 		}
 	}
-	s, err := standing.Parse(standing.Selector{Namespace: ref.Namespace, Group: ref.Group, Service: ref.Service, Terms: given["select"]})
+	s, err := standing.ParseTyped(standing.Selector{Namespace: ref.Namespace, Group: ref.Group, Service: ref.Service, Terms: given["select"]})
 	if err != nil {
 		return nil, err
 	}
@@ -56,6 +56,20 @@ func (h standingDrains) selectorFrom(c *rest.Call, ref apiv1.SelectorQuery, anyO
 			"when every member is up and runs a release after 1.1.0: see rollcall members", command.LevelStandingDrains))
 	}
 	return &s, nil
+}
+
+// room keeps the last quarter of each limit for those with wider permissions, so that one service's owner cannot block an evacuation.
+func (h standingDrains) room(c *rest.Call, s *standing.Selector) error {
+	const inNamespace, inAll = standing.MaxInNamespace * 3 / 4, standing.MaxRules * 3 / 4
+	switch rules := h.standingDrains(); {
+	case rules.Get(s) != nil:
+		return nil
+	case len(rules.In(s.Namespace)) >= inNamespace && !c.May(auth.Write, auth.Namespace(s.Namespace)):
+		return registry.Invalid("namespace", s.Namespace, fmt.Sprintf("has %d standing drains or more, so another needs the permission to change all its services", inNamespace))
+	case len(rules) >= inAll && !c.Admin():
+		return registry.Invalid("selector", s.String(), fmt.Sprintf("the cluster has %d standing drains or more, so only an administrator can add one", inAll))
+	}
+	return nil
 }
 
 func coveredBy(s *standing.Selector) auth.Resource {
@@ -133,7 +147,7 @@ func (h standingDrains) put(c *rest.Call, in *putStandingDrain) (out apiv1.Stand
 	body, origin := valueOr(in.Body, apiv1.DrainSpec{}), c.Request.Origin.Clean()
 	until, badEnd := endOf(apiv1.OverrideSpec{For: body.For, OverrideValues: apiv1.OverrideValues{Until: body.Until}}, h.Now())
 	rule, err := standing.NewRule(standing.Rule{Selector: *s, Reason: cmp.Or(body.Reason, c.Reason()), Author: cmp.Or(origin.User, origin.Addr), Until: until})
-	if err := cmp.Or(badEnd, err); err != nil {
+	if err := cmp.Or(badEnd, err, h.room(c, s)); err != nil {
 		return out, err
 	}
 	if out.Result, err = c.Commit(standing.Change{Rule: *rule}); err != nil {

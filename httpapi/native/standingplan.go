@@ -1,6 +1,7 @@
 package native
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/auth"
@@ -33,7 +34,7 @@ func (h standingDrains) plan(c *rest.Call, q *standingPlanQuery) (out apiv1.Stan
 	}
 	after := rules.In(s.Namespace).Without(s)
 	if !q.End {
-		if err := rules.Room(s); err != nil {
+		if err := cmp.Or(rules.Room(s), h.room(c, s)); err != nil {
 			return out, err
 		}
 		after = standing.Rules{{Selector: *s}}
@@ -42,6 +43,7 @@ func (h standingDrains) plan(c *rest.Call, q *standingPlanQuery) (out apiv1.Stan
 		}
 	}
 	out.Services, out.Partial = []apiv1.ServicePlan{}, !c.May(auth.Read, coveredBy(s))
+	out.ReadOnly = !c.May(auth.Write, coveredBy(s))
 	room := maxShares
 	for _, svc := range services {
 		if !slices.ContainsFunc(svc.Instances(), s.Matches) {

@@ -2,6 +2,8 @@ package native
 
 import (
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
@@ -9,6 +11,8 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 type standingWaitQuery struct {
@@ -58,12 +62,12 @@ func (h standingDrains) latestRule(c *rest.Call, s *standing.Selector) (*standin
 // awaitSelected waits for the services that have, or have lately had, a matching instance. One that registers later is in no list.
 func (h standingDrains) awaitSelected(c *rest.Call, r waits.Request, s *standing.Selector, q *standingWaitQuery) (apiv1.Rollout, error) {
 	for _, svc := range h.State.Services(s.Namespace) {
-		if s.Covers(svc.Key) && len(waits.Selected(s, h.Waits.History(svc.Key))) > 0 {
+		if s.Covers(svc.Key) && h.concerns(s, svc) {
 			r.Services = append(r.Services, svc.Key)
 		}
 	}
 	if len(r.Services) == 0 {
-		return apiv1.Rollout{Done: true, Behind: []apiv1.Subscriber{}}, nil
+		return apiv1.Rollout{Done: true, Behind: []apiv1.Subscriber{}, Warnings: []string{"No instance matches the selector."}}, nil
 	}
 	if err := c.Request.Reserve(serviceBytes * len(r.Services)); err != nil {
 		return apiv1.Rollout{}, err
@@ -76,6 +80,21 @@ func (h standingDrains) awaitSelected(c *rest.Call, r waits.Request, s *standing
 		return apiv1.Rollout{}, err
 	}
 	return waitReport{api: h.API, call: c, request: &r, selected: true, Result: &result}.rollout(q.Limit), nil
+}
+
+// concerns also takes a service that has lately lost an instance whose values this node no longer knows, as after its restart.
+// That instance may still run, and be in the list of a consumer that is behind.
+func (h standingDrains) concerns(s *standing.Selector, svc *registry.Service) bool {
+	const lately = 10 * time.Minute
+	if slices.ContainsFunc(svc.Instances(), s.Matches) {
+		return true
+	}
+	history := h.Waits.History(svc.Key)
+	events := h.Inspector.Events(timeline.Query{Namespace: s.Namespace, Grouped: svc.Key.Grouped, Since: h.Now().Add(-lately).UnixMilli()})
+	forgotten := func(e *timeline.Event) bool {
+		return e.Kind.Removal() && e.Index <= history.Oldest() && svc.Instance(e.Address) == nil
+	}
+	return len(waits.Selected(s, history)) > 0 || slices.ContainsFunc(events, forgotten)
 }
 
 // undone says why the change that a wait is for is not in force, or is "". It takes the rule before and after the wait.

@@ -29,6 +29,8 @@ type Ring struct {
 	// last is the highest index of an event, or that of the last reset.
 	last   uint64
 	resets uint64
+	// places has, by index, where each service stands in a large entry that Find was asked about.
+	places map[uint64]map[registry.ServiceKey]int
 }
 
 // Event is one event in the ring.
@@ -40,7 +42,7 @@ type Event struct {
 
 // New is an empty ring for so many events of about so many bytes.
 func New(maxEvents int, maxBytes int64) *Ring {
-	return &Ring{maxEvents: maxEvents, maxBytes: maxBytes, base: 1}
+	return &Ring{maxEvents: maxEvents, maxBytes: maxBytes, base: 1, places: map[uint64]map[registry.ServiceKey]int{}}
 }
 
 // Add appends the events of whole entries and drops old ones, whole entries too.
@@ -64,6 +66,9 @@ func (r *Ring) Add(at time.Time, events []notify.ServiceEvent) {
 
 // drop forgets the first n events. The array moves up when append needs room.
 func (r *Ring) drop(n int) {
+	for i := range n {
+		delete(r.places, r.events[i].Index)
+	}
 	clear(r.events[:n])
 	r.events = r.events[n:]
 	r.base += uint64(n)
@@ -84,6 +89,11 @@ func sizeOf(e *notify.ServiceEvent) int64 {
 	const event, instance, pair = 160, 400, 40
 	n := int64(event)
 	for _, c := range e.Changes {
+		// A standing drain makes a copy that shares all else with the registered instance. The state keeps that one, and then a later event.
+		if c.Before != nil && c.Before.Registered() == c.After.Registered() && c.Before.Override() == c.After.Override() {
+			n += instance
+			continue
+		}
 		for _, in := range [...]*registry.Instance{c.Before, c.After} {
 			if in == nil {
 				continue
@@ -136,12 +146,31 @@ func (r *Ring) Find(service registry.ServiceKey, index uint64) (e Event, found b
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	i := sort.Search(len(r.events), func(i int) bool { return r.events[i].Index >= index })
+	if i+largeEntry < len(r.events) && r.events[i+largeEntry].Index == index {
+		i += r.placesIn(r.events[i:])[service]
+	}
 	for ; i < len(r.events) && r.events[i].Index == index; i++ {
 		if r.events[i].Service == service {
 			return r.events[i], true
 		}
 	}
 	return e, false
+}
+
+// largeEntry is more events than one entry's registrations make. A standing drain changes thousands of services, and its wait looks up each.
+const largeEntry = 256
+
+// placesIn is the places of the entry with which some events begin. It needs mu.
+func (r *Ring) placesIn(events []Event) map[registry.ServiceKey]int {
+	index := events[0].Index
+	if r.places[index] == nil {
+		places := map[registry.ServiceKey]int{}
+		for i := sort.Search(len(events), func(i int) bool { return events[i].Index > index }) - 1; i >= 0; i-- {
+			places[events[i].Service] = i
+		}
+		r.places[index] = places
+	}
+	return r.places[index]
 }
 
 // Size is the number of events and about how many bytes they keep.

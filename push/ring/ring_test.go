@@ -1,6 +1,7 @@
 package ring
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -33,5 +34,25 @@ func TestRing_IsBoundedByBytesAndForgetsWholeEntries(t *testing.T) {
 	w.After--
 	if _, _, ok := r.After(w); ok {
 		t.Error("the ring claims to reach below its floor")
+	}
+}
+
+func TestRing_KeepsAndFindsTheEventsOfALargeDrain(t *testing.T) {
+	in := &registry.Instance{Spec: registry.Spec{Enabled: true, Metadata: registry.Metadata{{Key: "k", Value: strings.Repeat("v", 2000)}}}}
+	var events []notify.ServiceEvent
+	for i := range 1000 {
+		events = append(events, notify.ServiceEvent{Service: registry.NewServiceKey("", "", fmt.Sprint(i%500)), Index: uint64(1 + i/500),
+			Changes: []notify.InstanceEvent{{Before: in, After: in.Withheld()}}})
+	}
+	r := New(1000, 1<<20)
+	r.Add(time.Now(), events)
+	for _, want := range events {
+		if e, found := r.Find(want.Service, want.Index); !found || e.Service != want.Service || e.Index != want.Index {
+			t.Fatalf("%v at %d: %+v", want.Service, want.Index, e)
+		}
+	}
+	r.Reset(3)
+	if len(r.places) > 0 {
+		t.Error("the places outlast their entries")
 	}
 }

@@ -51,6 +51,8 @@ func NewGoal(r *Request, h *consumers.History) *Goal {
 	case !g.removes:
 	case h.Service == nil:
 		g.Emptied, g.spans = true, []span{{until: math.MaxUint64}}
+	case r.Selector != nil && len(Selected(r.Selector, h)) == 0: // only a list from before the history can have one
+		g.removes, g.Want = false, consumers.List{Revision: h.Oldest()}
 	default:
 		g.trace(r.targetsIn(h))
 		g.Served, g.Emptied, g.changed = len(g.served) > 0, g.emptied(), h.TimeOf(g.Want.Revision)

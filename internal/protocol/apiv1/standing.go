@@ -41,6 +41,7 @@ type StandingDrainPlan struct {
 	Present   *StandingDrain  `json:"present,omitempty" doc:"The rule that this selector has already."`
 	Unmatched []UnmatchedTerm `json:"unmatched,omitempty" doc:"Terms that may be mistyped."`
 	Partial   bool            `json:"partial,omitempty" doc:"The caller may not read all that the selector covers."`
+	ReadOnly  bool            `json:"readOnly,omitempty" doc:"The caller may not make this change."`
 }
 
 // UnmatchedTerm names a value that no covered instance has.

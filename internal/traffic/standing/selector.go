@@ -1,5 +1,5 @@
 // Package standing describes standing drains: rules that keep every instance that a selector matches out of traffic,
-// also those that register later. It is pure. Parsing, matching, the limits, a rule's label and Restore are rules of Apply.
+// also those that register later. It is pure. Parse, matching, the limits, a rule's label and Restore are rules of Apply.
 package standing
 
 import (

@@ -61,7 +61,7 @@ func TestParse_NamesTheMistake(t *testing.T) {
 		"all;cluster=a": "no other term", "cluster=a;cluster!=a": "contradicts",
 		strings.Repeat("cluster=a;", MaxTerms) + "cluster=b": "16 terms", "metadata.a=" + strings.Repeat("x", MaxTermBytes): "1024 bytes",
 	} {
-		if _, err := Parse(Selector{Terms: strings.Split(terms, ";")}); !errors.Is(err, registry.ErrInvalid) || !strings.Contains(err.Error(), want) {
+		if _, err := ParseTyped(Selector{Terms: strings.Split(terms, ";")}); !errors.Is(err, registry.ErrInvalid) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", terms, err, want)
 		}
 	}

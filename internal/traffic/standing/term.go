@@ -67,22 +67,16 @@ func parseTerm(text string) (t term, err error) {
 	return t, err
 }
 
-// checkWord refuses the syntax of other tools' selectors. Taken literally, zone==a would drain nothing, and
-// zone!=a,b everything.
+const isList = "is a list: give each value as a term of its own"
+
 func checkWord(what, word string) error {
 	switch {
 	case word == "":
 		return fmt.Errorf("has an empty %s", what)
 	case !registry.Plain(word):
 		return errors.New("holds control characters or is not UTF-8")
-	case strings.ContainsAny(word, ",，|"):
-		return errors.New("is a list: give each value as a term of its own")
-	case strings.Contains(word, "*"):
-		return errors.New("has a *, but values are compared exactly")
-	case strings.Trim(word, " \u00a0\u3000\"'“”‘’") != word:
-		return fmt.Errorf("has a space or a quote around its %s", what)
-	case strings.Trim(word, "!！~<>\\") != word, strings.Contains(word, "="):
-		return errors.New("must have exactly one operator, = or !=")
+	case strings.Contains(word, ","):
+		return errors.New(isList)
 	}
 	return nil
 }

@@ -63,6 +63,7 @@ func listChanges(c outline.Changes) string {
 		}
 		rules("end", c.Standing.Ended)
 		rules("set", c.Standing.Set)
+		rules("perhaps release instances from", c.Standing.Shifted)
 		for _, what := range c.Others {
 			t.Row("restore", what)
 		}

@@ -28,6 +28,12 @@ func TestRestore_NamesTheStandingDrainsThatItEndsSetsOrLeavesOut(t *testing.T) {
 				t.Errorf("%q: %s", flags, r.Stderr)
 			}
 		}
+		s.node.Must(t, "POST", "/instance", "serviceName=db&ip=127.0.0.1&port=80&ephemeral=false")
+		s.Must("backup save $DIR/b")
+		s.node.Must(t, "PUT", "/instance", "serviceName=db&ip=127.0.0.1&port=80&ephemeral=false&metadata=zone=a")
+		change("metadata.zone=a", false)
+		s.Fails("backup restore $DIR/b", cli.ExitFailure, "perhaps release instances from  the standing drain public/metadata.zone=a")
+
 		other := newSite(t, nil)
 		other.Fails("backup verify --live "+file, cli.ExitDiffers, "the standing drain public/cluster=old")
 		other.Must("backup restore --allow-foreign --yes --undo-file $DIR/undo " + file)

@@ -86,7 +86,7 @@ func (d *drainSelector) parse(scope apiv1.ServiceKey) (standing.Selector, error)
 	case f.Changed("namespace") && scope.Namespace == "":
 		return standing.Selector{}, cli.Usagef("--namespace does not go with -A")
 	}
-	s, err := standing.Parse(standing.Selector{Namespace: scope.Namespace, Group: scope.Group, Service: scope.Service, Terms: d.terms()})
+	s, err := standing.ParseTyped(standing.Selector{Namespace: scope.Namespace, Group: scope.Group, Service: scope.Service, Terms: d.terms()})
 	if err != nil {
 		return s, cli.Usagef("%w", err)
 	}

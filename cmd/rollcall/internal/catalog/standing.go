@@ -115,9 +115,12 @@ func (d standingDrain) send(ctx context.Context, namespace, oldReason string) (o
 	return out
 }
 
-// unlessMistyped fails an undo that has ended nothing while other rules are in force: one of them may be what was meant.
+// unlessMistyped fails an undo that has ended nothing while there is a rule that may be meant: one in the same namespace, or with the same terms.
 func (d standingDrain) unlessMistyped(ctx context.Context) error {
 	rules, err := d.API.StandingDrains(ctx, apiv1.ServiceKey{})
+	rules = slices.DeleteFunc(rules, func(r apiv1.CountedDrain) bool {
+		return r.Namespace != cmp.Or(d.selector.Namespace, r.Namespace) && !slices.Equal(r.Select, d.selector.Terms)
+	})
 	if err != nil || len(rules) == 0 {
 		return err
 	}

@@ -33,6 +33,7 @@ func TestStandingDrain(t *testing.T) {
 		consumer.Subscribe("lab", "")
 		time.Sleep(time.Second)
 		s.Run("drain -m zone=a -A --dry-run", "drain -m zone=A", "drain -m zoen!=b", "drain --all -n prdo", "drain -m zone=a --inside 10.0.0.2",
+			"drain -m zoen=a --yes --wait", "drain --all -g * --yes",
 			"drain -m zone", "drain --outside 10.0.0.1/8", "drain pay 10.0.0.1 -m zone=a", "drain --all --group=", "drain --ip 10.0.0.0/8", "overrides -A",
 			`drain -m zone=a -A --reason "power work" --wait`, `drain --outside 10.0.0.0/8 --reason "no laptops"`, "drain --outside 10.0.0.0/8 --for 1m")
 		s.Must("register pay 192.168.0.3:80 -m zone=a" + lasting)

@@ -22,14 +22,18 @@ type standingPlan struct {
 	Partial   bool                  `json:"partial,omitempty"`
 }
 
-// plan fails before any change if one namespace has no room for the rule.
+// plan fails before any change if one namespace would refuse the rule.
 func (d standingDrain) plan(ctx context.Context, namespaces []string) (all standingPlan, err error) {
 	plans := make([]apiv1.StandingDrainPlan, len(namespaces))
 	err = api.Each(ctx, namespaces, func(ctx context.Context, i int, namespace string) error {
 		return d.API.DoStanding(ctx, api.Request{Path: api.Path("standing-drain", "plan"), Query: d.readQuery(namespace)}, &plans[i])
 	})
 	all.Services, all.Unmatched = []apiv1.ServicePlan{}, plans[0].Unmatched
-	for _, p := range plans {
+	for i, p := range plans {
+		if p.ReadOnly && !d.edit.dryRun {
+			return all, cli.Exitf(cli.ExitDenied, "you may not change all that this standing drain can cover in namespace %s, so nothing was changed: "+
+				"narrow it to a namespace, a group or a service, or ask an administrator", namespaces[i])
+		}
 		all.add(p)
 	}
 	return all, err
@@ -84,12 +88,20 @@ func (d standingDrain) doubts(plan standingPlan) (doubts []string) {
 		}
 		doubts = append(doubts, fmt.Sprintf("No instance matches %q: %s.", u.Term, hint))
 	}
-	// A selector such as "outside our network" matches nothing as long as all is well.
-	positive := slices.ContainsFunc(d.selector.Terms, func(term string) bool { return !strings.Contains(term, "!=") })
-	if plan.Matched == 0 && len(plan.Unmatched) == 0 && positive {
+	onlyClusters := !slices.ContainsFunc(d.selector.Terms, func(term string) bool { return !strings.HasPrefix(term, "cluster=") })
+	if onlyClusters && d.selector.Service != "" { // a drain of one instance looks the same if its address is forgotten
+		doubts = append(doubts, "No address is given, so this holds all present and future instances of that cluster.")
+	}
+	if d.misses(plan) && len(plan.Unmatched) == 0 {
 		doubts = append(doubts, "No instance matches all terms of the selector together.")
 	}
 	return doubts
+}
+
+// misses reports whether a new rule names instances and finds none. One such as "outside our network" matches nothing as long as all is well.
+func (d standingDrain) misses(plan standingPlan) bool {
+	positive := slices.ContainsFunc(d.selector.Terms, func(term string) bool { return !strings.Contains(term, "!=") })
+	return positive && plan.Matched == 0 && len(plan.Present) == 0 && !plan.Partial
 }
 
 // confirm asks once, before any change.
@@ -113,6 +125,9 @@ func (d standingDrain) confirm(plan standingPlan) error {
 	}
 	for _, warning := range warnings {
 		d.Note("%s", warning)
+	}
+	if _, waits := d.Wait(); waits && d.misses(plan) { // a pipeline passes --yes, and stops the zone after a success
+		return cli.Exitf(cli.ExitNotFound, "nothing was changed, because there is nothing to wait for: leave out --wait to hold only instances that start later")
 	}
 	return d.Confirm("Go on?")
 }

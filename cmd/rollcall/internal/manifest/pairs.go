@@ -121,6 +121,9 @@ func (m *merger) pair(r, old resource, found bool) Pair {
 		}
 		if in.Registered != nil && (in.Override != nil || len(in.Edited) > 0) { // an import never ends a standing drain
 			shown := apiv1.InstanceSpec{Weight: &in.Weight, Enabled: &in.Enabled, App: in.App, Metadata: in.Metadata}
+			if len(in.HeldBy) > 0 && !slices.Contains(in.Edited, "enabled") { // the override is not what disables it
+				shown.Enabled = cmp.Or(cmp.Or(in.Override, &apiv1.Override{}).Enabled, &in.Registered.Enabled)
+			}
 			o := newResource("override", r.name, api.ExactInstanceQuery(in.InstanceKey), nil)
 			if len(in.Edited) > 0 {
 				o.remove.Query.Set("edit", "true")

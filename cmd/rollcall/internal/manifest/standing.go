@@ -3,6 +3,7 @@ package manifest
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -17,27 +18,45 @@ import (
 const kindStandingDrain, sectionStandingDrains = "standing-drain", "standingDrains"
 
 type standingDrain struct {
-	apiv1.DrainSelector
-	Reason string    `json:"reason,omitempty"`
-	Until  time.Time `json:"until,omitzero"`
+	Namespace string `json:"namespace"`
+	// Group and Service are nil for all. An empty one may come from a template's unset variable, and is refused.
+	Group   *string   `json:"group,omitempty"`
+	Service *string   `json:"service,omitempty"`
+	Select  []string  `json:"select"`
+	Reason  string    `json:"reason,omitempty"`
+	Until   time.Time `json:"until,omitzero"`
+}
+
+func unlessEmpty(name string) *string {
+	if name == "" {
+		return nil
+	}
+	return &name
 }
 
 func (d *standingDrain) rule() *standing.Rule {
-	return &standing.Rule{Selector: standing.Selector{Namespace: d.Namespace, Group: d.Group, Service: d.Service, Terms: d.Select}, Reason: d.Reason}
+	s := standing.Selector{Namespace: d.Namespace, Group: *cmp.Or(d.Group, new("")), Service: *cmp.Or(d.Service, new("")), Terms: d.Select}
+	return &standing.Rule{Selector: s, Reason: d.Reason}
 }
 
 func (d *standingDrain) normalize(scope string) error {
+	if d.Group != nil && *d.Group == "" || d.Service != nil && *d.Service == "" {
+		return errors.New("group or service is empty: name it, or leave it out to cover all")
+	}
 	d.Namespace, d.Until = cmp.Or(d.Namespace, scope), d.Until.UTC().Truncate(time.Millisecond)
-	r, err := standing.NewRule(*d.rule())
-	if err != nil {
+	s, mistyped := standing.ParseTyped(d.rule().Selector)
+	_, err := standing.NewRule(*d.rule())
+	if err := cmp.Or(mistyped, err); err != nil {
 		return err
 	}
-	d.DrainSelector = apiv1.DrainSelector{Namespace: r.Namespace, Group: r.Group, Service: r.Service, Select: r.Terms}
+	d.Namespace, d.Group, d.Service, d.Select = s.Namespace, unlessEmpty(s.Group), unlessEmpty(s.Service), s.Terms
 	return inScope(d.Namespace, scope)
 }
 
 func (d *standingDrain) resource() resource {
-	return newResource(kindStandingDrain, d.Namespace+"/"+d.rule().String(), api.SelectorQuery(d.DrainSelector), apiv1.DrainSpec{Reason: d.Reason, Until: d.Until})
+	r := d.rule()
+	query := api.SelectorQuery(apiv1.DrainSelector{Namespace: r.Namespace, Group: r.Group, Service: r.Service, Select: r.Terms})
+	return newResource(kindStandingDrain, r.Namespace+"/"+r.String(), query, apiv1.DrainSpec{Reason: d.Reason, Until: d.Until})
 }
 
 // readStandingDrains leaves the section nil if there are none. Earlier releases can then read the export, and pruning with
@@ -45,7 +64,7 @@ func (d *standingDrain) resource() resource {
 func (l *live) readStandingDrains(ctx context.Context, c *api.Client, scope string) error {
 	all, err := c.StandingDrains(ctx, apiv1.ServiceKey{Namespace: scope})
 	for _, d := range all {
-		l.StandingDrains = append(l.StandingDrains, standingDrain{d.DrainSelector, d.Reason, d.Until})
+		l.StandingDrains = append(l.StandingDrains, standingDrain{d.Namespace, unlessEmpty(d.Group), unlessEmpty(d.Service), d.Select, d.Reason, d.Until})
 	}
 	return err
 }

@@ -22,7 +22,7 @@ func TestStandingDrains(t *testing.T) {
 		run("apply -f -", "namespaces: [{id: lab}]")
 		s.Must("register pay 10.0.0.1:80 -m zone=a")
 		run("apply -f -", "standingDrains: [{select: [metadata.zoen!=a]}]")
-		run("apply -f -", "standingDrains: [{select: [zone=a]}, {reason: none}]")
+		run("apply -f -", "standingDrains: [{select: [zone=a]}, {reason: none}, {service: '', select: [all]}]")
 		run("apply -f -", "standingDrains: [{service: db, select: [network=127.0.0.9], reason: disk}, {select: [all], until: 1999-01-01T00:00:00Z}]")
 		s.Must("register db 127.0.0.9:1 --persistent")
 		s.Run("export -n public") // the held instance is enabled

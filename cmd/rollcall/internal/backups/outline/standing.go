@@ -1,12 +1,19 @@
 package outline
 
-import "github.com/rollcall-io/rollcall/internal/traffic/standing"
+import (
+	"slices"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
+)
 
 // StandingDrains are what a restore would do to those rules.
 type StandingDrains struct {
 	Ended, Set standing.Rules
 	// Skipped are the backup's rules that the cluster would lack afterwards.
 	Skipped standing.Rules
+	// Shifted stay, but select by metadata, and the restore replaces values of a persistent instance that they cover.
+	Shifted standing.Rules
 }
 
 func (c *comparison) standingDrains() {
@@ -15,6 +22,8 @@ func (c *comparison) standingDrains() {
 	for _, r := range live {
 		if next.Get(&r.Selector) == nil {
 			c.Standing.Ended = append(c.Standing.Ended, r)
+		} else if c.shifts(r) {
+			c.Standing.Shifted = append(c.Standing.Shifted, r)
 		}
 	}
 	for _, r := range c.backup.standing {
@@ -26,4 +35,17 @@ func (c *comparison) standingDrains() {
 			c.Standing.Set = append(c.Standing.Set, r)
 		}
 	}
+}
+
+func (c *comparison) shifts(r *standing.Rule) bool {
+	if !slices.ContainsFunc(r.Terms, func(term string) bool { return strings.HasPrefix(term, "metadata.") }) {
+		return false
+	}
+	for k, present := range c.live.persistent {
+		saved, stays := c.backup.persistent[k]
+		if stays && r.Covers(k.Service) && (saved != present || c.backup.overrides[k] != c.live.overrides[k] || c.backup.edits[k] != c.live.edits[k]) {
+			return true
+		}
+	}
+	return false
 }

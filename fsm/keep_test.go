@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -216,7 +217,8 @@ func clientsOf(tb testing.TB, f *FSM) (all []string) {
 		for _, svc := range f.state.Reg.Services(namespace) {
 			for _, in := range svc.Instances() {
 				if in.Ephemeral {
-					all = append(all, fmt.Sprint(svc.Key, asJSON(tb, in), f.state.Covered[in.In(svc.Key)]))
+					// Another cluster's backup brings its standing drains, which hold running clients too.
+					all = append(all, fmt.Sprint(svc.Key, asJSON(tb, standing.Released(in)), f.state.Covered[in.In(svc.Key)]))
 				}
 			}
 		}

@@ -130,6 +130,7 @@ func TestApply_LogsOfLaterLevels(t *testing.T) {
 	replay(t, "log-v15.txt")
 	replay(t, "log-v16.txt")
 	replay(t, "log-v17.txt")
+	replay(t, "log-v18.txt")
 }
 
 func replay(t *testing.T, name string) {

@@ -20,7 +20,7 @@ func example(op operation, user string) call {
 	query := url.Values{}
 	for _, ref := range op.Parameters {
 		if p := ref.Value; p.Required {
-			query.Set(p.Name, fmt.Sprint(exampleOf(p.Schema.Value)))
+			query.Set(p.Name, strings.Trim(fmt.Sprint(exampleOf(p.Schema.Value)), "[]")) // a list has one item
 		}
 	}
 	if op.path == "/watch" {

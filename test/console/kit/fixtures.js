@@ -31,7 +31,7 @@ export class Console {
   panel = (name) => this.page.getByRole('region', { name, exact: true });
   row = (hasText, within = this.page) => within.getByRole('row').filter({ hasText });
   field = (label, within = this.page) =>
-    within.getByLabel(new RegExp(`^${label}( \\*)?$`)).and(this.page.locator('input, select'));
+    within.getByLabel(new RegExp(`^${label}( \\*)?$`)).and(this.page.locator('input, select, textarea'));
 
   tile = (label) => this.page.getByRole('main').getByRole('link', { name: new RegExp(`^${label} [\\d,–]+$`) });
   tab = (name) => this.page.getByRole('tab', { name, exact: true });

@@ -3,6 +3,7 @@ import { expect, test } from '@playwright/test';
 import * as zh from '../../../console/web/src/i18n/zh/sentences.ts';
 import { isAddress, parseAddresses, spellLabels } from '../../../console/web/src/pages/config/rules.ts';
 import { lastDifferent } from '../../../console/web/src/pages/config/versions.ts';
+import { doubtsAbout } from '../../../console/web/src/pages/instances/doubts.ts';
 import { allIsWell } from '../../../console/web/src/pages/overview/verdict.ts';
 import {
   emptiedBy,
@@ -80,6 +81,16 @@ test('only a change that takes the last serving instance empties a service', () 
   expect(emptiedBy({ services: [last, ...rest] })).toEqual([last]);
 });
 
+test('a standing drain is doubted if it may be mistyped, hides services or shortens a rule', () => {
+  const doubts = (plan, term, end = Infinity) => doubtsAbout({ matched: 0, ...plan }, [term], end).join();
+  expect(doubts({}, 'cluster=a')).toContain('all terms');
+  expect(doubts({}, 'network!=127.0.0.0/8')).toBe('');
+  expect(doubts({ partial: true }, 'all')).toContain('may not read');
+  expect(doubts({ present: {}, unmatched: [{ term: 'all' }] }, 'all')).toBe('');
+  expect(doubts({ present: {} }, 'all', 1)).toContain('earlier');
+  expect(doubts({ present: { until: new Date(1).toISOString() } }, 'all', 2)).toBe('');
+});
+
 test('several services are done only when each says so, whatever their counts', () => {
   const done = { service: 'a', done: true, current: 2, total: 2, behind: [], lost: ['n3'] };
   const partial = { ...done, service: 'b', done: false, incomplete: ['n2 is silent'], warnings: ['empty'] };
@@ -143,6 +154,7 @@ test('the overview is green only with two current answers that leave no doubt', 
 test("Chinese sentences keep people's own words, and leave unknown kinds to the English text", () => {
   const edit = {
     kind: 'override-set',
+    ip: '127.0.0.1',
     cause: 'request',
     origin: { user: 'mei' },
     detail: 'weight 0.5 (weight, $1 (sic))',
@@ -150,7 +162,7 @@ test("Chinese sentences keep people's own words, and leave unknown kinds to the 
   expect(zh.event(edit)).toBe('手动调整（用户 mei）：权重 0.5（weight, $1 (sic)）');
   expect(zh.event({ kind: 'evicted', cause: 'silence', silent: '1m2.5s' })).toBe('1 分 2.5 秒未收到心跳，已剔除');
   expect(zh.problem({ kind: 'degraded', serving: 1, lost: 3 })).toContain('4 个实例中有 3 个');
-  expect(zh.event({ kind: 'override-cleared', cause: 'request', detail: 'enabled false' })).toBe(
+  expect(zh.event({ kind: 'override-cleared', ip: '127.0.0.1', cause: 'request', detail: 'enabled false' })).toBe(
     '取消调整：不再设为禁用',
   );
   expect(zh.problem({ kind: 'degraded', cause: 'below_minimum', serving: 1, minInstances: 3 })).toContain(

@@ -11,9 +11,9 @@ import { ClientPage } from '../pages/clients/ClientPage';
 import { ConfigPage } from '../pages/config/ConfigPage';
 import { HostPage } from '../pages/HostPage';
 import { InstancesPage } from '../pages/instances/InstancesPage';
-import { OverridesPage } from '../pages/instances/OverridesPage';
 import { ServicePage } from '../pages/service/ServicePage';
 import { Empty, Page } from '../ui/layout';
+import { pageOnDemand } from '../ui/OnDemand';
 import { ConnectionMark, ConnectionWarning } from './connection';
 import { AccountControls, Brand } from './controls';
 import { useReadableNamespace } from './namespaces';
@@ -64,6 +64,11 @@ export function Shell() {
     </AppShell>
   );
 }
+
+const OverridesPage = pageOnDemand(
+  'overrides',
+  async () => (await import('../pages/instances/OverridesPage')).OverridesPage,
+);
 
 /** The pages that the menu does not list, with the section that each belongs to. */
 const subpages = [

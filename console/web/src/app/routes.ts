@@ -23,7 +23,6 @@ import { ApplicationsPage } from '../pages/applications/ApplicationsPage';
 import { ChangesPage } from '../pages/changes/ChangesPage';
 import { ClientsPage } from '../pages/clients/ClientsPage';
 import { ConfigsPage } from '../pages/configs/ConfigsPage';
-import { ExplainPage } from '../pages/ExplainPage';
 import { NodesPage } from '../pages/nodes/NodesPage';
 import { OverviewPage } from '../pages/overview/OverviewPage';
 import { ServicesPage } from '../pages/services/ServicesPage';
@@ -49,6 +48,7 @@ interface Section {
 const AIPage = pageOnDemand('ai', async () => (await import('../pages/ai/AIView')).AIView);
 const AccessPage = pageOnDemand('access', async () => (await import('../pages/access/AccessPage')).AccessPage);
 const AuditPage = pageOnDemand('audit', async () => (await import('../pages/AuditPage')).AuditPage);
+const ExplainPage = pageOnDemand('explain', async () => (await import('../pages/ExplainPage')).ExplainPage);
 const NamespacesPage = pageOnDemand(
   'namespaces',
   async () => (await import('../pages/namespaces/NamespacesPage')).NamespacesPage,

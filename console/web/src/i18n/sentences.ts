@@ -1,10 +1,11 @@
 // The server words its sentences in English. In Chinese they are built from the fields beside them.
-import { language } from '.';
+import { language, t, term } from '.';
 import type { Schemas } from '../api/client';
-import { explanationInChinese, type Question } from './zh/explanations';
 import * as zh from './zh/sentences';
 
 const english = () => language.get() === 'en';
+
+export const eventLabel = (event: Schemas['Event']) => (zh.isOfRule(event) ? t('standing drain') : term(event.kind));
 
 export const eventText = (event: Schemas['Event']) => (!english() && zh.event(event)) || event.summary;
 
@@ -19,8 +20,8 @@ export const switchText = ({ name, description }: Schemas['Switch']) =>
 /** A list of what differs, such as "namespace, group". */
 export const differenceText = (differs: string) => (english() ? differs : zh.fields(differs));
 
-/** A warning, or a reason why a list is incomplete. */
+/** A warning, an error, or a reason why a list is incomplete. */
 export const sentence = (text: string) => (!english() && zh.sentence(text)) || text;
 
-export const explanationTexts = (answer: Schemas['Explanation'], question: Question) =>
-  english() ? answer : explanationInChinese(answer, question);
+/** The name of a standing drain, perhaps with its reason. */
+export const ruleText = (label: string) => (english() ? label : zh.rule(label));

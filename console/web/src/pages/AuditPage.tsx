@@ -6,6 +6,7 @@ import { configLink, useParam } from '../app/location';
 import { useNamespaceLabel } from '../app/namespaces';
 import { t } from '../i18n';
 import { formatTime } from '../i18n/format';
+import { ruleText } from '../i18n/sentences';
 import { HostAnchor } from '../ui/anchors';
 import { useCursors } from '../ui/cursors';
 import { DataTable, pageSize, type Column } from '../ui/DataTable';
@@ -34,6 +35,11 @@ function Change(entry: Entry) {
   const { action, target = '' } = entry;
   const label = useNamespaceLabel();
   const shown = target.replace(/^(namespace|quota)\./.test(action) ? /^\S+/ : /^[^/\s]+(?=\/)/, label);
+  if (action.startsWith('standing_drain.')) {
+    const what = t(action.endsWith('.set') ? 'standing drain set' : 'standing drain ended');
+    const [namespace = '', name = ''] = target.split(/\/(.*)/s);
+    return <Captioned text={`${what} (${action})`} caption={`${label(namespace)} / ${ruleText(name)}`} />;
+  }
   const history = historyOf(entry);
   if (!history) return <Captioned text={action} caption={shown} />;
   const { rolledBackTo } = (entry.new ?? {}) as { rolledBackTo?: number };

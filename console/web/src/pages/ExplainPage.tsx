@@ -6,9 +6,10 @@ import type { Schemas } from '../api/client';
 import { useApi } from '../api/queries';
 import { link, useParam, useServiceKey } from '../app/location';
 import { useFields } from '../change/fields';
-import { t, term } from '../i18n';
+import { language, t, term } from '../i18n';
 import { formatAddress } from '../i18n/format';
-import { differenceText, explanationTexts } from '../i18n/sentences';
+import { differenceText } from '../i18n/sentences';
+import { explanationInChinese } from '../i18n/zh/explanations';
 import { HostAnchor } from '../ui/anchors';
 import { DataTable, type Column } from '../ui/DataTable';
 import { NamespaceSelect } from '../ui/filters';
@@ -89,7 +90,7 @@ function Answer({ port, healthyOnly, protocol, clusters, ...key }: Question) {
     protocol: protocol === 'v2' ? 'v2' : 'v1',
   });
   const asked = { ...key, port: Number(port), clusters };
-  const data = query.data && { ...query.data, ...explanationTexts(query.data, asked) };
+  const data = query.data && { ...query.data, ...(language.get() !== 'en' && explanationInChinese(query.data, asked)) };
   return (
     <Loaded query={{ ...query, data }}>
       {({ returned, verdict, summary, facts, nearMisses, events, instance }) => (
@@ -132,7 +133,7 @@ function Checks({ facts }: { facts: Schemas['Fact'][] }) {
             ) : (
               <X size={17} color="var(--bad)" role="img" aria-label={t('Failed')} />
             )}
-            <Text size="sm" c="dimmed" flex="0 0 84px">
+            <Text size="sm" c="dimmed" flex="0 0 104px">
               {term(check)}
             </Text>
             <UserText text={detail} max={500} />

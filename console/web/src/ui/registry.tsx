@@ -1,11 +1,11 @@
 import { Anchor, Box, Group } from '@mantine/core';
 import { Link } from 'wouter';
 import type { Schemas } from '../api/client';
-import { serviceTabLink, type ServiceKey, type ServiceTab } from '../app/location';
+import { link, serviceTabLink, type ServiceKey, type ServiceTab } from '../app/location';
 import { useNamespaceLabel } from '../app/namespaces';
-import { t, term } from '../i18n';
+import { t } from '../i18n';
 import { formatAddress, formatTime } from '../i18n/format';
-import { eventText } from '../i18n/sentences';
+import { eventLabel, eventText, ruleText } from '../i18n/sentences';
 import { HostAnchor } from './anchors';
 import { Empty } from './layout';
 import { Status, type Tone } from './status';
@@ -35,6 +35,25 @@ export function PlacedService({ of, alwaysPlaced }: { of: ServiceKey; alwaysPlac
         </Hint>
       </div>
     </div>
+  );
+}
+
+/** Names a standing drain with its terms, and leads to the list where it can be ended. */
+export function RuleHint({ namespace, name, author, reason, until }: Schemas['StandingDrain']) {
+  return (
+    <Hint>
+      <div className="one-line">
+        <Anchor component={Link} href={link('/overrides', { namespace, in: namespace })} inherit>
+          {t('Standing drain')} <UserText text={ruleText(name)} />
+        </Anchor>
+        <div>
+          <UserText text={author} />
+          {author && reason && ': '}
+          <UserText text={reason} />
+        </div>
+        {until && t('until {time}', { time: formatTime(until) })}
+      </div>
+    </Hint>
   );
 }
 
@@ -83,11 +102,12 @@ export function Timeline({ events, named }: { events: Schemas['Event'][]; named?
   );
 }
 
-function EventItem({ event: { ip, port = 0, ...event }, named }: { event: Schemas['Event']; named?: boolean }) {
+function EventItem({ event, named }: { event: Schemas['Event']; named?: boolean }) {
+  const { ip, port = 0 } = event;
   return (
     <li>
       <Group gap="xs" mb={3}>
-        <Status tone={eventTones[event.kind] ?? 'plain'}>{term(event.kind)}</Status>
+        <Status tone={eventTones[event.kind] ?? 'plain'}>{eventLabel(event)}</Status>
         {ip && <HostAnchor address={formatAddress({ ip, port })} />}
         <Box ml="auto">
           <Hint>

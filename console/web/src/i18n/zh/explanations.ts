@@ -1,6 +1,6 @@
 // Chinese for the answers of /explain. What has an unknown verdict or check keeps its English text.
 import type { Schemas } from '../../api/client';
-import { event, fields, origin } from './sentences';
+import { duration, event, fields, origin, rule } from './sentences';
 import states from './states';
 
 type Answer = Schemas['Explanation'];
@@ -30,6 +30,14 @@ function overrideOf({ weight, enabled, metadata, reason, author, until }: Schema
   const terms = [author && `操作人 ${author}`, until ? `有效至 ${timeOf(until)}` : '长期有效'];
   return `${values.filter(Boolean).join('、')}${reason ? `（${reason}）` : ''}，${terms.filter(Boolean).join('，')}`;
 }
+
+/** The fact about standing drains. For a whole service it has no fields beside it, so it is known by its wording. */
+const rulesOf = (detail = '') =>
+  detail.replace(
+    /(.+?), by ([^,]+), (?:without a time limit|for another (\w+))(; and |$)/gs,
+    (_, label, author, left, more) =>
+      `${rule(label)}，操作人 ${author}，${left ? `剩余 ${duration(left)}` : '长期有效'}${more && '；'}`,
+  );
 
 function healthOf({ instance, events }: Answer, english = '') {
   if (instance?.healthy) return '健康';
@@ -66,6 +74,10 @@ function instanceSummary(answer: Answer, instance: Schemas['Instance'], question
   const edited = (field: string) => instance.edited?.includes(field);
   const what = new Map([
     ['other-cluster', `不会返回：它在集群 ${instance.cluster}，而调用方查询的是${askedFor(question)}`],
+    [
+      'standing-drain',
+      `不会返回，它已按规则下线：${rulesOf(answer.facts.find(({ check }) => check === verdict)?.detail)}`,
+    ],
     ['overridden', `不会返回：已${adjusted}`],
     ['disabled', `不会返回：${edited('enabled') ? '它被编辑为禁用' : '它注册时设置了 enabled=false'}`],
     ['unhealthy', `不会返回：${health}；而调用方只查询健康实例`],
@@ -133,7 +145,12 @@ function detailOf({ check, ok, detail }: Schemas['Fact'], answer: Answer, questi
         ? `位于 ${instance.cluster}；调用方查询${askedFor(question)}`
         : figure && `${askedFor(question)}中有 ${figure} 个`;
     case 'enabled':
-      return instance ? valueOf(instance, check) : figure && `${figure} 个已禁用`;
+      // This check is about the value beneath a standing drain.
+      return instance ? valueOf({ ...instance, enabled: ok }, check) : figure && `${figure} 个已禁用`;
+    case 'standing-drain': {
+      const [, count, rules] = /^(\d+) held by (.*)/s.exec(detail) ?? [];
+      return count ? `${count} 个已按规则下线：${rulesOf(rules)}` : rulesOf(detail);
+    }
     case 'healthy':
       return instance ? healthOf(answer, detail) : figure && `${figure} 个不健康`;
     case 'weight':

@@ -6,6 +6,7 @@ import nacosimage from './nacosimage';
 import oncall from './oncall';
 import registry from './registry';
 import signin from './signin';
+import standing from './standing';
 import states from './states';
 
 /** Simplified Chinese, keyed by the English text. */
@@ -18,5 +19,6 @@ export const zh = {
   ...administration,
   ...signin,
   ...nacosimage,
+  ...standing,
   ...states,
 };

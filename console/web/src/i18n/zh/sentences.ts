@@ -1,5 +1,7 @@
 // Chinese for the server's sentences. A function returns nothing for a kind that it does not know.
 import type { Schemas } from '../../api/client';
+import refusals from './refusals';
+import standing from './standing';
 import states from './states';
 
 const table = (entries: Record<string, string>) => new Map(Object.entries(entries));
@@ -64,10 +66,19 @@ const causes = table({
   deregistration: '随实例注销，',
 });
 
-export function event({ kind, cause, silent, origin: by, detail }: Schemas['Event']) {
+/** The name of a standing drain. A reason that follows stays as it is. */
+export const rule = (label: string) =>
+  label.replace(/^(\S+) in (group|service) (\S+)/, (_, terms, scope, name) => `${fields(scope)} ${name} 中的 ${terms}`);
+
+/** An override's event without an address is that of a standing drain. */
+export const isOfRule = ({ kind, ip }: Pick<Schemas['Event'], 'kind' | 'ip'>) => !ip && kind.startsWith('override-');
+
+export function event({ kind, ip, cause, silent, origin: by, detail }: Schemas['Event']) {
   const why = silent ? `${duration(silent)}未收到心跳，` : kind === 'cleaned-up' ? '持续没有实例，' : causes.get(cause);
   if (!kinds.has(kind) || why === undefined) return;
   const who = cause === 'connection' || cause === 'node-lost' ? '' : origin(by);
+  if (isOfRule({ kind, ip }))
+    return `${why}${standing[kind === 'override-set' ? 'standing drain set' : 'standing drain ended']}${who}：${rule(detail ?? '')}`;
   const ended = kind === 'override-cleared' ? '不再设为' : '';
   return why + kinds.get(kind) + who + (detail ? `：${ended}${detailOf(detail)}` : '');
 }
@@ -78,6 +89,7 @@ const outages = table({
   expired: '最后一个实例停止了心跳',
   unhealthy: '最后一个实例不健康',
   disabled: '最后一个实例被下线或禁用',
+  standing_drain: '没有可用实例',
   restored: '恢复备份时移除了它的实例',
 });
 
@@ -112,8 +124,10 @@ export function problem({
   minInstances,
   gaps,
   gapSeconds = 0,
+  standingDrain,
 }: Schemas['Problem']) {
-  const where = nearMiss ? whereOf(nearMiss) : '';
+  const held = standingDrain ? `；实例已按规则下线：${rule(standingDrain)}` : '';
+  const where = held + (nearMiss ? whereOf(nearMiss) : '');
   if (cause === 'below_minimum') return `有 ${serving} 个可用实例，至少需要 ${minInstances} 个${where}`;
   if (gaps && outages.has(cause))
     return `已中断 ${gaps} 次，共 ${span(gapSeconds)}；最近一次：${outages.get(cause)}${where}`;
@@ -180,7 +194,7 @@ const patterns: [RegExp, string][] = [
     '$1 个消费者的列表为空，其 SDK（Go、Python 或 Node.js）默认忽略空列表并继续调用原有的实例：请先启动另一个实例',
   ],
   [
-    /^Nothing serves in the service, or in one of its clusters.*/,
+    /^Nothing serves in (?:the|some) service, or in one of its clusters.*/,
     '部分消费者的列表为空，或其中没有可用实例。开启了 namingPushEmptyProtection 的 Java SDK 和开启了 ProtectEmpty 的 rollcall 客户端会继续调用原有的实例，节点无法感知。',
   ],
   [/^No such instance is known.*/, '未找到该实例，因此等待的是迄今的全部变更。'],
@@ -236,9 +250,30 @@ const patterns: [RegExp, string][] = [
   ],
   [/^(\S+) has not applied the change yet$/, '$1 尚未应用此变更'],
   [/^configurations are left out: /, '未包含配置：'],
+  [/^No instance matches the selector\.$/, '没有实例匹配该选择器。'],
+  [/^consumers get an instance that the selector matches$/, '消费者仍能获取到匹配该选择器的实例'],
+  [/^the standing drain .* is in force$/, '该下线规则仍在生效'],
+  [/^the standing drain .* or was never set$/, '该下线规则未生效：已被解除、已过期或从未设置'],
+  [/^the standing drain .* during the wait$/, '该下线规则在等待期间被解除后又重新设置'],
+  [
+    /^(\S+) has no drain of its own now, .*? standing drain (.*) ends$/,
+    '$1 自身的下线已解除，但在下线规则 $2 解除之前不会获得流量',
+  ],
+  [
+    /^(.+) may not change all that this standing drain can cover, (.+): narrow.*/,
+    '$1 无权修改该下线规则可能涵盖的全部服务（$2）：请限定分组或服务，或联系管理员',
+  ],
+  [/.*standing drains need feature level (\d+).*/, '下线规则需要功能级别 $1：所有成员都须在线，且版本高于 1.1.0'],
+  [/.*namespace holds (\d+) standing drains$/, '该命名空间还有 $1 条下线规则'],
 ];
 
-export function sentence(text: string) {
-  const [pattern, chinese = ''] = patterns.find(([known]) => known.test(text)) ?? [];
+function reworded(text: string, wordings: typeof patterns) {
+  const [pattern, chinese = ''] = wordings.find(([known]) => known.test(text)) ?? [];
   return pattern && text.replace(pattern, chinese);
+}
+
+export function sentence(text: string) {
+  const [, field = '', value, reason = ''] = /^(\w+) "(.*)": (.*)$/.exec(text) ?? [];
+  const refusal = reworded(reason, refusals);
+  return refusal ? `${fields(field)}“${value}”：${refusal}` : reworded(text, patterns);
 }

@@ -4,7 +4,7 @@ import type { Schemas } from '../../api/client';
 import { aiLink, configLink, serviceTabLink } from '../../app/location';
 import { t, term, type Message } from '../../i18n';
 import { formatAddress, formatTime } from '../../i18n/format';
-import { changeText } from '../../i18n/sentences';
+import { changeText, eventLabel } from '../../i18n/sentences';
 import { HostAnchor } from '../../ui/anchors';
 import { Empty } from '../../ui/layout';
 import { Doubts } from '../../ui/problems';
@@ -31,7 +31,7 @@ function labelOf({ kind, action, event, counts = {} }: Change): [string, Tone] {
   if (kind === 'outage') return [t('outage'), 'bad'];
   if (kind === 'mcp' || kind === 'agent') return [t(kindNames[kind]), 'plain'];
   if (action === 'rollback') return [t('rollback'), 'warn'];
-  if (event) return [term(event.kind), eventTones[event.kind] ?? 'plain'];
+  if (event) return [eventLabel(event), eventTones[event.kind] ?? 'plain'];
   const failed = counts.evicted || counts.unhealthy || counts.disconnected;
   return [term(kind === 'config' ? 'configuration' : kind), failed ? 'warn' : 'plain'];
 }

@@ -10,6 +10,7 @@ import { Page } from '../../ui/layout';
 import { ListPanel } from '../../ui/ListPanel';
 import { PlacedService } from '../../ui/registry';
 import { Ago, Captioned } from '../../ui/text';
+import { StandingDrains } from './StandingDrains';
 
 type Override = Schemas['Override'];
 
@@ -44,6 +45,7 @@ export function OverridesPage() {
       subtitle={t('What operators have set or drained, also for absent instances.')}
       actions={<ScopeFilter />}
     >
+      <StandingDrains />
       <ListPanel
         title={t('Overrides')}
         query={query}

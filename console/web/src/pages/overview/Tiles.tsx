@@ -1,7 +1,7 @@
 import { SimpleGrid } from '@mantine/core';
 import { api, bodyOf, withQuery, type Schemas } from '../../api/client';
 import { useSnapshot } from '../../api/configs';
-import { requestDeadline } from '../../api/queries';
+import { requestDeadline, useApi } from '../../api/queries';
 import { useMayUseConfigs, useMayUseServices } from '../../api/session';
 import { useLink } from '../../app/location';
 import { useNamespaces } from '../../app/namespaces';
@@ -21,6 +21,7 @@ function useApplicationCount() {
 export function Tiles({ services, instances, unhealthy, disabled, overrides, nodes }: Schemas['Cluster']) {
   const link = useLink();
   const configs = useNamespaces()?.reduce((sum, one) => sum + one.configs, 0);
+  const rules = useApi('/standing-drains', { limit: 1 }).data;
   const clients = nodes.reduce((sum, { grpc }) => sum + (grpc?.connections ?? 0), 0);
   return (
     <SimpleGrid cols={{ base: 2, xs: 4, lg: 8 }} spacing="xs">
@@ -34,7 +35,7 @@ export function Tiles({ services, instances, unhealthy, disabled, overrides, nod
         href={link('/instances', { health: 'unhealthy' })}
       />
       <Stat label={t('Disabled')} value={figure(disabled)} href={link('/instances', { health: 'disabled' })} />
-      <Stat label={t('Overrides')} value={figure(overrides)} href={link('/overrides', {})} />
+      <Stat label={t('Overrides')} value={figure(rules && overrides + rules.total)} href={link('/overrides', {})} />
       {useMayUseConfigs('r') && (
         <Stat label={t('Configurations')} value={figure(configs)} href={link('/configs', {})} />
       )}

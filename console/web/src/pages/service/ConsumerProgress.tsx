@@ -1,7 +1,7 @@
 import { Box, Group, Progress, Stack } from '@mantine/core';
 import { useEffect, useState } from 'react';
 import { api, bodyOf, isRefusal, withQuery, type Schemas } from '../../api/client';
-import { requestDeadline } from '../../api/queries';
+import { requestDeadline, type QueryOf } from '../../api/queries';
 import type { ServiceKey } from '../../app/location';
 import { t, type Message } from '../../i18n';
 import { formatCount } from '../../i18n/format';
@@ -14,8 +14,8 @@ import { hasEnded, sumUp } from './verdicts';
 
 type Subscriber = Schemas['Subscriber'];
 
-/** With instances, as ip:port, the wait asks whether anybody can still call them; otherwise, who lacks a change. */
-export type Awaited = ServiceKey & { instance?: string[]; cluster?: string };
+/** With a selector, or instances as ip:port, the wait asks whether anybody can still call them; otherwise, who lacks a change. */
+export type Awaited = (ServiceKey & { instance?: string[]; cluster?: string }) | QueryOf<'/standing-drain/wait'>;
 
 const exemptions: Record<NonNullable<Subscriber['leftOutAs']>, Message> = {
   exited: 'has exited',
@@ -45,14 +45,19 @@ function useRollouts(services: Awaited[]) {
       for (const [i, service] of services.entries()) {
         if (hasEnded(rollouts[i])) continue;
         const query = {
-          ...service,
-          service: [service.service],
           revision: rollouts[i]?.revision,
           timeout: i === slowest ? '1s' : '0s',
           limit: maxNamed,
         };
         const signal = AbortSignal.any([stop.signal, requestDeadline()]);
-        rollouts[i] = await bodyOf(api.GET('/subscribers/wait', { ...withQuery(query), signal }));
+        rollouts[i] = await bodyOf(
+          'select' in service
+            ? api.GET('/standing-drain/wait', { ...withQuery({ ...service, ...query }), signal })
+            : api.GET('/subscribers/wait', {
+                ...withQuery({ ...service, service: [service.service], ...query }),
+                signal,
+              }),
+        );
       }
     };
     const follow = async () => {
@@ -86,7 +91,7 @@ export function ConsumerProgress({ services }: { services: Awaited[] }) {
   const label = t('{n} of {total} consumers up to date', { n: formatCount(current), total: formatCount(total) });
   const state = failures.length > 0 ? 'failed' : rollouts && done ? 'done' : 'waiting';
   const tone = ({ failed: 'bad', done: 'good', waiting: 'warn' } as const)[state];
-  const several = services.length > 1;
+  const several = services.length > 1 || !services[0]?.service;
   return (
     <Stack gap={6} role="group" aria-label={t('Progress')}>
       <Group gap="xs">
@@ -100,7 +105,7 @@ export function ConsumerProgress({ services }: { services: Awaited[] }) {
       {total > 0 && <Progress size="sm" color={`var(--${tone})`} value={(100 * current) / total} aria-label={label} />}
       {failures.map(({ service, text }, i) => (
         <Notice key={i} tone="bad">
-          {several && <UserText text={`${service}: `} />}
+          {several && service && <UserText text={`${service}: `} />}
           <UserText text={sentence(text)} max={600} />
         </Notice>
       ))}
@@ -119,7 +124,12 @@ export function ConsumerProgress({ services }: { services: Awaited[] }) {
       )}
       {warnings.map(({ text, services }) => (
         <Notice key={text} tone="warn">
-          <UserText text={services.join(', ')} />: <UserText text={sentence(text)} max={600} />
+          {services[0] && (
+            <>
+              <UserText text={services.join(', ')} />:{' '}
+            </>
+          )}
+          <UserText text={sentence(text)} max={600} />
         </Notice>
       ))}
       <ErrorNotice error={error ?? null} />

@@ -12,6 +12,7 @@ import { HealthFilter, SearchFilter, useHealth, useSearchText } from '../../ui/f
 import { Panel } from '../../ui/layout';
 import { Truncation } from '../../ui/ListPanel';
 import { MetadataChips } from '../../ui/Metadata';
+import { RuleHint } from '../../ui/registry';
 import { Loaded, Status } from '../../ui/status';
 import { Ago, Hint, UserText } from '../../ui/text';
 import { instanceKey, remove } from './override';
@@ -172,12 +173,14 @@ function Address(instance: Instance) {
   );
 }
 
-export function InstanceState({ healthy, enabled, override }: Instance) {
+export function InstanceState({ healthy, enabled, override, heldBy }: Instance) {
   return (
     <Stack gap={0}>
       <Group className="one-line" gap={4}>
         <Status tone={healthy ? 'good' : 'bad'}>{healthy ? t('healthy') : t('unhealthy')}</Status>
-        {!enabled && <Status tone="warn">{override?.enabled === false ? t('drained') : t('disabled')}</Status>}
+        {!enabled && (
+          <Status tone="warn">{override?.enabled === false ? t('drained') : t(heldBy ? 'held' : 'disabled')}</Status>
+        )}
         {enabled && override && <Status tone="plain">{t('overridden')}</Status>}
       </Group>
       {override && (
@@ -188,6 +191,9 @@ export function InstanceState({ healthy, enabled, override }: Instance) {
         </Hint>
       )}
       {override?.until && <Hint>{t('until {time}', { time: formatTime(override.until) })}</Hint>}
+      {heldBy?.map((rule) => (
+        <RuleHint key={rule.name} {...rule} />
+      ))}
     </Stack>
   );
 }

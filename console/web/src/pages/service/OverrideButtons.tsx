@@ -6,6 +6,7 @@ import { hasDuplicateKeys, MetadataEditor } from '../../change/MetadataEditor';
 import { inRange, RangeField } from '../../change/RangeField';
 import { t } from '../../i18n';
 import { formatDuration, formatTime, parseDuration } from '../../i18n/format';
+import { RuleHint } from '../../ui/registry';
 import { Hint } from '../../ui/text';
 import { drain, endDrain, isDrained, setOverride, specOf } from './override';
 import { TrafficDialog } from './TrafficDialog';
@@ -27,9 +28,11 @@ const hidesEdit = ({ override, ephemeral, edited }: Props['instance'], field: 'w
 export function OverrideButtons({ instance }: Props) {
   return (
     <>
-      <ChangeButton label={instance.enabled ? t('Drain') : t('Enable')}>
-        {instance.enabled ? <DrainDialog instance={instance} /> : <EnableDialog instance={instance} />}
-      </ChangeButton>
+      {!instance.heldBy && (
+        <ChangeButton label={instance.enabled ? t('Drain') : t('Enable')}>
+          {instance.enabled ? <DrainDialog instance={instance} /> : <EnableDialog instance={instance} />}
+        </ChangeButton>
+      )}
       <ChangeButton label={t('Edit')}>
         <EditDialog instance={instance} />
       </ChangeButton>
@@ -38,11 +41,11 @@ export function OverrideButtons({ instance }: Props) {
 }
 
 /** The field that chooses when a drain or an override ends, and what it contributes to the request. */
-function useExpiry(label: string, until?: string) {
+export function useExpiry(label: string, until?: string, unlimited = t('Until it is changed back or deregistered')) {
   const [choice, setChoice] = useInputState(until ? 'keep' : '');
   const data = [
     ...(until ? [{ value: 'keep', label: t('until {time}', { time: formatTime(until) }) }] : []),
-    { value: '', label: t('Until it is changed back or deregistered') },
+    { value: '', label: unlimited },
     ...['15m', '2h', '24h'].map((value) => ({ value, label: formatDuration(parseDuration(value)) })),
   ];
   return {
@@ -98,9 +101,11 @@ function formOf({ weight, enabled, override }: Props['instance']) {
 /** A value that equals the client's own is not overridden. */
 function differences({ weight, enabled, pairs }: ReturnType<typeof formOf>, instance: Props['instance']) {
   const own = ownValues(instance);
+  const switched = enabled === own.enabled && !hidesEdit(instance, 'enabled') ? undefined : enabled;
   return {
     weight: Number(weight) === own.weight && !hidesEdit(instance, 'weight') ? undefined : Number(weight),
-    enabled: enabled === own.enabled && !hidesEdit(instance, 'enabled') ? undefined : enabled,
+    // A held instance is shown as disabled. Written back, that would outlast the standing drain.
+    enabled: instance.heldBy ? instance.override?.enabled : switched,
     metadata: Object.fromEntries(pairs),
   };
 }
@@ -111,7 +116,7 @@ function EditDialog({ instance }: Props) {
   const [form, setForm] = useSetState(formOf(instance));
   const staysDrained = isDrained(instance) && !form.enabled;
   const fields = { ...differences(form, instance), ...expiry.spec, ...(staysDrained && { enabled: false }) };
-  const reset = () => setForm({ weight: String(own.weight), enabled: own.enabled, pairs: [] });
+  const reset = () => setForm({ weight: String(own.weight), enabled: own.enabled && !instance.heldBy, pairs: [] });
   return (
     <TrafficDialog
       action={t('Override')}
@@ -124,12 +129,16 @@ function EditDialog({ instance }: Props) {
         <Switch
           label={t('Enabled')}
           checked={form.enabled}
+          disabled={Boolean(instance.heldBy)}
           onChange={(event) => setForm({ enabled: event.target.checked })}
         />
         <Button size="xs" variant="default" onClick={reset}>
           {t('Reset to registered values')}
         </Button>
       </Group>
+      {instance.heldBy?.map((rule) => (
+        <RuleHint key={rule.name} {...rule} />
+      ))}
       <RangeField
         label={t('Weight')}
         max={maxWeight}

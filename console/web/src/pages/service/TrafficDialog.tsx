@@ -10,6 +10,7 @@ import type { Report } from '../../change/announce';
 import { ChangeDialog } from '../../change/ChangeDialog';
 import { t } from '../../i18n';
 import { formatAddress, formatCount, formatShare } from '../../i18n/format';
+import { sentence } from '../../i18n/sentences';
 import { Loading, Notice, Status } from '../../ui/status';
 import { Hint, maxName, UserText } from '../../ui/text';
 import { ConsumerProgress, type Awaited } from './ConsumerProgress';
@@ -38,18 +39,16 @@ interface Props {
 export function TrafficDialog({ instance, host, planned, apply, invalid, children, ...frame }: Props) {
   const { namespace, ip } = instance;
   const scope = host ? { namespace, ip, host: true } : instanceKey(instance);
-  const { plan, error, settled } = usePlan({ ...scope, ...planned }, !invalid);
-  // A tick holds for the services that it was given for.
-  const emptied = emptiedBy(plan).map(serviceLink).join();
-  const [accepted, setAccepted] = useState('');
+  const { plan, error, settled } = usePlan('/drain/plan', { ...scope, ...planned }, !invalid);
+  const emptied = useEmptyConsent(plan);
   const place = [useNamespaceLabel()(namespace), ...(host ? [] : [instance.group, instance.service])].join(' / ');
   return (
     <ChangeDialog
       {...frame}
       subject={host ? ip : formatAddress(instance)}
       place={<UserText text={place} max={2 * maxName} />}
-      danger={frame.danger || emptied !== ''}
-      invalid={invalid || host?.length === 0 || !settled || (emptied !== '' && accepted !== emptied)}
+      danger={frame.danger || emptied.needed}
+      invalid={invalid || host?.length === 0 || !settled || emptied.missing}
       apply={(reason) =>
         each(
           (host ?? [instance]).map((one) => ({ instance: one })),
@@ -79,34 +78,49 @@ export function TrafficDialog({ instance, host, planned, apply, invalid, childre
             'A weight is relative to the others. The Nacos SDKs obey weights when they pick an instance, Spring Cloud only with its Nacos load balancer, and Dubbo does not.',
           )}
         </Hint>
-        {emptied && (
-          <Checkbox
-            label={t('Leave no serving instance')}
-            description={
-              <UserText
-                text={emptiedBy(plan)
-                  .map(({ service }) => service)
-                  .join(', ')}
-                max={maxName}
-              />
-            }
-            checked={accepted === emptied}
-            onChange={({ target }) => setAccepted(target.checked ? emptied : '')}
-          />
-        )}
+        {emptied.field}
       </Stack>
     </ChangeDialog>
   );
 }
 
+/** A box to tick unless about is empty. A tick holds only for what it was given for. */
+export function useConsent(label: string, about: string, description?: ReactNode) {
+  const [accepted, setAccepted] = useState('');
+  const needed = about !== '';
+  return {
+    needed,
+    missing: needed && accepted !== about,
+    field: needed && (
+      <Checkbox
+        label={label}
+        description={description}
+        checked={accepted === about}
+        onChange={({ target }) => setAccepted(target.checked ? about : '')}
+      />
+    ),
+  };
+}
+
+export function useEmptyConsent(plan?: Schemas['DrainPlan']) {
+  const emptied = emptiedBy(plan);
+  const names = <UserText text={emptied.map(({ service }) => service).join(', ')} max={maxName} />;
+  return useConsent(t('Leave no serving instance'), emptied.map(serviceLink).join(), names);
+}
+
+interface Plans {
+  '/drain/plan': Schemas['DrainPlan'];
+  '/standing-drain/plan': Schemas['StandingDrainPlan'];
+}
+
 /** The last plan stays while another loads. It is settled once that of this very query has come, or has failed. */
-function usePlan(query: PlanQuery, enabled: boolean) {
+export function usePlan<Path extends keyof Plans>(path: Path, query: QueryOf<Path>, enabled: boolean) {
   const wanted = JSON.stringify(query);
   const [asked] = useDebouncedValue(wanted, 150);
   const result = useQuery({
-    queryKey: ['/drain/plan', asked],
+    queryKey: [path, asked],
     queryFn: () =>
-      bodyOf(api.GET('/drain/plan', { ...withQuery(JSON.parse(asked) as PlanQuery), signal: requestDeadline() })),
+      bodyOf<unknown>(api.GET(path as keyof Plans, { ...withQuery(JSON.parse(asked)), signal: requestDeadline() })),
     enabled: enabled && asked === wanted,
     placeholderData: keepPreviousData,
     gcTime: 0,
@@ -114,7 +128,7 @@ function usePlan(query: PlanQuery, enabled: boolean) {
   const known = result.dataUpdatedAt > 0;
   const failed = !known && result.errorUpdateCount > 0;
   const { data, error } = useOutcome({ data: failed ? undefined : result.data, error: result.error });
-  return { plan: data, error, settled: asked === wanted && (known || failed) };
+  return { plan: data as Plans[Path] | undefined, error, settled: asked === wanted && (known || failed) };
 }
 
 /** The server lists no more instances beside the selected ones. */
@@ -122,7 +136,7 @@ const maxOthers = 100;
 /** More than these are folded away. */
 const fewOthers = 5;
 
-function ServicePlan({ plan, alone }: { plan: Schemas['ServicePlan']; alone: boolean }) {
+export function ServicePlan({ plan, alone }: { plan: Schemas['ServicePlan']; alone: boolean }) {
   const { group, service, serving, remaining, consumers, instances } = plan;
   const others = instances.filter(({ selected }) => !selected);
   return (
@@ -179,7 +193,7 @@ async function each(items: Outcome[], step: (item: Outcome) => Promise<Outcome>)
       results.push(await step(item));
     } catch (error) {
       if (items.length === 1) throw error;
-      failures.push(`${nameOf(item.instance)}: ${(error as Error).message}`);
+      failures.push(`${nameOf(item.instance)}: ${sentence((error as Error).message)}`);
     }
   }
   if (failures.length === 0) return results;

@@ -1,0 +1,169 @@
+import { Box, SimpleGrid, Stack, Textarea, TextInput } from '@mantine/core';
+import { useInputState } from '@mantine/hooks';
+import type { ReactNode } from 'react';
+import { api, bodyOf, hasStatus, serverNow, withQuery, type Schemas } from '../../api/client';
+import { defaultGroup, serviceLink } from '../../app/location';
+import { ChangeDialog } from '../../change/ChangeDialog';
+import { useFields } from '../../change/fields';
+import { t } from '../../i18n';
+import { formatCount, parseDuration } from '../../i18n/format';
+import { ruleText, sentence } from '../../i18n/sentences';
+import { NamespaceSelect } from '../../ui/filters';
+import { Place, RuleHint } from '../../ui/registry';
+import { Loading, Notice } from '../../ui/status';
+import { Hint, UserText } from '../../ui/text';
+import { ConsumerProgress } from '../service/ConsumerProgress';
+import { Incomplete } from '../service/consumers';
+import { useExpiry } from '../service/OverrideButtons';
+import { ServicePlan, useConsent, useEmptyConsent, usePlan } from '../service/TrafficDialog';
+import { emptiedBy } from '../service/verdicts';
+import { doubtsAbout, misses } from './doubts';
+
+export function SetDialog({ namespace }: { namespace: string }) {
+  const [scope, bind] = useFields({ namespace, group: '', service: '' });
+  const [lines, setLines] = useInputState('');
+  const select = lines.split('\n').flatMap((line) => line.trim() || []);
+  const selector = { ...scope, select };
+  const expiry = useExpiry(t('Duration of the drain'), undefined, t('Until it is ended'));
+  const limit = expiry.spec.for;
+  const planned = usePlan('/standing-drain/plan', selector, select.length > 0);
+  const { plan, error, settled } = planned;
+  const end = limit ? serverNow() + parseDuration(limit) : Infinity;
+  const doubts = plan ? doubtsAbout(plan, select, end).map((doubt) => t(...doubt)) : [];
+  const doubted = useConsent(
+    t('Drain despite these warnings'),
+    doubts.length > 0 ? JSON.stringify([selector, doubts]) : '',
+  );
+  const emptied = useEmptyConsent(plan);
+  return (
+    <ChangeDialog
+      action={t('Drain')}
+      title={t('Drain by selector')}
+      subject={select.join(',')}
+      effect={t('Consumers stop receiving all matching instances, also those that start or restart later.')}
+      danger={emptied.needed}
+      invalid={!settled || !plan || Boolean(error) || plan.readOnly || doubted.missing || emptied.missing}
+      apply={async (reason) => {
+        // A wait for a mistyped selector would say "done" while the zone still serves.
+        const missed = misses(plan!, select);
+        await api.PUT('/standing-drain', { ...withQuery({ ...selector, reason }), body: { for: limit } });
+        return missed
+          ? { partly: true, text: t('It holds no instance now, so there is nothing to wait for.') }
+          : { progress: <ConsumerProgress services={[selector]} /> };
+      }}
+      report={(report) => report}
+    >
+      <Textarea
+        label={t('Selector')}
+        description={t(
+          'One term a line: metadata.zone=a, cluster=east or network=10.1.0.0/16, each also with !=; or all. All terms must hold, but values of one field are alternatives.',
+        )}
+        required
+        data-autofocus
+        autoCapitalize="none"
+        spellCheck={false}
+        value={lines}
+        onChange={setLines}
+      />
+      <SimpleGrid cols={2}>
+        <NamespaceSelect label={t('Namespace')} {...bind('namespace')} />
+        {expiry.field}
+        <TextInput label={t('Group')} placeholder={scope.service ? defaultGroup : t('All')} {...bind('group')} />
+        <TextInput label={t('Service')} placeholder={t('All')} {...bind('service')} />
+      </SimpleGrid>
+      {select.length > 0 && (
+        <PlanView {...planned}>
+          {plan?.present && (
+            <Notice tone="plain">
+              {t('This standing drain exists already. It gets the new reason and time limit.')}
+              <RuleHint {...plan.present} />
+            </Notice>
+          )}
+          {doubts.map((doubt) => (
+            <Warning key={doubt} text={doubt} />
+          ))}
+          {doubted.field}
+          {emptied.field}
+        </PlanView>
+      )}
+    </ChangeDialog>
+  );
+}
+
+/** An end takes no traffic away, so it does not wait for its plan. */
+export function EndDialog({ namespace, group = '', service, select, name }: Schemas['StandingDrain']) {
+  const selector = { namespace, group, service, select };
+  const planned = usePlan('/standing-drain/plan', { ...selector, end: true }, true);
+  return (
+    <ChangeDialog
+      action={t('End drain')}
+      subject={ruleText(name)}
+      place={<Place of={selector} />}
+      invalid={planned.plan?.readOnly || hasStatus(planned.error, 403)}
+      apply={(reason) => bodyOf(api.DELETE('/standing-drain', withQuery({ ...selector, reason })))}
+      report={({ stillDisabled = 0, heldBy }) => ({
+        partly: stillDisabled > 0,
+        text: stillDisabled > 0 && (
+          <>
+            {t('Matching instances that are still disabled: {n}', { n: formatCount(stillDisabled) })}
+            {heldBy?.map((rule) => (
+              <RuleHint key={rule.name} {...rule} />
+            ))}
+          </>
+        ),
+        progress: <ConsumerProgress services={[{ ...selector, end: true }]} />,
+      })}
+    >
+      <PlanView {...planned} />
+    </ChangeDialog>
+  );
+}
+
+function Warning({ text }: { text: string }) {
+  return (
+    <Notice tone="warn">
+      <UserText text={text} max={600} />
+    </Notice>
+  );
+}
+
+/** A zone may have thousands of services. */
+const maxServices = 20;
+
+interface PlanProps {
+  plan?: Schemas['StandingDrainPlan'];
+  error: Error | null;
+  settled: boolean;
+  children?: ReactNode;
+}
+
+/** Services that lose their last instance come first, and then those with the most consumers. */
+function PlanView({ plan, error, settled, children }: PlanProps) {
+  if (error) return <Warning text={sentence(error.message)} />;
+  if (!plan) return <Loading />;
+  const emptied = new Set(emptiedBy(plan));
+  const services = plan.services.toSorted(
+    (a, b) => Number(emptied.has(b)) - Number(emptied.has(a)) || b.consumers - a.consumers,
+  );
+  const total = formatCount(services.length);
+  return (
+    <Stack role="group" aria-label={t('Plan')} aria-busy={!settled} gap="xs" opacity={settled ? 1 : 0.6}>
+      <Box fw={500}>
+        {t('Matching instances: {n}. Services: {total}.', { n: formatCount(plan.matched), total })}{' '}
+        {emptied.size > 0 && t('Services that lose their last instance: {n}.', { n: formatCount(emptied.size) })}
+      </Box>
+      {services.length > 0 && (
+        <Box display="grid" mah={250} tabIndex={0} style={{ gap: 8, gridAutoRows: 'max-content', overflowY: 'auto' }}>
+          {services.slice(0, maxServices).map((service) => (
+            <ServicePlan key={serviceLink(service)} plan={service} alone={services.length === 1} />
+          ))}
+        </Box>
+      )}
+      {services.length > maxServices && (
+        <Hint>{t('Only the first {n} of {total} are shown.', { n: maxServices, total })}</Hint>
+      )}
+      <Incomplete reasons={plan.incomplete} />
+      {plan.readOnly ? <Warning text={t('You may not change all that this standing drain can cover.')} /> : children}
+    </Stack>
+  );
+}

@@ -19,6 +19,7 @@ var (
 	variableFlag = regexp.MustCompile(`^(?:` + variableFlags + `)$`)
 	flagInLine   = regexp.MustCompile(`(?:^|[\s"'])(--?[\w.-]+)`)
 	flagValue    = regexp.MustCompile(`^(?:=|\s+)(` + shellWord + `)`)
+	nextFlag     = regexp.MustCompile(`^(?:=|\s+)-`)
 
 	// Each of these has a secret as its group.
 	secretParts = []*regexp.Regexp{
@@ -27,7 +28,7 @@ var (
 		regexp.MustCompile(`["'](?:` + variableFlags + `)=([^"']+)`),
 		regexp.MustCompile(`(?s)^-[eH]([\w.-]+[=:].*)`),
 		regexp.MustCompile(`\s-[eH]([\w.-]+[=:]\s?` + shellWord + `|"[^"]*"|'[^']*')`),
-		regexp.MustCompile(`(?:^|\s)[A-Z][A-Z\d_]*=(` + shellWord + `)`),
+		regexp.MustCompile(`(?:^|[\s"';(])[A-Z][A-Z\d_]*=(` + shellWord + `)`),
 	}
 )
 
@@ -57,13 +58,26 @@ func inArgument(text string) (spans []span) {
 		if end < done || !takesSecret(text[flag[2]:end]) {
 			continue
 		}
-		if m := flagValue.FindStringSubmatchIndex(text[end:]); m != nil && text[end+m[2]] != '-' {
-			done = end + m[3]
-			add(end+m[2], done)
+		value := valueAt(text, end)
+		add(value.from, value.to)
+		if headerFlag.MatchString(text[flag[2]:end]) && !strings.ContainsAny(text[value.from:value.to], ":=") { // --headers NAME VALUE
+			value = valueAt(text, value.to)
+			add(value.from, value.to)
 		}
+		done = value.to
 	}
 	if strings.ContainsAny(text, ":=\n") { // inLines takes a blank for a separator too
 		spans = append(spans, inLines(text)...)
 	}
 	return joined(spans)
+}
+
+// valueAt is the word after an offset of a command line. It is empty if a flag or nothing follows.
+func valueAt(text string, at int) span {
+	if !nextFlag.MatchString(text[at:]) {
+		if m := flagValue.FindStringSubmatchIndex(text[at:]); m != nil {
+			return span{at + m[2], at + m[3]}
+		}
+	}
+	return span{at, at}
 }

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 	"unicode"
 	"unicode/utf16"
 	"unicode/utf8"
@@ -125,6 +126,7 @@ func (m *masker) array(raw, key string, at place) {
 
 func (m *masker) object(raw, key string, at place) {
 	in := readInput(raw)
+	holdsSecret := sync.OnceValue(func() bool { return in.secret || len(inScalar(in.lastWord, "", ordinary)) > 0 }) // a name can be repeated
 	jsonscan.ReadObject(raw, func(name string, v jsonscan.Value) bool {
 		m.pass()
 		inner, declares := at, v.Raw[0] == '{' && namesKey.MatchString(key)
@@ -138,7 +140,7 @@ func (m *masker) object(raw, key string, at place) {
 		case name == "key" && in.hasValue:
 		case IsKey(name), (at == described || in.secret) && valueKey.MatchString(name):
 			inner = secret
-		case name == "variables" && (in.secret || len(inScalar(in.lastWord, "", ordinary)) > 0): // they fill in a secret
+		case name == "variables" && holdsSecret(): // they fill in a secret
 			inner = described
 		case variablesKey.MatchString(name):
 			inner = variables

@@ -25,6 +25,8 @@ var jsonExamples = []string{
 	`[{"name":"--env","value":"«A={a}»","variables":{"a":{"format":"string","default":"«x»","choices":["«x»"]}}},{"name":"-H","defaultValue":"«x»"}]`,
 	`[{"type":"positional","value":"-e"},{"type":"positional","value":"«pat=x»"},{"name":"-H"},{"value":"«A: x»"},{"value":"image"}]`,
 	`["--env=«PAT=x y»","-e«pat=x»","-e=«pat=x»","--header=«X-Auth: x y»","-H«X-Auth: x»","-H «A: x»","-experimental","--env-file=a",{"name":"--env=«a=x»"}]`,
+	`{"command":"mcp-proxy --headers «Authorization» «'Bearer x'» http://host"}`,
+	`{"command":"sh -c 'REPO_PAT=«x» npx a'"}`,
 	`["--headers","«X-Auth»","«x»","http://host"]`,
 	`{"command":"PAT=«x» docker run -e «a=x» --env=«b=\"x y\"» -H «'A: x y'» --header «A: Bearer x» --token «'x y'» image"}`,
 	`{ "a" : [ "\u00e9\ud83d\ude00\n\/é --token «\u0078» b" ,` + "\r\n" + ` {"env" : { "A" : "«x»" } } ] }`,

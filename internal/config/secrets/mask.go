@@ -2,6 +2,7 @@ package secrets
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf16"
@@ -10,10 +11,13 @@ import (
 // specificationGroups hold MCP servers and agents, in the layout of Nacos 3.
 var specificationGroups = []string{"mcp-server", "mcp-server-versions", "mcp-tools", "mcp-resources", "agent", "agent-version"}
 
+// jsonMember finds JSON whose start is damaged.
+var jsonMember = regexp.MustCompile(`"\s*:\s*["\[{]`)
+
 // isSpecification also looks at the text, since an ordinary configuration may be in such a group.
 func isSpecification(text string, groups []string) bool {
-	return strings.HasPrefix(strings.TrimLeft(text, padding), "{") &&
-		slices.ContainsFunc(groups, func(group string) bool { return slices.Contains(specificationGroups, group) })
+	return slices.ContainsFunc(groups, func(group string) bool { return slices.Contains(specificationGroups, group) }) &&
+		(strings.HasPrefix(strings.TrimLeft(text, padding), "{") || jsonMember.MatchString(text))
 }
 
 // find returns the secrets of a text in order. They do not touch, and none includes the end of a line.

@@ -90,22 +90,27 @@ var (
 	word = regexp.MustCompile(`[\pL\d_.-]+(?:\[[\pL\d_.-]+\][\pL\d_.-]*)*`)
 	// lead is what may precede the key that a whole line is about.
 	lead      = regexp.MustCompile(`^[\s#!/-]*(?:export\s+)?`)
-	nameValue = regexp.MustCompile(`^(["']?\s*[:=>]\s*["']?[\w.-]+)(?:["']>([^<]+))?`)
+	nameValue = regexp.MustCompile(`^["']?\s*[:=>]\s*["']?[\w.-]+`)
+	// entryText can reach to the end of the line, so it is tried only where its match is then skipped.
+	entryText = regexp.MustCompile(`^["']>[^<]+`)
 	// The second form has a slash in the password. It must not start like a port.
 	passwordInAddress = regexp.MustCompile(`://[^\s/:"']*:([^\s/"]+)@|://[^\s/:"'\[]*:(\d*[^\s\d/"$,;{@?][^\s"@?]*)@|:([^\s:"]+)@tcp\(|:thin:[^\s/@]+/([^\s@]+)@`)
 )
 
 func (s *scanner) own(line string) (spans []span) {
 	keyColumn, isMarkup, done := len(lead.FindString(line)), strings.Contains(line, "<"), 0
+	indent := len(line) - len(strings.TrimLeft(line, " \t-"))
 	for _, m := range word.FindAllStringIndex(line, -1) {
 		start, end := m[0], m[1]
 		switch key, rest := line[start:end], line[end:]; {
 		case start < done || strings.HasSuffix(line[:start], "</"):
 		case key == "name" || key == "key" && isMarkup && strings.HasPrefix(rest, "="):
 			s.named = 0
-			if name := nameValue.FindStringSubmatchIndex(rest); name != nil && IsKey(rest[:name[3]]) {
-				if s.named = 2; name[4] >= 0 { // <entry key="password">text</entry>
-					spans, done = append(spans, span{end + name[4], end + name[5]}), end+name[5]
+			if name := nameValue.FindString(rest); IsKey(name) {
+				s.named = 2
+				if text := entryText.FindString(rest[len(name):]); text != "" { // <entry key="password">text</entry>
+					done = end + len(name) + len(text)
+					spans = append(spans, span{end + len(name) + len(`">`), done})
 				}
 			}
 		case hasSecretPart(key) || key == "value" && (s.named > 0 || precedesSecretName(rest)):
@@ -115,7 +120,7 @@ func (s *scanner) own(line string) (spans []span) {
 				}
 				spans, done = append(spans, value), value.to
 				if text := strings.TrimSpace(line[value.from:value.to]); start <= keyColumn+1 || text == "{" || text == "[" {
-					s.open(line, text)
+					s.open(line[indent:], indent, text)
 				}
 			}
 		}
@@ -138,15 +143,14 @@ func hasSecretPart(key string) bool {
 var closed = regexp.MustCompile(`^(?:"(?:.*[^\\])?"|'.*')$`)
 
 // open notes how the value of a line's secret key can go on.
-func (s *scanner) open(line, value string) {
-	text := strings.TrimLeft(line, " \t-")
+func (s *scanner) open(text string, indent int, value string) {
 	switch quotes := value[:min(3, len(value))]; {
 	case (quotes == `"""` || quotes == "'''") && !strings.Contains(value[3:], quotes):
 		s.until = quotes
 	case strings.HasSuffix(value, `\`):
 		s.until = `\`
-	case strings.IndexAny(text, "#!/") != 0 && !closed.MatchString(value):
-		s.inBlock, s.column, s.literal = true, len(line)-len(text), value != "" && value != "[" && value != "{"
+	case !strings.ContainsAny(text[:min(1, len(text))], "#!/") && !closed.MatchString(value):
+		s.inBlock, s.column, s.literal = true, indent, value != "" && value != "[" && value != "{"
 	}
 }
 

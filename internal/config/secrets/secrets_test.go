@@ -39,6 +39,26 @@ func TestMaskLines_ReadsALongLineOfUnfinishedConstructsToItsEnd(t *testing.T) {
 	}
 }
 
+// Each of these takes many minutes if a part is read again for each repetition.
+func TestRanges_ReadsRepetitionsOnce(t *testing.T) {
+	for name, text := range map[string]string{
+		"names":     "@" + strings.Repeat(`name=a">`, 1<<17),
+		"indent":    strings.Repeat(" ", 1<<21) + "a " + strings.Repeat("key： {,", 1<<17),
+		"flags":     `{"a":[` + strings.Repeat(`"`+strings.Repeat(`'--key=-`, 8000)+`",`, 8) + `1]}`,
+		"variables": `{"value":"` + strings.Repeat("a-", 30000) + `"` + strings.Repeat(`,"variables":1`, 1<<15) + "}",
+	} {
+		t.Run(name, func(*testing.T) { Ranges(text, "mcp-server") })
+	}
+}
+
+func TestMaskLines_MasksASpecificationWithABrokenStart(t *testing.T) {
+	for _, start := range []string{"// note\n{", "# note\n{", ""} {
+		if got := strings.Join(MaskLines(start+`"env":{"PAT":"abc"}}`, "mcp-server"), ""); strings.Contains(got, "abc") {
+			t.Errorf("a diff has %s", got)
+		}
+	}
+}
+
 func TestRanges_CountAsABrowserDoes(t *testing.T) {
 	for text, want := range map[string][][2]int{
 		"a: 😀é\npwd: 密x":             {{12, 14}},

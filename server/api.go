@@ -24,7 +24,7 @@ import (
 // newAPI builds the HTTP face.
 func (n *Node) newAPI(metrics *prometheus.Registry) (api *httpapi.Server, err error) {
 	apiOpts, writer := httpapi.DefaultOptions(), signin.Writer{Service: n.signIn, Next: n.httpWriter()}
-	apiOpts.Reader, apiOpts.Writer, apiOpts.Beater, apiOpts.Cluster = n.state, writer, n.monitor, cluster{n.raft}
+	apiOpts.Reader, apiOpts.Writer, apiOpts.Beater, apiOpts.Cluster = apiState{n.state}, writer, n.monitor, cluster{n.raft}
 	apiOpts.Pusher, apiOpts.Watcher = n.clientRoster(), watcher{n.watches}
 	apiOpts.Connections, apiOpts.Balancer = n.clientRoster().Connections, n.balancer
 	apiOpts.LastBeats, apiOpts.ProbeTimes = n.lastBeats().Of, n.probes().Times

@@ -58,7 +58,7 @@ func (n *Node) newGRPC(metrics prometheus.Registerer) (err error) {
 	so.State, so.Current = n.state, n.current
 	n.streams = push.NewStreams(so)
 	o := grpcapi.DefaultOptions()
-	o.State, o.Writer, o.Pushes, o.Ready = n.state, n.grpcWriter(), n.streams, n.raft.Ready
+	o.State, o.Writer, o.Pushes, o.Ready = apiState{n.state}, n.grpcWriter(), n.streams, n.raft.Ready
 	o.Condition, o.Configs, o.Memory = n.raft.Condition, n.configs, n.memory
 	if n.opts.Auth {
 		o.Access = grpcAccess{auth.Calls{Authority: n.authority, Refused: n.audit.Refused}}

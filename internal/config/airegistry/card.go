@@ -138,6 +138,9 @@ func completeInterfaces(card *Object) error {
 	}
 	candidates := slices.Concat(supported, own)
 	atURL := slices.IndexFunc(candidates, func(o Object) bool { return o.text("url") == card.text("url") })
+	if atURL < 0 { // without a url, the transport and version were those of no address
+		prefer(card, supported[0])
+	}
 	var preferred Object
 	prefer(&preferred, candidates[max(atURL, 0)])
 	for _, m := range preferred {

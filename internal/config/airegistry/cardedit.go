@@ -29,20 +29,12 @@ func (s snapshot) settleCard(x *index, sent Object, w AgentWrite) (Object, error
 	twice := func(o Object) bool { return o.raw("transport") != "" && o.raw("protocolBinding") != "" }
 	e := &cardEdit{sent: slices.Clone(sent), base: base,
 		readBack: sent.raw("latestVersion") != "" || slices.ContainsFunc(interfacesIn(sent, "supportedInterfaces"), twice)}
-	if e.readBack && base != nil {
-		o, err := s.offerOf(base, s.agentService(x.name, base.text("version")))
-		if err != nil {
-			return nil, err
-		}
-		e.restoreReleased(o.cardFor("", base, byService))
-		e.restoreReleased(o.own)
-	}
-	err = cmp.Or(e.settleAddresses(), e.settleTransports("supportedInterfaces", "protocolBinding", "transport"),
+	err = cmp.Or(s.restoreReleased(e, w), e.settleTransports("supportedInterfaces", "protocolBinding", "transport"), e.settleAddresses(),
 		e.settleTransports("additionalInterfaces", "transport", "protocolBinding"), e.checkExtended(), complete(&e.sent), e.settleParameters(x, w))
 	return e.sent, err
 }
 
-// baseCard is the version that is overwritten. For a new version it is one with the same interfaces, or else with the
+// baseCard is the version that is overwritten. For a new version it is one with the same interfaces or endpoints, or else with the
 // same url, or else the latest.
 func (s snapshot) baseCard(x *index, sent Object) (Object, error) {
 	stored := func(version string) (Object, error) {
@@ -55,13 +47,13 @@ func (s snapshot) baseCard(x *index, sent Object) (Object, error) {
 	if version := sent.text("version"); x.detail(version) != nil {
 		return stored(version)
 	}
-	nearest := x.latest
-	if len(disagreements(sent)) == 0 {
+	nearest, live := x.latest, looksLive(sent)
+	if !live && len(disagreements(sent, 0)) == 0 {
 		return stored(nearest)
 	}
 	for _, version := range x.selected("") {
 		card, err := stored(version)
-		if err != nil || alike(card.raw("supportedInterfaces"), sent.raw("supportedInterfaces")) {
+		if err != nil || alike(card.raw("supportedInterfaces"), sent.raw("supportedInterfaces")) || live && s.listsInstances(sent, card) {
 			return card, err
 		}
 		if card.text("url") == sent.text("url") {
@@ -71,62 +63,58 @@ func (s snapshot) baseCard(x *index, sent Object) (Object, error) {
 	return stored(nearest)
 }
 
-func (e *cardEdit) changed(field string) bool { return !alike(e.sent.raw(field), e.base.raw(field)) }
-
-// restoreReleased takes back what the node did to the addresses of a served card, if the client has left them alone.
-// Otherwise an edit of the description would store today's endpoints for good.
-func (e *cardEdit) restoreReleased(served Object) {
-	asServed := func(field string) bool { return alike(e.sent.raw(field), served.raw(field)) }
-	isPreferred := func(o Object) bool {
-		var preferred Object
-		prefer(&preferred, o)
-		return !slices.ContainsFunc(preferred, func(m member) bool { return !alike(m.raw, e.sent.raw(m.name)) })
+func (e *cardEdit) changed(field string) bool {
+	if strings.HasSuffix(field, "Interfaces") { // a client's own file lacks what complete adds to each
+		return !slices.Equal(routesIn(e.sent, field), routesIn(e.base, field))
 	}
-	if !asServed("supportedInterfaces") || !asServed("additionalInterfaces") || !e.changed("supportedInterfaces") ||
-		!slices.ContainsFunc(interfacesIn(served, "supportedInterfaces"), isPreferred) {
-		return
-	}
-	for _, field := range append([]string{"supportedInterfaces"}, olderFields...) {
-		e.sent.set(field, e.base.raw(field))
-	}
+	return !alike(e.sent.raw(field), e.base.raw(field))
 }
 
-// disagreements are the olderFields that do not follow from supportedInterfaces.
-func disagreements(card Object) (fields []string) {
-	supported := interfacesIn(card, "supportedInterfaces")
-	if len(supported) == 0 {
-		return nil
-	}
-	var implied Object
-	prefer(&implied, supported[0])
-	for _, m := range implied {
-		if card.text(m.name) != "" && !alike(m.raw, card.raw(m.name)) {
-			fields = append(fields, m.name)
-		}
-	}
-	additional := card.raw("additionalInterfaces")
-	leftOut := additional == "" && card.raw("url") == ""
-	if !leftOut && !alike(additional, array(supported[1:])) && !alike(additional, array(supported)) {
-		fields = append(fields, "additionalInterfaces")
-	}
-	return fields
-}
-
-// settleAddresses removes the olderFields that an edit has outdated, so that complete derives them again.
+// settleAddresses keeps in step what the stored card says twice. What it gives to one generation alone is stored as sent.
 func (e *cardEdit) settleAddresses() error {
-	fields := disagreements(e.sent)
-	listed := slices.ContainsFunc(interfacesIn(e.sent, "supportedInterfaces"), func(o Object) bool { return o.text("url") == e.sent.text("url") })
-	if !e.readBack && (listed || e.base == nil || len(disagreements(e.base)) > 0 || !slices.Contains(fields, "url")) {
-		return nil // its author gives each generation of clients its own fields
-	}
-	if i := slices.IndexFunc(fields, e.changed); i >= 0 {
-		return invalid("agentCard.%s and supportedInterfaces disagree: change both, or leave out either supportedInterfaces or all of %s",
-			fields[i], strings.Join(olderFields, ", "))
-	}
-	if e.changed("supportedInterfaces") {
-		e.sent.remove(fields...)
+	for _, m := range e.outOfStep() {
+		if e.changed(m.name) {
+			return invalid("agentCard.%s and supportedInterfaces disagree: change both, or leave out either supportedInterfaces or all of %s",
+				m.name, strings.Join(olderFields, ", "))
+		}
+		e.sent.set(m.name, m.raw)
 	}
 	return nil
+}
+
+// outOfStep are the disagreements that the edit has caused.
+func (e *cardEdit) outOfStep() Object {
+	was, main := mainPosition(e.base), 0
+	if was != 0 {
+		main = max(mainPosition(e.sent), 0)
+	}
+	fields := disagreements(e.sent, main)
+	if e.sent.raw("additionalInterfaces") == "" && (!e.readBack || e.sent.raw("url") == "") {
+		fields.remove("additionalInterfaces")
+	}
+	switch {
+	case !e.readBack && !e.sameFile():
+		return nil
+	case e.base == nil: // a copy from another name: only an interface that equals the older fields but for url was their source
+		fields.remove("additionalInterfaces")
+		if len(fields) > 1 || fields.find("url") < 0 {
+			return nil
+		}
+		return fields
+	case was < 0:
+		fields.remove("url", "preferredTransport", "protocolVersion")
+	}
+	before := disagreements(e.base, max(was, 0))
+	return slices.DeleteFunc(fields, func(m member) bool {
+		return before.find(m.name) >= 0 || !e.readBack && e.changed(m.name) && e.changed("supportedInterfaces")
+	})
+}
+
+// sameFile reports whether a client's own card is an edit of the stored one, and not a new version of the agent or of A2A.
+func (e *cardEdit) sameFile() bool {
+	sent, stored := interfacesIn(e.sent, "supportedInterfaces"), interfacesIn(e.base, "supportedInterfaces")
+	return !e.changed("version") && len(sent) > 0 && len(stored) > 0 &&
+		slices.Contains([]string{"", stored[0].text("protocolVersion")}, sent[0].text("protocolVersion"))
 }
 
 // settleTransports makes the two names of each transport in a list agree. own is the name that A2A has in this list.
@@ -166,10 +154,10 @@ func (e *cardEdit) settleParameters(x *index, w AgentWrite) error {
 	if w.Mode == Update && x.detail(version) != nil && !w.Latest && latest != "" && (latest == "true") != (version == x.latest) {
 		return invalid("agentCard.latestVersion is %.8s, but the latest version is %q: leave the field out, and use setAsLatest to choose the latest", latest, x.latest)
 	}
-	if w.Mode == Update && own != "" && e.changed("registrationType") && cmp.Or(w.RegistrationType, own) != own {
-		return invalid("agentCard.registrationType and the parameter registrationType disagree")
+	usual := [...]string{Release: byService, Create: byURL, Update: x.fields.text("registrationType")}[w.Mode]
+	if w.Mode == Update && !e.changed("version") {
+		usual = cmp.Or(e.base.text("registrationType"), usual)
 	}
-	usual := [...]string{Release: byService, Create: byURL, Update: cmp.Or(e.base.text("registrationType"), x.fields.text("registrationType"))}[w.Mode]
 	e.sent.remove("latestVersion")
 	e.sent.setText("registrationType", cmp.Or(w.RegistrationType, own, usual))
 	return checkRegistrationType(cmp.Or(w.RegistrationType, own))

@@ -22,6 +22,7 @@ const (
 type Mode uint8
 
 // The modes. In each, repeating a write succeeds and changes nothing, so that replicas can start together.
+// The exception is an Update with a card that contradicts what it has stored: see olderFields and settleParameters.
 const (
 	// Release adds a version, and the name if that is new.
 	Release Mode = iota

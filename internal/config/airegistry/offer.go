@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -25,12 +26,9 @@ type offer struct {
 
 func (a Access) offerOf(card Object, key registry.ServiceKey) (offer, error) {
 	service := a.registry.services.Service(key)
-	o := offer{own: card, instances: serving(service)}
+	o := offer{instances: serving(service)}
 	transport, protocolVersion := card.text("preferredTransport"), card.text("protocolVersion")
-	size, out := 0, outOfTraffic(service, o.instances)
-	if len(out) > 0 {
-		size = cardForm.cost(card.raw("supportedInterfaces")) + cardForm.cost(card.raw("additionalInterfaces"))
-	}
+	size := cardForm.cost(card.raw("supportedInterfaces")) + cardForm.cost(card.raw("additionalInterfaces"))
 	for _, in := range o.instances {
 		size += 2*perObject + 8*(in.Metadata.Size()+len(transport)+len(protocolVersion))
 	}
@@ -41,24 +39,46 @@ func (a Access) offerOf(card Object, key registry.ServiceKey) (offer, error) {
 		o.live = append(o.live, interfaceOf(in.Instance))
 	}
 	o.live = usable(o.live, transport, protocolVersion)
-	if len(out) > 0 {
-		o.own = withoutAddresses(card, out)
-	}
+	present := outOfTraffic(service, o.instances)
+	o.own = withoutAddresses(card, func(released Object) bool {
+		address := addressOf(released)
+		out, found := present[address]
+		return out || !found && a.registry.drainsAbsent(key, address, card.text("registrationType"))
+	})
 	return o, nil
 }
 
-// outOfTraffic are the addresses of the instances that are drained, or have weight 0 while another serves.
+// outOfTraffic says for the address of each instance whether it is drained, or has weight 0 while another serves.
 func outOfTraffic(service *registry.Service, serving []registry.Selected) map[string]bool {
 	if service == nil {
 		return nil
 	}
 	out, weighted := map[string]bool{}, slices.ContainsFunc(serving, hasWeight)
 	for _, in := range service.Instances() {
-		if !in.Enabled || weighted && in.Weight == 0 {
-			out[hostPort(registry.BareIP(in.IP), strconv.Itoa(int(in.Port)))] = true
-		}
+		address := hostPort(registry.BareIP(in.IP), strconv.Itoa(int(in.Port)))
+		out[address] = out[address] || !in.Enabled || weighted && in.Weight == 0
 	}
 	return out
+}
+
+// drainsAbsent reports whether a drain holds for an address without an instance. Standing drains count only for the
+// type SERVICE: the address of another card may never have been an instance, so no plan has shown it.
+func (r *Registry) drainsAbsent(key registry.ServiceKey, address, registrationType string) bool {
+	host, digits, _ := net.SplitHostPort(address)
+	port, err := strconv.ParseUint(digits, 10, 16)
+	if r.cluster == nil || err != nil {
+		return false
+	}
+	var in registry.Instance
+	for _, ip := range []string{"[" + host + "]", host} {
+		in.Address = registry.Address{Cluster: registry.DefaultCluster, IP: ip, Port: uint16(port)}
+		if r.cluster.Override(in.Address.In(key)).Drained() {
+			return true
+		}
+	}
+	needsInstance := func(term string) bool { return term != standing.All && !strings.HasPrefix(term, "network") }
+	byAddress := func(rule *standing.Rule) bool { return !slices.ContainsFunc(rule.Terms, needsInstance) }
+	return registrationType == byService && slices.ContainsFunc(r.cluster.StandingDrains().Holding(key, &in), byAddress)
 }
 
 // hostPort has one spelling for each address. It resolves no names.
@@ -86,10 +106,16 @@ func addressOf(o Object) string {
 }
 
 // withoutAddresses is nil if the card has no others.
-func withoutAddresses(card Object, out map[string]bool) Object {
-	isOut := func(o Object) bool { return out[addressOf(o)] }
-	supported := slices.DeleteFunc(interfacesIn(card, "supportedInterfaces"), isOut)
-	additional := slices.DeleteFunc(interfacesIn(card, "additionalInterfaces"), isOut)
+func withoutAddresses(card Object, isOut func(Object) bool) Object {
+	supported, additional := interfacesIn(card, "supportedInterfaces"), interfacesIn(card, "additionalInterfaces")
+	if !isOut(card) && !slices.ContainsFunc(supported, isOut) && !slices.ContainsFunc(additional, isOut) {
+		return card
+	}
+	supported, additional = slices.DeleteFunc(supported, isOut), slices.DeleteFunc(additional, isOut)
+	if len(supported) == 0 {
+		own := usable([]Object{{{"url", card.raw("url")}}}, card.text("preferredTransport"), card.text("protocolVersion"))
+		supported = append(slices.DeleteFunc(own, isOut), additional...)
+	}
 	if len(supported) == 0 {
 		return nil
 	}
@@ -109,10 +135,10 @@ func (o offer) cardFor(caller string, released Object, registrationType string) 
 	if len(o.live) == 0 || o.own != nil && !strings.EqualFold(registrationType, byService) {
 		return o.own
 	}
-	card, listed := slices.Clone(released), array(o.live)
-	prefer(&card, o.choose(caller, released.text("preferredTransport")))
-	card.set("supportedInterfaces", listed)
-	card.set("additionalInterfaces", listed)
+	card, i := slices.Clone(released), o.choose(caller, released.text("preferredTransport"))
+	prefer(&card, o.live[i])
+	card.set("supportedInterfaces", array(slices.Concat(o.live[i:i+1], o.live[:i], o.live[i+1:]))) // clients of 1.0 take the first
+	card.set("additionalInterfaces", array(o.live))
 	return card
 }
 
@@ -120,14 +146,14 @@ var choiceSeed = maphash.MakeSeed()
 
 // choose spreads callers over the endpoints of a transport, or over all if none has it, by weighted rendezvous hashing.
 // So a caller keeps its url until that endpoint leaves or another takes its share.
-func (o offer) choose(caller, transport string) (chosen Object) {
+func (o offer) choose(caller, transport string) (chosen int) {
 	fits := func(e Object) bool { return strings.EqualFold(e.text("protocolBinding"), transport) }
 	someFits, best := slices.ContainsFunc(o.live, fits), math.Inf(-1)
 	for i, e := range o.live {
 		uniform := (float64(maphash.Comparable(choiceSeed, [2]string{caller, e.raw("url")})>>12) + 0.5) / (1 << 52)
 		score := cmp.Or(o.instances[i].Weight, 1) / -math.Log(uniform) // if one weight is 0, all are
 		if fits(e) == someFits && score > best {
-			chosen, best = e, score
+			chosen, best = i, score
 		}
 	}
 	return chosen

@@ -2,7 +2,9 @@ package airegistry
 
 import (
 	"cmp"
+	"fmt"
 	"net"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -79,8 +81,8 @@ func (a Access) readEndpoint(r *release, text string) error {
 	if byServer && isLocalPackage(r.server) {
 		r.server.fill(`"stdio"`, "protocol")
 	}
-	keepsReference := byServer && remote.raw("serviceRef") != ""
-	if !isStdio(r.server) && !keepsReference {
+	r.keepsReference = byServer && !isStdio(r.server) && remote.raw("serviceRef") != ""
+	if !isStdio(r.server) && !r.keepsReference {
 		ref, err := a.reference(r, spec)
 		if err != nil {
 			return err
@@ -104,6 +106,27 @@ func (a Access) readEndpoint(r *release, text string) error {
 	return err
 }
 
+func missingEndpoint(r *release) error {
+	return &Error{http.StatusBadRequest, codeMissing, fmt.Sprintf("%v: the protocol is %.40q and not stdio, and the write keeps no serviceRef that this version has",
+		missing("endpointSpecification"), r.server.text("protocol"))}
+}
+
+func serviceRef(server Object) string { return server.object("remoteServerConfig").raw("serviceRef") }
+
+// checkKeptReference refuses a copy of another version or namespace, which would go on using the service of its source.
+func (s snapshot) checkKeptReference(x *index, r *release) error {
+	if !r.keepsReference {
+		return nil
+	}
+	stored, err := serverForm.of(s, s.key(serverPart, x.id, r.Version))
+	before, _ := s.serviceOf(parse(serviceRef(stored)))
+	after, _ := s.serviceOf(parse(serviceRef(r.server)))
+	if err == nil && before != after {
+		return missingEndpoint(r)
+	}
+	return err
+}
+
 // reference is the serviceRef that an endpoint specification stands for. It sets r.direct.
 func (a Access) reference(r *release, spec Object) (ref Object, err error) {
 	data, own := spec.object("data"), a.ownService(r.Name, r.Version)
@@ -119,7 +142,7 @@ func (a Access) reference(r *release, spec Object) (ref Object, err error) {
 	case kind != "":
 		return nil, invalid("endpointSpecification.type must be REF or DIRECT")
 	case r.mode != Release:
-		return nil, missing("endpointSpecification")
+		return nil, missingEndpoint(r)
 	}
 	ref = Object{{"namespaceId", quote(a.namespace)}, {"groupName", quote(group)}, {"serviceName", quote(service)}}
 	ref.setText("transportProtocol", data.text("transportProtocol"))

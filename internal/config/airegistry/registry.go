@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/config/parsecache"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
@@ -26,18 +27,29 @@ type Services interface {
 	Service(registry.ServiceKey) *registry.Service
 }
 
+// Cluster is what the Services of a real node also have. Without it, only the instances that are present count as
+// drained, and no name is refused for an older member.
+type Cluster interface {
+	standing.Source
+	// Override is nil if the key has none.
+	Override(registry.InstanceKey) *registry.Override
+	FeatureLevel() uint32
+}
+
 // Registry belongs to the code that proves callers; handlers get an Access. It is safe for concurrent use.
 type Registry struct {
 	store    configservice.Access
 	via      configservice.Proposer
 	services Services
+	cluster  Cluster // may be nil
 	parsed   *parsecache.Cache
 	catalogs catalogs
 }
 
 // New makes a registry whose writes go through via.
 func New(configs *configservice.Service, via configservice.Proposer, services Services) *Registry {
-	return &Registry{store: configs.Gate(via, nil).For(configservice.Principal{}), via: via, services: services, parsed: configs.Parsed()}
+	cluster, _ := services.(Cluster)
+	return &Registry{store: configs.Gate(via, nil).For(configservice.Principal{}), via: via, services: services, cluster: cluster, parsed: configs.Parsed()}
 }
 
 // Rights are the permissions of a proven caller, as the accounts are now. The methods do not block.

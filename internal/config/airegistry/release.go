@@ -50,6 +50,8 @@ type release struct {
 	attached []string
 	// direct is the instance of a DIRECT endpoint, or nil.
 	direct *registry.Spec
+	// keepsReference says that the serviceRef is the one that was sent, for lack of an endpoint specification.
+	keepsReference bool
 }
 
 // PutServer stores a version with its tools and resources, all or nothing, and returns the server's id.
@@ -205,7 +207,7 @@ func (a Access) derivedID(name string, attempt int) string {
 }
 
 func (s snapshot) planRelease(x *index, r *release) ([]config.Op, error) {
-	if err := s.checkEdit(x, r); err != nil {
+	if err := cmp.Or(s.checkKeptReference(x, r), s.checkEdit(x, r)); err != nil {
 		return nil, err
 	}
 	listed := x.detail(r.Version)

@@ -116,8 +116,8 @@ func TestServer_AnEditTakesEffectOrIsRefused(t *testing.T) {
 			outcome, message := write("PUT", edited(w.server(name, ""), e.changes))
 			e.check(t, outcome, message, func() any { return w.server(name, "") })
 		}
-		alone := edited(w.server("m0", ""), object{"toolSpec.tools.0.name": "new", "remoteServerConfig.serviceRef.serviceName": "other"})
+		alone := edited(w.server("m0", ""), object{"toolSpec.tools.0.name": "new"})
 		w.want("200/0", "PUT", "mcp", "serverSpecification", alone)
-		has(t, w.server("m0", ""), "toolSpec.tools.*.name", "[new]", "remoteServerConfig.serviceRef.serviceName", "other")
+		has(t, w.server("m0", ""), "toolSpec.tools.*.name", "[new]", "remoteServerConfig.serviceRef.serviceName", "m0::1")
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -39,7 +40,9 @@ func TestWeights_DecideWhoGetsAnEndpoint(t *testing.T) {
 		w.show("agent-endpoints", "a::1", "127.0.0.1", 0.01, true)
 		chosen := map[any]int{}
 		for range 60 {
-			chosen[at(w.at(w.Member).agent("a", "", ""), "url")]++
+			served := w.at(w.Member).agent("a", "", "")
+			has(t, served, "supportedInterfaces.0.url", fmt.Sprint(at(served, "url")))
+			chosen[at(served, "url")]++
 		}
 		if chosen["http://127.0.0.1:80"] > 12 { // by chance, less than once in 10^12 runs
 			t.Errorf("the consumers were given %v", chosen)
@@ -66,5 +69,29 @@ func TestAgent_WithholdsAReleasedAddressThatIsDrained(t *testing.T) {
 		w.want("200/0", "POST", "a2a", "agentCard", `{"name":"b","version":"1","url":"http://127.0.0.1","additionalInterfaces":[{"url":"https://127.0.0.1"}]}`)
 		w.show("agent-endpoints", "b::1", "127.0.0.1", 1, false)
 		has(t, w.agent("b", "", ""), "url", "https://127.0.0.1", "additionalInterfaces", "[]")
+	})
+}
+
+func TestAgent_ADrainOutlastsItsInstance(t *testing.T) {
+	run(t, 1, nil, func(t *testing.T, w world) {
+		w.OK(releaseAgent, releaseCard(`{"name":"a","version":"1","url":"http://127.0.0.1"}`, true))
+		key := registry.InstanceKey{Service: registry.NewServiceKey("", "agent-endpoints", "a::1"), Cluster: registry.DefaultCluster, IP: "127.0.0.1", Port: 80}
+		w.commit(command.OverrideSet{Override: registry.Override{Key: key, Enabled: new(false)}})
+		w.refused(404, "drained", queryAgent, object{"agentName": "a"})
+		drain := func(term string) standing.Change {
+			return standing.Change{Rule: standing.Rule{Selector: standing.Selector{Terms: []string{term}}}}
+		}
+		w.commit(command.OverrideClear{Key: key}, drain("metadata.zone!=a"), drain("network=127.1.0.0/16"))
+		w.want("200/0", "GET", "a2a", "agentName", "a")
+		w.commit(drain("network=127.0.0.0/24"))
+		w.want("404/50101", "GET", "a2a", "agentName", "a")
+	})
+}
+
+func TestAgent_ItsURLStandsInForDrainedInterfaces(t *testing.T) {
+	run(t, 1, nil, func(t *testing.T, w world) {
+		w.want("200/0", "POST", "a2a", "agentCard", `{"name":"a","version":"1","url":"http://a","supportedInterfaces":[{"url":"http://127.0.0.2"}]}`)
+		w.show("agent-endpoints", "a::1", "127.0.0.2", 1, false)
+		has(t, w.agent("a", "", ""), "url", "http://a", "supportedInterfaces.*.url", "[http://a]")
 	})
 }

@@ -1,0 +1,16 @@
+package server
+
+import (
+	"github.com/rollcall-io/rollcall/fsm"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// apiState is the state as the HTTP and gRPC ports read it. Its methods make it an airegistry.Cluster.
+type apiState struct{ *fsm.FSM }
+
+func (s apiState) Override(k registry.InstanceKey) *registry.Override {
+	return s.Inspector().Override(k)
+}
+
+func (s apiState) StandingDrains() standing.Rules { return s.Inspector().StandingDrains() }

@@ -309,7 +309,7 @@ rebalance-test:
 endpoint-test unserved-test:
 	test/compat/run $(@:-test=)
 
-# MCP servers and agents with the SDKs and frameworks that register them; 200 Python clients through an outage.
+# MCP servers and agents with the SDKs and frameworks that register them; 400 Python clients through five outages.
 .PHONY: ai-test
 ai-test:
 	test/compat/run ai

@@ -19,6 +19,7 @@ async def _request(connection, *args, **kwargs):
         call.cancel()
     # A late success must fail too, or the SDK would count it as a registration on the new connection.
     if connection.is_abandon():
+        # Not a NacosException: the SDK would repeat the call at once, and could undo a later deregistration.
         raise ConnectionError("the SDK replaced its connection during the call")
     return call.result()
 

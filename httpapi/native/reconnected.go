@@ -17,6 +17,9 @@ import (
 // It includes the difference between the clocks of two nodes.
 const connectionOverlap = 10 * time.Second
 
+// longestGrace is more than the time for which, with the default settings, an instance outlasts its connection.
+const longestGrace = 5 * time.Minute
+
 const notRegisteredAgain = " This address is connected, and has not registered again." +
 	" If that lasts over a minute, look for a refusal in the application's log, and restart it; for Python, see docs/python.md."
 
@@ -26,12 +29,12 @@ func (a *API) addReconnection(c *rest.Call, answer *explain.Answer, q explain.Qu
 	if answer.Verdict != explain.Gone || q.IP == "" || !c.May(auth.Read, auth.Namespace(auth.Any)) {
 		return
 	}
-	client, registered := disconnectedClient(answer.Events)
+	client, earliest := disconnectedClient(answer.Events)
 	if client == nil || client.Addr == "" {
 		return
 	}
 	for _, n := range a.Roster.Connections(c, report.ConnectionQuery{ClientIP: client.Addr}) {
-		if a.maySucceed(n, client, registered) {
+		if a.maySucceed(n, client, earliest) {
 			age := max(0, a.Now().Sub(n.Opened)).Round(time.Second)
 			answer.Summary += notRegisteredAgain
 			answer.Facts = append(answer.Facts, explain.Fact{Check: "connection", Detail: fmt.Sprintf(
@@ -42,28 +45,30 @@ func (a *API) addReconnection(c *rest.Call, answer *explain.Answer, q explain.Qu
 }
 
 // disconnectedClient returns the client whose connection's end was the newest removal, or nil if that had another cause.
-// The time is that of the instance's registration, and zero if the events do not reach back so far.
+// The time is the earliest at which it can have reconnected: after the registration, and within a grace of the removal.
 func disconnectedClient(events []*timeline.Event) (*registry.Origin, time.Time) {
 	last := slices.IndexFunc(events, func(e *timeline.Event) bool { return e.Kind.Removal() })
 	if last < 0 || events[last].Kind != timeline.Disconnected {
 		return nil, time.Time{}
 	}
 	left := events[last]
+	earliest := left.Time - longestGrace.Milliseconds()
 	for _, e := range events[last:] {
 		if e.Kind == timeline.Registered && e.Address == left.Address {
-			return left.Origin, time.UnixMilli(e.Time)
+			earliest = max(earliest, e.Time)
 		}
 	}
-	return left.Origin, time.Time{}
+	return left.Origin, time.UnixMilli(earliest)
 }
 
 // maySucceed tells whether a connection can be the next one of a client. SDKs do not identify their process, so this
 // only rules out the connections that must belong to its neighbours, or that cannot register.
-func (a *API) maySucceed(n report.Connection, client *registry.Origin, registered time.Time) bool {
+func (a *API) maySucceed(n report.Connection, client *registry.Origin, earliest time.Time) bool {
 	session, found := a.State.Session(n.ID)
 	if found && len(session.Services) > 0 {
 		return false
 	}
 	from := registry.Origin{Addr: n.ClientIP, Agent: n.Agent}.Clean()
-	return from.Addr == client.Addr && from.Agent == client.Agent && n.Module != "config" && n.Opened.Add(connectionOverlap).After(registered)
+	return from.Addr == client.Addr && from.Agent == client.Agent && (n.Module == "naming" || n.Module == "ai") &&
+		n.Opened.Add(connectionOverlap).After(earliest)
 }

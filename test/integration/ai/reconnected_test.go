@@ -35,6 +35,8 @@ func TestExplain_SaysThatAConnectedAddressHasNotRegisteredAgain(t *testing.T) {
 		first := connect(lost, python, "naming")
 		first.Register("orders", "127.0.0.2")
 		first.Register("withdrawn", "127.0.0.2")
+		connect(other, python, "naming") // younger than the instance, but long before its end
+		time.Sleep(5 * time.Minute)
 		lost.Kill()
 		withdraws := connect(other, python, "naming")
 		withdraws.Deregister("withdrawn", "127.0.0.2")

@@ -13,8 +13,13 @@ const moveWindow = time.Minute
 
 // AskToMove sends a ConnectResetRequest, and reports whether it could be queued.
 func (c *Conn) AskToMove(host, port string) bool {
-	c.moveAsked.Store(new(time.Now())) // first, since the client may leave at once
-	return c.Send(func(request string) *payload.Payload { return message.Reset(request, c.id, host, port) }, nil)
+	now := new(time.Now())
+	before := c.moveAsked.Swap(now) // first, since the client may leave at once
+	queued := c.Send(func(request string) *payload.Payload { return message.Reset(request, c.id, host, port) }, nil)
+	if !queued { // or the client's death would be taken for the move
+		c.moveAsked.CompareAndSwap(now, before)
+	}
+	return queued
 }
 
 // AskedToMove reports whether the client was lately asked to move, and how long ago.

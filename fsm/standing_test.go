@@ -90,7 +90,8 @@ func TestStandingDrain_HoldsPresentAndFutureInstances(t *testing.T) {
 func TestStandingDrain_AStoppedZoneDoesNotReachTheProtectThreshold(t *testing.T) {
 	n, dead := clusterNamed(t, "own"), func(s *registry.Spec) { s.Healthy = false }
 	n.all(command.ServiceCreate{Key: key("pay"), Spec: registry.ServiceSpec{ProtectThreshold: 0.4}}, drainOf("metadata.zone=a"),
-		changed(inZone("pay", "10.0.0.1", "a"), dead), changed(inZone("pay", "10.0.0.2", "b"), dead), inZone("pay", "10.0.0.3", "b"))
+		changed(inZone("pay", "10.0.0.1", "a"), dead), changed(inZone("pay", "10.0.0.2", "b"), dead), inZone("pay", "10.0.0.3", "b"),
+		changed(inZone("pay", "10.0.0.4", "a"), func(s *registry.Spec) { s.Healthy, s.Enabled = false, false }))
 	if list := registry.Select(n.Service(key("pay")), registry.Query{HealthyOnly: true}); list.Protected || len(list.Hosts) != 1 {
 		t.Errorf("%+v", list)
 	}

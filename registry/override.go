@@ -84,13 +84,16 @@ func (i *Instance) Under(e *InstanceEdit, o *Override) *Instance {
 // Withheld is the instance as clients see it under a standing drain: disabled, whatever its edit and override say.
 // Under and Registered take that off again.
 func (i *Instance) Withheld() *Instance {
-	if !i.Enabled {
+	if i.IsWithheld() {
 		return i
 	}
 	shown := *i
 	shown.Enabled, shown.overlay = false, &overlay{edit: i.Edit(), override: i.Override(), registered: i.Registered(), withheld: true}
 	return &shown
 }
+
+// IsWithheld reports whether a standing drain holds the instance.
+func (i *Instance) IsWithheld() bool { return i.overlay != nil && i.overlay.withheld }
 
 func (o *Override) applyTo(in *Instance) {
 	in.Metadata = in.Metadata.Merge(o.Metadata)

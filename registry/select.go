@@ -45,7 +45,7 @@ func Select(s *Service, q Query) Selection {
 			continue
 		}
 		sel.Found++
-		if in.overlay != nil && in.overlay.withheld {
+		if in.IsWithheld() {
 			continue
 		}
 		counted++

@@ -45,7 +45,7 @@ func (s *State) applyStandingDrains(namespaces []string) {
 		for _, svc := range s.Reg.Services(id) {
 			draft := registry.Edit(svc)
 			for _, in := range svc.Instances() {
-				if shown := s.StandingDrains.Show(svc.Key, standing.Released(in)); shown.Enabled != in.Enabled {
+				if shown := s.StandingDrains.Show(svc.Key, standing.Released(in)); shown.IsWithheld() != in.IsWithheld() {
 					draft.Put(shown)
 				}
 			}

@@ -48,7 +48,7 @@ func (t *Tx) showAgain(svc *registry.Service, rule *standing.Rule, ended bool) (
 		if ended {
 			shown = t.State.StandingDrains.Show(svc.Key, standing.Released(in))
 		}
-		if shown.Enabled != in.Enabled {
+		if shown.IsWithheld() != in.IsWithheld() {
 			e = t.Services.Edit(svc.Key)
 			t.Services.noteChange(e, e.Draft.Put(shown), shown)
 		}

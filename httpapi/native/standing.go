@@ -83,6 +83,11 @@ func (h standingDrains) covered(c *rest.Call, s *standing.Selector) []*registry.
 	return h.servicesIn(c, Scope{s.Namespace, s.Group, s.Service})
 }
 
+// allCovered also has those that the caller may not read.
+func (h standingDrains) allCovered(s *standing.Selector) []*registry.Service {
+	return slices.DeleteFunc(h.State.Services(s.Namespace), func(svc *registry.Service) bool { return !s.Covers(svc.Key) })
+}
+
 func describeRule(r *standing.Rule) apiv1.StandingDrain {
 	return apiv1.StandingDrain{
 		DrainSelector: apiv1.DrainSelector{Namespace: r.Namespace, Group: r.Group, Service: r.Service, Select: r.Terms},

@@ -37,12 +37,15 @@ func (h standingDrains) plan(c *rest.Call, q *standingPlanQuery) (out apiv1.Stan
 		if err := cmp.Or(rules.Room(s), h.room(c, s)); err != nil {
 			return out, err
 		}
-		after = standing.Rules{{Selector: *s}}
+		after, out.Escapes = standing.Rules{{Selector: *s}}, h.escapes(c, s)
 		for _, t := range s.Unmatched(services) {
 			out.Unmatched = append(out.Unmatched, apiv1.UnmatchedTerm(t))
 		}
 	}
-	out.Services, out.Partial = []apiv1.ServicePlan{}, !c.May(auth.Read, coveredBy(s))
+	unseen := func(svc *registry.Service) bool {
+		return !c.MayRead(svc.Key) && slices.ContainsFunc(svc.Instances(), s.Matches)
+	}
+	out.Services, out.Partial = []apiv1.ServicePlan{}, slices.ContainsFunc(h.allCovered(s), unseen)
 	out.ReadOnly = !c.May(auth.Write, coveredBy(s))
 	room := maxShares
 	for _, svc := range services {
@@ -58,4 +61,16 @@ func (h standingDrains) plan(c *rest.Call, q *standingPlanQuery) (out apiv1.Stan
 	}
 	h.countConsumers(c, &out.DrainPlan)
 	return out, nil
+}
+
+// escapes says why a provider gets calls although the selector matches it, or is "".
+func (h standingDrains) escapes(c *rest.Call, s *standing.Selector) string {
+	key, found := s.Unlabelled(h.allCovered(s))
+	switch {
+	case !found:
+		return ""
+	case !c.MayRead(key.Service):
+		return "a provider" + apiv1.EscapesDrain
+	}
+	return hostPort(key.Address()) + " of " + key.Service.Name() + apiv1.EscapesDrain
 }

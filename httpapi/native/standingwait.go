@@ -47,6 +47,8 @@ func (h standingDrains) wait(c *rest.Call, q *standingWaitQuery) (out apiv1.Roll
 	out.ServiceKey = apiv1.ServiceKey{Namespace: s.Namespace, Group: s.Group, Service: s.Service}
 	if why := undone(before, after, q.End); why != "" {
 		out.Done, out.Behind, out.Failure = false, []apiv1.Subscriber{}, fmt.Sprintf("the standing drain %s of namespace %s %s", s, s.Namespace, why)
+	} else if why := h.escapes(c, s); why != "" && !q.End {
+		out.Done, out.Failure = false, why
 	}
 	return out, nil
 }
@@ -61,8 +63,8 @@ func (h standingDrains) latestRule(c *rest.Call, s *standing.Selector) (*standin
 
 // awaitSelected waits for the services that have, or have lately had, a matching instance. One that registers later is in no list.
 func (h standingDrains) awaitSelected(c *rest.Call, r waits.Request, s *standing.Selector, q *standingWaitQuery) (apiv1.Rollout, error) {
-	for _, svc := range h.State.Services(s.Namespace) {
-		if s.Covers(svc.Key) && h.concerns(s, svc) {
+	for _, svc := range h.allCovered(s) {
+		if h.concerns(s, svc) {
 			r.Services = append(r.Services, svc.Key)
 		}
 	}

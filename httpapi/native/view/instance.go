@@ -36,7 +36,7 @@ func Instance(service registry.ServiceKey, in *registry.Instance, lastBeat, now 
 	}
 	if o := in.Override(); o != nil {
 		out.Override, out.Registered = new(Override(o)), new(values(in.Edited()))
-	} else if !in.Enabled && in.Edited().Enabled { // a standing drain holds it
+	} else if in.IsWithheld() {
 		out.Registered = new(values(in.Edited()))
 	}
 	if !in.Ephemeral && in.Edit() != nil { // manifests describe its registration, which does not end an edit

@@ -106,7 +106,8 @@ func (e *cardEdit) outOfStep() Object {
 	}
 	before := disagreements(e.base, max(was, 0))
 	return slices.DeleteFunc(fields, func(m member) bool {
-		return before.find(m.name) >= 0 || !e.readBack && e.changed(m.name) && e.changed("supportedInterfaces")
+		// 1.1.0 stored the protocolVersion of the first interface, so an unchanged file can differ in it.
+		return before.find(m.name) >= 0 || !e.readBack && e.changed(m.name) && (m.name == "protocolVersion" || e.changed("supportedInterfaces"))
 	})
 }
 

@@ -41,7 +41,7 @@ func (s snapshot) restoreReleased(e *cardEdit, w AgentWrite) error {
 	// A release by Python has none of the marks of readBack.
 	fromNode := e.readBack || servedLive && olderOnly && w.Mode == Release && w.RegistrationType != byURL
 	switch {
-	case !fromNode, ambiguous && within(routesIn(e.sent, "additionalInterfaces"), released):
+	case !fromNode, ambiguous:
 	case s.listsInstances(e.sent, e.base):
 		for _, field := range append([]string{"supportedInterfaces"}, olderFields...) {
 			e.sent.set(field, e.base.raw(field))

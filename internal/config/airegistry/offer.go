@@ -76,7 +76,8 @@ func (r *Registry) drainsAbsent(key registry.ServiceKey, address, registrationTy
 			return true
 		}
 	}
-	needsInstance := func(term string) bool { return term != standing.All && !strings.HasPrefix(term, "network") }
+	// "All" or "outside our network" would also take an external agent that never registers.
+	needsInstance := func(term string) bool { return !strings.HasPrefix(term, "network=") }
 	byAddress := func(rule *standing.Rule) bool { return !slices.ContainsFunc(rule.Terms, needsInstance) }
 	return registrationType == byService && slices.ContainsFunc(r.cluster.StandingDrains().Holding(key, &in), byAddress)
 }

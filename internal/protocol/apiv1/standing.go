@@ -40,9 +40,14 @@ type StandingDrainPlan struct {
 	Matched   int             `json:"matched" doc:"The instances that the selector matches now."`
 	Present   *StandingDrain  `json:"present,omitempty" doc:"The rule that this selector has already."`
 	Unmatched []UnmatchedTerm `json:"unmatched,omitempty" doc:"Terms that may be mistyped."`
-	Partial   bool            `json:"partial,omitempty" doc:"The caller may not read all that the selector covers."`
+	Partial   bool            `json:"partial,omitempty" doc:"It also matches instances that the caller may not read."`
+	Escapes   string          `json:"escapes,omitempty" doc:"Why a provider that it matches would still get calls."`
 	ReadOnly  bool            `json:"readOnly,omitempty" doc:"The caller may not make this change."`
 }
+
+// EscapesDrain ends the failure of a wait whose standing drain is in force, but misses a part of a provider.
+const EscapesDrain = " goes on serving, because only its Dubbo interfaces have the selector's metadata: " +
+	"start it with -Ddubbo.labels=KEY=VALUE, or drain its network"
 
 // UnmatchedTerm names a value that no covered instance has.
 type UnmatchedTerm struct {

@@ -146,7 +146,7 @@ func (rs Rules) Holding(k registry.ServiceKey, in *registry.Instance) (holding R
 
 // Show takes an instance under its edit and override, and disables it if a rule matches. Nothing exempts an instance.
 func (rs Rules) Show(k registry.ServiceKey, in *registry.Instance) *registry.Instance {
-	if len(rs) == 0 || !in.Enabled {
+	if len(rs) == 0 {
 		return in
 	}
 	c := candidate{Instance: in}
@@ -182,7 +182,7 @@ func (rs Rules) Describe(now int64) string {
 
 // Released is a shown instance as it would be without any rule.
 func Released(in *registry.Instance) *registry.Instance {
-	if in.Enabled {
+	if !in.IsWithheld() {
 		return in
 	}
 	return in.Under(in.Edit(), in.Override())

@@ -29,6 +29,8 @@ func TestStandingDrain_NeedsThePermissionForAllThatItCanCover(t *testing.T) {
 				t.Errorf("%s names a service to one who may not read it: %s", route, body)
 			}
 		}
+		do("bob", "GET /standing-drain/plan"+zone, 200, `{"partial":true}`)
+		do("bob", "GET /standing-drain/plan?select=cluster=mistyped", 200, `{"partial":null}`)
 		do("alice", "GET /standing-drains", 200, `{"items":[{"reason":"power","instances":1}]}`)
 		do("alice", "GET /instances", 200, `{"items":[{"enabled":false,"heldBy":[{"reason":"power","author":"bob"}]}]}`)
 		do("alice", "DELETE /standing-drain"+zone, 403, "")

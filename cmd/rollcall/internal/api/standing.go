@@ -2,8 +2,10 @@ package api
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
@@ -27,6 +29,9 @@ func (c *Client) StandingDrains(ctx context.Context, scope apiv1.ServiceKey) ([]
 // DoStanding is Do for a route about one standing drain. Only a node without those routes responds with 404.
 func (c *Client) DoStanding(ctx context.Context, r Request, response any) error {
 	err := c.Do(ctx, r, response)
+	if refusal, is := errors.AsType[*Error](err); is && strings.Contains(refusal.Message, "need feature level") { // no outage, whatever its status says
+		return errors.New(refusal.Message)
+	}
 	if IsNotFound(err) {
 		return fmt.Errorf("%s runs 1.1.0 or earlier, which has no standing drains: upgrade all members", c.Host())
 	}

@@ -43,7 +43,7 @@ func TestStandingDrain(t *testing.T) {
 		s.Run("overrides -A", "instances pay", "explain pay 192.168.0.3", "problems",
 			"undrain pay 10.0.0.1 --dry-run", "undrain pay 10.0.0.1", "undrain --ip 10.0.0.1", "set pay 10.0.0.1 --enabled", "set pay 10.0.0.1 --clear",
 			"undrain pay -m zone=a", "undrain -m zone=a -A --wait", "events tax -n prod", "overrides --standing -o json",
-			"drain pay --cluster DEFAULT --cluster east --for 5s --yes --wait")
+			"drain pay --cluster DEFAULT --cluster east --yes --wait", "drain pay --cluster DEFAULT --for 5s --yes --wait")
 		time.Sleep(6 * time.Second)
 		s.Run("undrain --outside 10.0.0.0/8", "undrain --outside 10.0.0.0/8", "instances -A --health disabled")
 		s.Golden("standing")
@@ -96,6 +96,19 @@ func TestStandingDrain_WaitCoversEveryListThatHadAMatchingInstance(t *testing.T)
 	})
 }
 
+func TestStandingDrain_WaitFailsWhileADubboApplicationLacksTheLabel(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		s, _ := twoZones(t)
+		const application = "register shop 10.0.0.1:20880 -m dubbo.metadata.storage-type=local"
+		s.Must("register providers:com.acme.Stock:: 10.0.0.1:20880 -m zone=a -m application=shop" + lasting)
+		s.Must(application + lasting)
+		s.Fails("drain -m zone=a", cli.ExitFailure, "dubbo.labels")
+		s.Fails("drain -m zone=a --yes --wait", cli.ExitDiffers, "rollcall: 10.0.0.1:20880 of shop goes on serving")
+		s.Must(application + " -m zone=a" + lasting)
+		s.Must("drain -m zone=a --wait")
+	})
+}
+
 func TestStandingDrain_ChangesNothingIfOneNamespaceIsFull(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s, _ := twoZones(t)
@@ -112,7 +125,7 @@ func TestStandingDrain_ChangesNothingIfOneNamespaceIsFull(t *testing.T) {
 func TestStandingDrain_NeedsItsFeatureLevel(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s, _ := clitest.Live(t, Commands, func(o *server.Options) { o.MaxFeatureLevel = command.LevelStandingDrains - 1 })
-		s.Fails("drain --all --yes", cli.ExitUnavailable, "need feature level 18")
+		s.Fails("drain --all --yes", cli.ExitFailure, "need feature level 18")
 		s.Must("overrides")
 	})
 }

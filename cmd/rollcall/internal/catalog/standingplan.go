@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -20,6 +21,7 @@ type standingPlan struct {
 	// Unmatched are the terms that match nothing in any of them.
 	Unmatched []apiv1.UnmatchedTerm `json:"unmatched,omitempty"`
 	Partial   bool                  `json:"partial,omitempty"`
+	Escapes   string                `json:"escapes,omitempty"`
 }
 
 // plan fails before any change if one namespace would refuse the rule.
@@ -43,6 +45,7 @@ func (all *standingPlan) add(p apiv1.StandingDrainPlan) {
 	union := func(a, b []string) []string { return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b)))) }
 	all.Services, all.Incomplete = append(all.Services, p.Services...), union(all.Incomplete, p.Incomplete)
 	all.Matched, all.Partial = all.Matched+p.Matched, all.Partial || p.Partial
+	all.Escapes = cmp.Or(all.Escapes, p.Escapes)
 	if p.Present != nil {
 		all.Present = append(all.Present, *p.Present)
 	}
@@ -75,6 +78,9 @@ func (d standingDrain) doubts(plan standingPlan) (doubts []string) {
 			doubts = append(doubts, fmt.Sprintf("Namespace %s has the standing drain %s already; it will end earlier, after %s.", r.Namespace, ruleLabels(r), d.edit.limit))
 		}
 	}
+	if plan.Escapes != "" {
+		doubts = append(doubts, plan.Escapes+".")
+	}
 	if plan.Partial {
 		doubts = append(doubts, "You may not read all that the selector covers, so other services may lose their last instance.")
 	}
@@ -101,11 +107,15 @@ func (d standingDrain) doubts(plan standingPlan) (doubts []string) {
 // misses reports whether a new rule names instances and finds none. One such as "outside our network" matches nothing as long as all is well.
 func (d standingDrain) misses(plan standingPlan) bool {
 	positive := slices.ContainsFunc(d.selector.Terms, func(term string) bool { return !strings.Contains(term, "!=") })
-	return positive && plan.Matched == 0 && len(plan.Present) == 0 && !plan.Partial
+	unknown := slices.ContainsFunc(plan.Unmatched, func(u apiv1.UnmatchedTerm) bool { return slices.Contains(d.selector.Terms, u.Term) })
+	return (unknown || positive && plan.Matched == 0) && len(plan.Present) == 0 && !plan.Partial
 }
 
 // confirm asks once, before any change.
 func (d standingDrain) confirm(plan standingPlan) error {
+	if d.edit.limit == 0 && slices.ContainsFunc(plan.Present, func(r apiv1.StandingDrain) bool { return !r.Until.IsZero() }) {
+		d.Note("Without --for, the standing drain loses its time limit.")
+	}
 	warnings, down := d.doubts(plan), 0
 	byConsumers := slices.SortedStableFunc(slices.Values(plan.Services), func(a, b apiv1.ServicePlan) int { return b.Consumers - a.Consumers })
 	for _, p := range byConsumers {
@@ -127,7 +137,7 @@ func (d standingDrain) confirm(plan standingPlan) error {
 		d.Note("%s", warning)
 	}
 	if _, waits := d.Wait(); waits && d.misses(plan) { // a pipeline passes --yes, and stops the zone after a success
-		return cli.Exitf(cli.ExitNotFound, "nothing was changed, because there is nothing to wait for: leave out --wait to hold only instances that start later")
+		return cli.Exitf(cli.ExitNotFound, "nothing was changed, because the selector may be mistyped: if it is meant for instances that start later, leave out --wait")
 	}
 	return d.Confirm("Go on?")
 }

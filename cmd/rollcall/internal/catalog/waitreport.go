@@ -73,6 +73,9 @@ func noteUnseen(s *cli.Session, rollouts []apiv1.Rollout) (leftOut int) {
 
 // failureOf is the error for a wait that has failed before its timeout.
 func failureOf(r apiv1.Rollout) error {
+	if strings.HasSuffix(r.Failure, apiv1.EscapesDrain) {
+		return cli.Exitf(cli.ExitDiffers, "%s\nThe standing drain is set.", output.Escape(r.Failure))
+	}
 	var stuck []string
 	for _, c := range r.Behind {
 		if c.Reason == apiv1.ReasonOldList {

@@ -250,6 +250,10 @@ const patterns: [RegExp, string][] = [
   ],
   [/^(\S+) has not applied the change yet$/, '$1 尚未应用此变更'],
   [/^configurations are left out: /, '未包含配置：'],
+  [
+    /^(.+) goes on serving, because only its Dubbo interfaces have the selector's metadata: .+$/,
+    '$1 仍在提供服务，因为只有它的 Dubbo 接口带有选择器中的元数据：请用 -Ddubbo.labels=KEY=VALUE 启动它，或按网段下线',
+  ],
   [/^No instance matches the selector\.$/, '没有实例匹配该选择器。'],
   [/^consumers get an instance that the selector matches$/, '消费者仍能获取到匹配该选择器的实例'],
   [/^the standing drain .* is in force$/, '该下线规则仍在生效'],

@@ -47,7 +47,20 @@ func TestRanges_ReadsRepetitionsOnce(t *testing.T) {
 		"flags":     `{"a":[` + strings.Repeat(`"`+strings.Repeat(`'--key=-`, 8000)+`",`, 8) + `1]}`,
 		"variables": `{"value":"` + strings.Repeat("a-", 30000) + `"` + strings.Repeat(`,"variables":1`, 1<<15) + "}",
 	} {
-		t.Run(name, func(*testing.T) { Ranges(text, "mcp-server") })
+		if object, isJSON := strings.CutSuffix(text, "}"); isJSON {
+			text = object + `,"password":"hunter2"}`
+		} else {
+			text += "\npassword=hunter2"
+		}
+		if strings.Contains(strings.Join(MaskLines(text, "mcp-server"), ""), "hunter2") {
+			t.Errorf("%s: the password after the repetitions is shown", name)
+		}
+	}
+}
+
+func TestMaskLines_LeavesYAMLThatQuotesJSON(t *testing.T) {
+	if got := strings.Join(MaskLines(`prompt: 'Reply as {"answer": "yes"}'`, "agent"), ""); !strings.Contains(got, "Reply as") {
+		t.Errorf("a diff has %s", got)
 	}
 }
 

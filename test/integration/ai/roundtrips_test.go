@@ -69,6 +69,24 @@ func TestAgent_EndpointsMayChangeDuringAnEdit(t *testing.T) {
 	})
 }
 
+func TestAgent_MayMoveToTheAddressOfAnEndpoint(t *testing.T) {
+	run(t, 1, nil, func(t *testing.T, w world) {
+		w.OK(releaseAgent, releaseCard(`{"name":"a","version":"1","url":"http://a","additionalInterfaces":[{"url":"http://a","transport":"JSONRPC"}]}`, true))
+		w.show("agent-endpoints", "a::1", "127.0.0.1", 1, true)
+		live := fmt.Sprint(at(w.agent("a", "1", ""), "url"))
+		sent := edited(w.released("a", "1"), object{"supportedInterfaces": nil, "url": live, "additionalInterfaces.0.url": live})
+		has(t, w.putCard(sent, "a", "1"), "url", live)
+	})
+}
+
+func TestAgent_AFileMayGiveEachGenerationItsProtocolVersion(t *testing.T) {
+	run(t, 1, nil, func(t *testing.T, w world) {
+		const file = `{"name":"a","version":"1","url":"http://a","protocolVersion":%q,"supportedInterfaces":[{"url":"http://a","protocolVersion":"1.0"}]}`
+		w.want("200/0", "POST", "a2a", "agentCard", fmt.Sprintf(file, "1.0")) // as 1.1.0 stored either file
+		has(t, w.putCard(fmt.Sprintf(file, "0.3.0"), "a", "1"), "protocolVersion", "0.3.0")
+	})
+}
+
 func TestAgent_AChangeOfTypeCanBeRepeated(t *testing.T) {
 	run(t, 1, nil, func(t *testing.T, w world) {
 		w.want("200/0", "POST", "a2a", "agentCard", card("a", "1"))

@@ -81,7 +81,7 @@ func TestAgent_ADrainOutlastsItsInstance(t *testing.T) {
 		drain := func(term string) standing.Change {
 			return standing.Change{Rule: standing.Rule{Selector: standing.Selector{Terms: []string{term}}}}
 		}
-		w.commit(command.OverrideClear{Key: key}, drain("metadata.zone!=a"), drain("network=127.1.0.0/16"))
+		w.commit(command.OverrideClear{Key: key}, drain("metadata.zone!=a"), drain("network=127.1.0.0/16"), drain("network!=10.0.0.0/8"))
 		w.want("200/0", "GET", "a2a", "agentName", "a")
 		w.commit(drain("network=127.0.0.0/24"))
 		w.want("404/50101", "GET", "a2a", "agentName", "a")

@@ -87,9 +87,13 @@ func (i *Instance) Withheld() *Instance {
 	if i.IsWithheld() {
 		return i
 	}
-	shown := *i
-	shown.Enabled, shown.overlay = false, &overlay{edit: i.Edit(), override: i.Override(), registered: i.Registered(), withheld: true}
-	return &shown
+	// One allocation, since a rule makes this copy of a whole zone while other writes wait.
+	both := &struct {
+		shown   Instance
+		overlay overlay
+	}{*i, overlay{edit: i.Edit(), override: i.Override(), registered: i.Registered(), withheld: true}}
+	both.shown.Enabled, both.shown.overlay = false, &both.overlay
+	return &both.shown
 }
 
 // IsWithheld reports whether a standing drain holds the instance.

@@ -32,10 +32,25 @@ func (c *condition) holds(in *candidate) bool {
 	case cluster:
 		return slices.Contains(c.values, in.Cluster) != c.negated
 	case metadata:
-		value, _ := in.Metadata.Get(c.key)
-		return slices.Contains(c.values, value) != c.negated
+		return slices.Contains(c.values, valueOf(in.Metadata, c.key)) != c.negated
 	}
 	return true
+}
+
+// valueOf is "" for a missing key. A registration may need hundreds of lookups, and among the usual few keys a test
+// for equality is much cheaper than a binary search.
+func valueOf(m registry.Metadata, key string) string {
+	const few = 32
+	if len(m) > few {
+		value, _ := m.Get(key)
+		return value
+	}
+	for i := range m {
+		if m[i].Key == key {
+			return m[i].Value
+		}
+	}
+	return ""
 }
 
 // candidate is an instance whose address is parsed at most once, however many rules ask for it.

@@ -64,7 +64,11 @@ func (g *gaps) add(gap *Gap) {
 
 func (g *gaps) remove(i int) *Gap {
 	gap := g.list[i]
-	g.list = slices.Delete(g.list, i, i+1)
+	if i == 0 { // without moving the others: the end of a standing drain can drop thousands in one entry
+		g.list[0], g.list = nil, g.list[1:]
+	} else {
+		g.list = slices.Delete(g.list, i, i+1)
+	}
 	g.counts[gap.Service]--
 	if g.counts[gap.Service] == 0 {
 		delete(g.counts, gap.Service)

@@ -65,7 +65,7 @@ func (h standingDrains) plan(c *rest.Call, q *standingPlanQuery) (out apiv1.Stan
 
 // escapes says why a provider gets calls although the selector matches it, or is "".
 func (h standingDrains) escapes(c *rest.Call, s *standing.Selector) string {
-	key, found := s.Unlabelled(h.allCovered(s))
+	key, found := s.HalfHeld(h.State.Services(s.Namespace))
 	switch {
 	case !found:
 		return ""

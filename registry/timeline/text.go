@@ -25,7 +25,7 @@ var standingPhrases = map[Kind]string{OverrideSet: "standing drain set", Overrid
 // "edited by alice from 10.0.0.9 (curl/8.5): weight 1 -> 5". The wording may change.
 func (e *Event) Summary() string {
 	text := strings.ReplaceAll(e.Kind.String(), "-", " ")
-	if e.IP == "" && standingPhrases[e.Kind] != "" {
+	if ofService := e.Service.Grouped != "" && e.IP == ""; ofService && standingPhrases[e.Kind] != "" {
 		return standingPhrases[e.Kind] + causePhrases[e.Cause] + By(e.Origin) + ": " + e.Detail
 	}
 	switch {

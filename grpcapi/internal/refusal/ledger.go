@@ -67,7 +67,7 @@ func (l *Ledger) failsGo(r Refusal) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if r.Request == message.TypeServiceList && !l.repeats && l.shortage.bytes == 0 && l.conn.Empty() {
-		return true // the round that this error starts has nothing to repeat, and so nothing to lose
+		return r.wantsGoError() // the round that this error starts has nothing to repeat, and so nothing to lose
 	}
 	now := time.Now()
 	if r.Request != message.TypeServiceQuery && r.Request != message.TypeServiceList { // no round repeats those

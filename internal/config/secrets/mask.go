@@ -12,7 +12,7 @@ import (
 var specificationGroups = []string{"mcp-server", "mcp-server-versions", "mcp-tools", "mcp-resources", "agent", "agent-version"}
 
 // jsonMember finds JSON whose start is damaged.
-var jsonMember = regexp.MustCompile(`^(?:\s*(?://|#).*\n)*[^:="]*"[^"\n]*"\s*:`)
+var jsonMember = regexp.MustCompile(`^(?:\s*(?:(?://|#).*\n|(?s:/\*.*?\*/)))*[^:="]*"[^"\n]*"\s*:`)
 
 // isSpecification also looks at the text, since an ordinary configuration may be in such a group.
 func isSpecification(text string, groups []string) bool {

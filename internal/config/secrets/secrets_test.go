@@ -65,7 +65,7 @@ func TestMaskLines_LeavesYAMLThatQuotesJSON(t *testing.T) {
 }
 
 func TestMaskLines_MasksASpecificationWithABrokenStart(t *testing.T) {
-	for _, start := range []string{"// note\n{", "# note\n{", ""} {
+	for _, start := range []string{"// note\n{", "# note\n{", "/* see https://x */{", ""} {
 		if got := strings.Join(MaskLines(start+`"env":{"PAT":"abc"}}`, "mcp-server"), ""); strings.Contains(got, "abc") {
 			t.Errorf("a diff has %s", got)
 		}

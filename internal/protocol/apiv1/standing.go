@@ -46,8 +46,8 @@ type StandingDrainPlan struct {
 }
 
 // EscapesDrain ends the failure of a wait whose standing drain is in force, but misses a part of a provider.
-const EscapesDrain = " goes on serving, because only its Dubbo interfaces have the selector's metadata: " +
-	"start it with -Ddubbo.labels=KEY=VALUE, or drain its network"
+const EscapesDrain = " goes on serving, because the rule holds its Dubbo interfaces but not its application: " +
+	"name no service, and select by network or by a label from -Ddubbo.labels=KEY=VALUE"
 
 // UnmatchedTerm names a value that no covered instance has.
 type UnmatchedTerm struct {

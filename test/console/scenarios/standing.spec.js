@@ -16,7 +16,7 @@ test('a standing drain is set, named wherever it holds, and ended by those who m
   await expect(ui.plan).toContainText('values such as a, b');
   await ui.consent('Drain despite these warnings');
   await ui.confirm();
-  await expect(ui.result).toContainText('nothing to wait for');
+  await expect(ui.result).toContainText('would prove nothing');
   await ui.change('End drain', rule);
   await expect(rule).toHaveCount(0);
 

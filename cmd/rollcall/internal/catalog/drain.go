@@ -56,7 +56,7 @@ namespace that exists now. A value that no instance has needs confirmation.`,
 			}
 			return standingDrain{s, e, parsed, *back}.run(ctx)
 		case named && (f.NArg() < 2 || f.Changed("ip") || f.Changed("port") || f.Changed("all-namespaces")), !named && *ip == "":
-			return cli.Usagef("%s needs SERVICE IP[:PORT] without --port and -A, or --ip, or a selector such as -m zone=a: see %s --help",
+			return cli.Usagef("%s needs either SERVICE IP[:PORT] without --port and -A, or --ip, or a selector such as -m zone=a: see %s --help",
 				cmd.Name(), cmd.CommandPath())
 		case !named:
 			if key.IP, key.Port, err = parseAddress(*ip); err != nil {

@@ -105,7 +105,10 @@ func TestStandingDrain_WaitFailsWhileADubboApplicationLacksTheLabel(t *testing.T
 		s.Fails("drain -m zone=a", cli.ExitFailure, "dubbo.labels")
 		s.Fails("drain -m zone=a --yes --wait", cli.ExitDiffers, "rollcall: 10.0.0.1:20880 of shop goes on serving")
 		s.Must(application + " -m zone=a" + lasting)
+		s.Must(strings.Replace(application, "20880", "20881", 1) + lasting) // another process on that host
 		s.Must("drain -m zone=a --wait")
+		s.Must("undrain -m zone=a")
+		s.Fails("drain providers:com.acme.Stock:: -m zone=a --yes --wait", cli.ExitDiffers, "name no service")
 	})
 }
 

@@ -251,8 +251,8 @@ const patterns: [RegExp, string][] = [
   [/^(\S+) has not applied the change yet$/, '$1 尚未应用此变更'],
   [/^configurations are left out: /, '未包含配置：'],
   [
-    /^(.+) goes on serving, because only its Dubbo interfaces have the selector's metadata: .+$/,
-    '$1 仍在提供服务，因为只有它的 Dubbo 接口带有选择器中的元数据：请用 -Ddubbo.labels=KEY=VALUE 启动它，或按网段下线',
+    /^(.+) goes on serving, because the rule holds its Dubbo interfaces but not its application: .+$/,
+    '$1 仍在提供服务，因为该规则只下线了它的 Dubbo 接口，而没有下线它的应用：请不要指定服务，并按网段或 -Ddubbo.labels=KEY=VALUE 设置的标签选择',
   ],
   [/^No instance matches the selector\.$/, '没有实例匹配该选择器。'],
   [/^consumers get an instance that the selector matches$/, '消费者仍能获取到匹配该选择器的实例'],

@@ -31,6 +31,6 @@ export default {
     '没有实例匹配“{term}”：请检查选择器、命名空间和服务。',
   'No instance matches all terms of the selector together.': '没有实例同时满足选择器的全部条件。',
   'Drain despite these warnings': '已了解以上警告，仍然下线',
-  'It holds no instance now, so there is nothing to wait for.': '该规则目前未匹配任何实例，因此没有可等待的变更。',
+  'A term holds no instance, so a wait would prove nothing.': '有条件未匹配任何实例，因此等待的结果不可信。',
   'Matching instances that are still disabled: {n}': '仍有 {n} 个匹配的实例处于禁用状态',
 };

@@ -5,8 +5,11 @@ type Plan = Schemas['StandingDrainPlan'];
 type Doubt = [Message, Record<string, string>?];
 
 /** Whether a new rule names instances and finds none. One such as "outside our network" matches nothing while all is well. */
-export const misses = ({ matched, present, partial }: Plan, select: string[]) =>
-  matched === 0 && !present && !partial && select.some((term) => !term.includes('!='));
+export const misses = ({ matched, present, partial, unmatched = [] }: Plan, select: string[]) =>
+  !present &&
+  !partial &&
+  (unmatched.some(({ term }) => select.includes(term)) ||
+    (matched === 0 && select.some((term) => !term.includes('!='))));
 
 /** The signs that a standing drain does something else than its author thinks. end is its time limit, or Infinity. */
 export function doubtsAbout(plan: Plan, select: string[], end: number) {

@@ -30,6 +30,7 @@ export function SetDialog({ namespace }: { namespace: string }) {
   const { plan, error, settled } = planned;
   const end = limit ? serverNow() + parseDuration(limit) : Infinity;
   const doubts = plan ? doubtsAbout(plan, select, end).map((doubt) => t(...doubt)) : [];
+  if (plan?.escapes) doubts.push(sentence(plan.escapes));
   const doubted = useConsent(
     t('Drain despite these warnings'),
     doubts.length > 0 ? JSON.stringify([selector, doubts]) : '',
@@ -48,7 +49,7 @@ export function SetDialog({ namespace }: { namespace: string }) {
         const missed = misses(plan!, select);
         await api.PUT('/standing-drain', { ...withQuery({ ...selector, reason }), body: { for: limit } });
         return missed
-          ? { partly: true, text: t('It holds no instance now, so there is nothing to wait for.') }
+          ? { partly: true, text: t('A term holds no instance, so a wait would prove nothing.') }
           : { progress: <ConsumerProgress services={[selector]} /> };
       }}
       report={(report) => report}

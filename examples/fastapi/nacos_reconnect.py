@@ -5,13 +5,14 @@ call takes that for its own cancellation, and ends for good. With this module th
 """
 
 import asyncio
+from typing import Any
 
 from v2.nacos.transport.grpc_connection import GrpcConnection
 
 _sdk_request = GrpcConnection.request
 
 
-async def _request(connection, *args, **kwargs):
+async def _request(connection: GrpcConnection, *args: Any, **kwargs: Any) -> Any:
     call = asyncio.ensure_future(_sdk_request(connection, *args, **kwargs))
     try:
         await asyncio.wait([call])  # raises only if the caller itself is cancelled

@@ -35,7 +35,7 @@ function overrideOf({ weight, enabled, metadata, reason, author, until }: Schema
 const rulesOf = (detail = '') =>
   detail.replace(
     /(.+?), by ([^,]+), (?:without a time limit|for another (\w+))(; and |$)/gs,
-    (_, label, author, left, more) =>
+    (_, label: string, author: string, left: string | undefined, more: string) =>
       `${rule(label)}，操作人 ${author}，${left ? `剩余 ${duration(left)}` : '长期有效'}${more && '；'}`,
   );
 

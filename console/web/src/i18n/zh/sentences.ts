@@ -68,7 +68,10 @@ const causes = table({
 
 /** The name of a standing drain. A reason that follows stays as it is. */
 export const rule = (label: string) =>
-  label.replace(/^(\S+) in (group|service) (\S+)/, (_, terms, scope, name) => `${fields(scope)} ${name} 中的 ${terms}`);
+  label.replace(
+    /^(\S+) in (group|service) (\S+)/,
+    (_, terms: string, scope: string, name: string) => `${fields(scope)} ${name} 中的 ${terms}`,
+  );
 
 /** An override's event without an address is that of a standing drain. */
 export const isOfRule = ({ kind, ip }: Pick<Schemas['Event'], 'kind' | 'ip'>) => !ip && kind.startsWith('override-');

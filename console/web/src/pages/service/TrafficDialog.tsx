@@ -115,12 +115,12 @@ interface Plans {
 
 /** The last plan stays while another loads. It is settled once that of this very query has come, or has failed. */
 export function usePlan<Path extends keyof Plans>(path: Path, query: QueryOf<Path>, enabled: boolean) {
+  const route: keyof Plans = path;
   const wanted = JSON.stringify(query);
   const [asked] = useDebouncedValue(wanted, 150);
   const result = useQuery({
     queryKey: [path, asked],
-    queryFn: () =>
-      bodyOf<unknown>(api.GET(path as keyof Plans, { ...withQuery(JSON.parse(asked)), signal: requestDeadline() })),
+    queryFn: () => bodyOf<unknown>(api.GET(route, { ...withQuery(JSON.parse(asked)), signal: requestDeadline() })),
     enabled: enabled && asked === wanted,
     placeholderData: keepPreviousData,
     gcTime: 0,

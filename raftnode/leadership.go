@@ -183,7 +183,8 @@ func (l *leadership) endTerm(t *leaderTerm) {
 }
 
 // stopJobs ends the jobs of the present term, if there is one, and lets none begin.
-// The proposer stays open: writes go on until leadership has moved.
+// The proposer stays open: writes go on until leadership has moved. The wait is bounded, since
+// work that awaits an entry which cannot be committed ends only with the leadership.
 func (l *leadership) stopJobs(ctx context.Context) {
 	l.mu.Lock()
 	t := l.term
@@ -195,6 +196,7 @@ func (l *leadership) stopJobs(ctx context.Context) {
 	select {
 	case <-t.jobsDone:
 	case <-t.done:
+	case <-time.After(maintenance.Wait):
 	case <-ctx.Done():
 	}
 }

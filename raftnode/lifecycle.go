@@ -93,7 +93,7 @@ func (n *Node) run() error {
 	return nil
 }
 
-// PrepareStop makes the node not ready, ends its leader work, waits for that, and hands
+// PrepareStop makes the node not ready, ends its leader work, waits up to 2 s for that, and hands
 // leadership over. Afterwards the node still answers and forwards, so that clients can
 // be drained; Stop ends it. That nobody takes the leadership, as when all nodes stop
 // together, is logged and no error; the error is that of ctx.
@@ -136,7 +136,7 @@ func handOver(ctx context.Context, t *maintenance.Transfer, o *leaderview.Observ
 	}
 }
 
-// Stop ends the node: background work, peer connections, Raft, stores, in this order;
+// Stop ends the node: peer connections, background work, Raft, stores, in this order;
 // each waits for what it ends, all bounded by ctx. A snapshot is made before if anything
 // changed. Without PrepareStop before, that comes first. Stopping again gives the same. On
 // an error the stores stay open, until the process ends.
@@ -159,9 +159,9 @@ func (n *Node) stop(ctx context.Context) error {
 	// still runs.
 	n.server.Stop()
 	n.peers.Close()
-	errs = append(errs, await(ctx, "background work", n.group.Wait))
-	// Connections before Raft: a snapshot that a peer is sending would hold its end.
-	errs = append(errs, n.mux.Close(), n.core.stop(ctx))
+	// Connections first. Followers that respond but cannot store keep a leader's entries in flight until
+	// it loses its lease, and a snapshot that a peer is sending would hold Raft's end.
+	errs = append(errs, n.mux.Close(), await(ctx, "background work", n.group.Wait), n.core.stop(ctx))
 	if err := errors.Join(errs...); err != nil {
 		// Something still runs: closing the files under it would be worse than leaving
 		// them to the end of the process.

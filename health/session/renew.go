@@ -20,8 +20,8 @@ const (
 type failure struct {
 	failing bool
 	since   time.Duration
-	// shedAfter is the length of the failure at which clients are next sent away.
-	shedAfter time.Duration
+	// shedAt is the length of the failure at which clients were last sent away.
+	shedAt time.Duration
 }
 
 // renewLoop renews this node's sessions until ctx ends.
@@ -62,11 +62,11 @@ func (m *Manager) renew(ctx context.Context, f *failure) bool {
 	m.metrics.failed.Inc()
 	now := m.opts.Now()
 	if !f.failing {
-		*f = failure{failing: true, since: now, shedAfter: m.opts.fenceAfter()}
+		*f = failure{failing: true, since: now}
 		m.log.Debug("sessions not renewed", "err", err)
 	}
-	if now-f.since >= f.shedAfter {
-		f.shedAfter = now - f.since + min(now-f.since, longestStay)
+	if now-f.since >= max(m.opts.fenceAfter(), f.shedAt+min(f.shedAt, m.longestStay())) {
+		f.shedAt = now - f.since
 		m.shed(err)
 	}
 	if now-f.since >= m.opts.fenceAfter() {
@@ -76,7 +76,14 @@ func (m *Manager) renew(ctx context.Context, f *failure) bool {
 }
 
 // longestStay bounds the time between two sheds, and so how long a client that has come to a partitioned node uses its old lists.
-const longestStay = time.Minute
+// Such a node has few clients. Without any quorum all come back each time, so a large fleet is shed less often.
+func (m *Manager) longestStay() time.Duration {
+	const least, perClient, most = 16 * time.Second, 20 * time.Millisecond, time.Minute
+	if m.opts.Connections == nil {
+		return most
+	}
+	return min(max(least, time.Duration(m.opts.Connections.Connected())*perClient), most)
+}
 
 // idle tells whether there is nothing to renew and nobody to hear of: no session in the
 // state and no connection here. A node with only subscribers renews too, to notice that it is cut off.

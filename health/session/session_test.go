@@ -398,6 +398,7 @@ func TestTakeOver_ANodeThatComesBackWithinTheGraceStays(t *testing.T) {
 func TestShed_PublishersLeaveANodeThatReachesNobody(t *testing.T) {
 	inWorld(t, func(w *world, _, n2, _ *node) {
 		w.publish(n2, 3)
+		n2.subscribers.Store(10_000)
 		time.Sleep(5 * time.Second)
 		w.depose()
 		began := time.Now()
@@ -405,6 +406,23 @@ func TestShed_PublishersLeaveANodeThatReachesNobody(t *testing.T) {
 			time.Sleep(time.Until(began.Add(second * time.Second)))
 			if got := int(n2.sheds.Load()); got != want {
 				t.Errorf("shed %d times after %d s, want %d", got, second, want)
+			}
+		}
+	})
+}
+
+// A client that started on a node long after it was cut off could not register for a minute.
+func TestShed_ALatecomerSoonLeavesANodeThatReachesNobody(t *testing.T) {
+	inWorld(t, func(w *world, _, n2, _ *node) {
+		n2.subscribers.Store(10_000)
+		w.with(func() { n2.cut, n2.blind = true, true })
+		time.Sleep(12 * time.Second)
+		for range 10 {
+			n2.subscribers.Store(1)
+			before := n2.sheds.Load()
+			time.Sleep(17 * time.Second)
+			if got := n2.sheds.Load() - before; got < 1 || got > 2 {
+				t.Fatalf("after %d sheds, %d more in 17 s", before, got)
 			}
 		}
 	})

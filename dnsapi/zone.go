@@ -85,13 +85,13 @@ func (z *zone) answerAny(reply *dns.Msg, q dns.Question, name string) {
 }
 
 func (z *zone) empty(key registry.ServiceKey) bool {
-	service := z.state.Service(key)
+	service := z.state.Service(key).Served()
 	return service == nil || service.Len() == 0
 }
 
 // serving returns, shuffled, the instances that are healthy, enabled and have a weight.
 func (z *zone) serving(key registry.ServiceKey) []*registry.Instance {
-	service := z.state.Service(key)
+	service := z.state.Service(key).Served()
 	if service == nil {
 		return nil
 	}

@@ -89,6 +89,9 @@ func New(o Options) *FSM {
 	}
 	f := &FSM{log: o.Logger, fatal: o.Fatal, Reader: Reader{state: state.New()}}
 	f.metrics = measure.New(o.Metrics, gaugesOf(f))
+	if o.Metrics != nil {
+		o.Metrics.MustRegister(borrowedGauge{&f.Reader})
+	}
 	f.summary.Store(new(usage.Summary))
 	f.tx = txn.New(f.state, told{f})
 	f.feed = feed.New(feed.Options{

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/fsm/table"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/explain"
@@ -37,6 +38,13 @@ func (i Inspector) StandingDrains() standing.Rules {
 	i.r.mu.RLock()
 	defer i.r.mu.RUnlock()
 	return i.r.state.StandingDrains
+}
+
+// Fallbacks are the rules of all namespaces.
+func (i Inspector) Fallbacks() fallback.Rules {
+	i.r.mu.RLock()
+	defer i.r.mu.RUnlock()
+	return i.r.state.Fallbacks
 }
 
 // OverrideDue tells whether an override or a standing drain ends at or before now, in milliseconds since 1970.
@@ -80,18 +88,34 @@ func (i Inspector) Activity() []timeline.Minute {
 func (i Inspector) Explain(q explain.Question) explain.Answer {
 	i.r.mu.RLock()
 	s := i.r.state
-	v := explain.View{Service: s.Reg.Service(q.Service), Overrides: s.Overrides.List(), Edits: s.Edits.List(), All: i.services}
-	v.Events = s.Timeline.Find(timeline.Query{Namespace: q.Service.Namespace, Grouped: q.Service.Grouped})
-	rules := s.StandingDrains
+	v, rules := i.viewOf(q.Service), s.StandingDrains
+	source, borrows := v.Service.Source()
+	if borrows {
+		v.Source = i.viewOf(source)
+	}
 	i.r.mu.RUnlock()
-	v.HeldBy = func(in *registry.Instance) string { return rules.Holding(q.Service, in).Describe(q.Now) }
+	narrow(v, q.Service, rules, q.Now)
+	if borrows {
+		narrow(v.Source, source, rules, q.Now)
+	}
+	return explain.Explain(*v, q)
+}
+
+// viewOf needs the lock. The view has the overrides and edits of all services, until narrow drops the others.
+func (i Inspector) viewOf(k registry.ServiceKey) *explain.View {
+	s := i.r.state
+	return &explain.View{
+		Service: s.Reg.Service(k), Overrides: s.Overrides.List(), Edits: s.Edits.List(), All: i.services,
+		Events: s.Timeline.Find(timeline.Query{Namespace: k.Namespace, Grouped: k.Grouped}),
+	}
+}
+
+func narrow(v *explain.View, k registry.ServiceKey, rules standing.Rules, now int64) {
+	v.HeldBy = func(in *registry.Instance) string { return rules.Holding(k, in).Describe(now) }
 	// A query takes an empty part of a key for "any".
-	v.Events = slices.DeleteFunc(v.Events, func(e *timeline.Event) bool { return e.Service != q.Service })
-	v.Overrides = table.SortOverrides(
-		slices.DeleteFunc(v.Overrides, func(o *registry.Override) bool { return o.Key.Service != q.Service }))
-	v.Edits = table.SortEdits(
-		slices.DeleteFunc(v.Edits, func(e *registry.InstanceEdit) bool { return e.Key.Service != q.Service }))
-	return explain.Explain(v, q)
+	v.Events = slices.DeleteFunc(v.Events, func(e *timeline.Event) bool { return e.Service != k })
+	v.Overrides = table.SortOverrides(slices.DeleteFunc(v.Overrides, func(o *registry.Override) bool { return o.Key.Service != k }))
+	v.Edits = table.SortEdits(slices.DeleteFunc(v.Edits, func(e *registry.InstanceEdit) bool { return e.Key.Service != k }))
 }
 
 func (i Inspector) services() *registry.State {

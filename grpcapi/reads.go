@@ -59,7 +59,7 @@ func (c *call) subscribe() (*payload.Payload, error) {
 	if len(clusters) > maxClusterList {
 		return nil, registry.TooLong("clusters", clusters, maxClusterList)
 	}
-	service := c.opts.State.Service(key)
+	service := c.opts.State.Service(key).Served()
 	shown := service
 	if shown == nil {
 		shown = c.conns.Present(key)

@@ -32,7 +32,7 @@ func (s *Server) PushList(service *registry.Service, clusters string, grouped bo
 	view := encode.View{Clusters: clusters, Grouped: grouped, CacheMillis: s.opts.Reader.Switches().DefaultPushCacheMillis,
 		V1Compat2: s.opts.V1Compat2}
 	// What is not published, as the stand-in for a service that is gone, is not kept.
-	if s.opts.Reader.Service(service.Key) != service || !view.Cacheable(service) {
+	if s.opts.Reader.Service(service.Key).Served() != service || !view.Cacheable(service) {
 		return encode.AppendList(nil, service, view, encode.Checksum(service))
 	}
 	return s.lists.Rendered(service, view).Bytes

@@ -8,13 +8,16 @@ import (
 // maxHistory bounds the changes in a History.
 const maxHistory = 512
 
-// History is a service, which may be nil, with those of its last changes that the ring still has.
+// History is a service as its consumers get it, which may be nil, with those of its last changes that the ring still has.
 func (w *Watches) History(s *registry.Service) *consumers.History {
-	h := &consumers.History{Service: s}
+	h := &consumers.History{Service: s.Served()}
 	for index := consumers.ListOf(s).Revision; index != 0 && len(h.Changes) < maxHistory; {
 		e, found := w.ring.Find(s.Key, index)
 		if !found {
 			break
+		}
+		if e.Borrowed != nil {
+			e.Changes = e.Borrowed.Changes
 		}
 		h.Changes, index = append(h.Changes, consumers.Change{ServiceEvent: e.ServiceEvent, At: e.At}), e.Previous
 	}

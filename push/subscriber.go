@@ -94,7 +94,7 @@ func (p *Pusher) Subscribe(s notify.Subscriber, told *registry.Service) (granted
 	p.mu.Unlock()
 	// A change between the caller's look at the service and the moment at which the
 	// subscriber was in the table was told to nobody.
-	if p.opts.State.Service(sub.Service) != told || again {
+	if p.opts.State.Service(sub.Service).Served() != told || again {
 		p.lookAgain(sub)
 	}
 	return true
@@ -116,7 +116,7 @@ func (sub *subscriber) answered(told *registry.Service, renews bool) {
 }
 
 func (p *Pusher) lookAgain(sub *subscriber) {
-	now, deleted := p.opts.State.Service(sub.Service), p.opts.State.DeletedStamp()
+	now, deleted := p.opts.State.Service(sub.Service).Served(), p.opts.State.DeletedStamp()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if sub.wants(now, deleted) {

@@ -89,6 +89,8 @@ type Service struct {
 
 	// instances are sorted by Address.
 	instances []*Instance
+	// loan is nil unless the service borrows.
+	loan *loan
 }
 
 // Assemble is a service out of its settings and its instances, which it takes over:

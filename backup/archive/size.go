@@ -36,6 +36,9 @@ func (f *File) LoadedBytes() (bytes int64, err error) {
 func loadedBytes(r *codec.Record, encoded int) (bytes int64) {
 	switch r.Kind {
 	case codec.RecordService:
+		if r.Service.OnlyBorrows() {
+			return usage.NewBorrower(r.Service.Key)
+		}
 		return usage.Service(r.Service)
 	case codec.RecordInstance:
 		return usage.Instance(&r.Instance.Spec)
@@ -50,6 +53,8 @@ func loadedBytes(r *codec.Record, encoded int) (bytes int64) {
 		return usage.Overlay(r.Override.Key, r.Override.Metadata)
 	case codec.RecordStandingDrain:
 		return r.Standing.Bytes()
+	case codec.RecordFallback:
+		return r.Fallback.Bytes()
 	case codec.RecordEdit:
 		return usage.Edit(r.Edit)
 	case codec.RecordPublication, codec.RecordEvent, codec.RecordMinute:

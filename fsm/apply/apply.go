@@ -61,6 +61,7 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 	command.KindOverrideClear:  on(overrideClear),
 	command.KindOverrideExpire: on(overrideExpire),
 	command.KindStandingDrain:  on(standingDrain),
+	command.KindFallback:       on(fallbackSet),
 
 	command.KindSessionPublish:     on(instances.SessionPublish),
 	command.KindSessionClose:       on(instances.SessionClose),

@@ -38,8 +38,7 @@ func namespaceUpdate(t *txn.Tx, c command.NamespaceUpdate) command.Result {
 }
 
 func namespaceDelete(t *txn.Tx, c command.NamespaceDelete) command.Result {
-	// The services at work count as well.
-	t.Services.Publish()
+	services := t.Services.Size(c.ID)
 	record, found := t.State.Namespaces[c.ID]
 	known := t.State.Reg.Known(c.ID)
 	_, limited := t.State.Quotas.Of(c.ID)
@@ -47,11 +46,14 @@ func namespaceDelete(t *txn.Tx, c command.NamespaceDelete) command.Result {
 	if n := len(t.State.StandingDrains.In(c.ID)); n > 0 { // clients can register there again at any time
 		return t.Refuse(registry.ErrNamespaceNotEmpty.Because("namespace holds " + strconv.Itoa(n) + " standing drains"))
 	}
+	if err := unlessFallback(t, c.ID); err != nil {
+		return t.Refuse(err)
+	}
 	if !found && !known && !limited && configs+len(histories) == 0 {
 		return t.Refuse(registry.ErrNamespaceNotFound)
 	}
-	if n := t.State.Reg.Size(c.ID); n > 0 {
-		return t.Refuse(registry.ErrNamespaceNotEmpty.Because("namespace holds " + strconv.Itoa(n) + " services"))
+	if services > 0 {
+		return t.Refuse(registry.ErrNamespaceNotEmpty.Because("namespace holds " + strconv.Itoa(services) + " services"))
 	}
 	if configs > 0 {
 		return t.Refuse(registry.ErrNamespaceNotEmpty.Because("namespace holds " + strconv.Itoa(configs) + " configurations"))

@@ -11,6 +11,9 @@ import (
 
 // checkRevision is the condition of command.IfRevision.
 func checkRevision(t *txn.Tx, c command.Command, want uint64) error {
+	if create, is := c.(command.ServiceCreate); is && want == 0 && t.Services.Get(create.Key).OnlyBorrows() {
+		return nil
+	}
 	switch target, have := revisionOf(t, c); {
 	case target == "":
 		return registry.Invalid("command", codec.KindName(t.Kind), "cannot be conditional")

@@ -19,7 +19,7 @@ func serviceCreate(t *txn.Tx, c command.ServiceCreate) command.Result {
 	if err != nil {
 		return t.Refuse(err)
 	}
-	if t.Services.Get(c.Key) != nil {
+	if svc := t.Services.Get(c.Key); svc != nil && !svc.OnlyBorrows() {
 		return t.Refuse(registry.ErrServiceExists)
 	}
 	e := t.Services.Edit(c.Key)
@@ -81,6 +81,9 @@ func serviceDelete(t *txn.Tx, c command.ServiceDelete) command.Result {
 	// Programs that do not know minimums delete empty services, which is just when the alarm is needed.
 	if c.IfRevision == 0 && svc != nil && svc.Len() == 0 && svc.MinInstances != nil {
 		return t.Refuse(registry.ErrInvalid.Because("service has a minimum of instances: unset it first, with rollcall services set NAME --min-instances none"))
+	}
+	if _, borrows := svc.Source(); borrows && svc.Len() == 0 {
+		return deleteBorrower(t, svc, c.IfRevision != 0)
 	}
 	// An outage outlasts the cleanup of its empty service, so an operator can delete that afterwards too.
 	dismissed := c.IfRevision == 0 && (svc == nil || svc.Len() == 0) && t.State.RecordsOutages() &&

@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -33,6 +34,7 @@ type builder struct {
 	ids       map[string]string      // of sessions
 	configs   configReader
 	outbox    outbox.Loader
+	fallbacks []*fallback.Rule
 	unpacker  codec.Unpacker
 }
 
@@ -117,6 +119,8 @@ func (b *builder) record(text string) error {
 		return b.stagedChunk(*r.Chunk)
 	case codec.RecordStandingDrain:
 		return b.standingDrain(r.Standing)
+	case codec.RecordFallback:
+		return b.fallback(r.Fallback)
 	case codec.RecordQuota:
 		return b.quota(r.Quota)
 	case codec.RecordConfigVersion:
@@ -217,6 +221,9 @@ func (b *builder) finish(t codec.SnapshotTrailer) (err error) {
 	}
 	applyOverlays(b.state)
 	b.state.applyStandingDrains(b.state.StandingDrains.Namespaces())
+	if err := b.linkBorrowers(); err != nil {
+		return err
+	}
 	b.closeConfig()
 	b.state.settledConfigs = b.state.Configs.Freeze()
 	b.state.Accounts = &b.accounts

@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
@@ -40,6 +41,7 @@ type Capture struct {
 	configs    *config.View
 	outbox     []outbox.Record
 	standing   standing.Rules
+	fallbacks  fallback.Rules
 	digest     registry.Digest
 }
 
@@ -70,6 +72,7 @@ func (s *State) Capture() *Capture {
 		configs:    s.settledConfigs,
 		outbox:     s.Outbox.Records(),
 		standing:   s.StandingDrains,
+		fallbacks:  s.Fallbacks,
 		digest:     s.Sum.Digest(),
 	}
 }
@@ -125,6 +128,9 @@ func (s *Capture) Write(to io.Writer) error {
 	}
 	for _, r := range s.standing {
 		w.Record(codec.AppendStandingDrain(w.Scratch(), r))
+	}
+	for _, r := range s.fallbacks.All() {
+		w.Record(codec.AppendFallback(w.Scratch(), r))
 	}
 	return w.Finish(s.digest)
 }

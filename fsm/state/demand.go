@@ -3,6 +3,7 @@ package state
 import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -27,6 +28,8 @@ func (s *State) Demand(cmd command.Command) usage.Demand {
 		return bytesIn(c.Service, s.batchGrowth(&c))
 	case command.OverrideSet:
 		return bytesIn(c.Override.Key.Service, s.overrideGrowth(&c.Override))
+	case fallback.Rule:
+		return s.fallbackDemand(&c)
 	case config.Write:
 		return s.configDemand(c)
 	case command.UserCreate, command.RoleAdd, command.PermissionAdd, command.PermissionAhead, command.TokenCreate:
@@ -46,7 +49,7 @@ func bytesIn(k registry.ServiceKey, bytes int64) usage.Demand {
 func (s *State) settingsDemand(cmd command.Command) (d usage.Demand) {
 	switch c := cmd.(type) {
 	case command.ServiceCreate:
-		if s.Reg.Service(c.Key) == nil {
+		if svc := s.Reg.Service(c.Key); svc == nil || usage.Unowned(svc) {
 			d = bytesIn(c.Key, usage.NewService(c.Key)+usage.Settings(&c.Spec))
 			d.Adds.Services = 1
 		}
@@ -57,10 +60,12 @@ func (s *State) settingsDemand(cmd command.Command) (d usage.Demand) {
 	case command.ServiceUpdate:
 		if svc := s.Reg.Service(c.Key); svc != nil {
 			d = bytesIn(c.Key, usage.Settings(&c.Spec)-usage.Settings(&svc.ServiceSpec))
+			d.Adds = d.Adds.Plus(usage.Owning(svc))
 		}
 	case command.ClusterUpdate:
 		if svc := s.Reg.Service(c.Key); svc != nil {
 			d = bytesIn(c.Key, usage.Cluster(&c.Cluster))
+			d.Adds = d.Adds.Plus(usage.Owning(svc))
 			if before, found := svc.Cluster(c.Cluster.Name); found {
 				d.Adds.Bytes -= usage.Cluster(&before)
 			}
@@ -96,7 +101,7 @@ func (s *State) publishDemand(c *command.SessionPublish) usage.Demand {
 	d := s.instancesDemand(usage.Client{Origin: c.Session.Origin().Clean(), Session: c.Session.ID}, c.Service, c.Specs)
 	session := s.Sessions.Peek(c.Session.ID)
 	if session == nil {
-		d.Other = usage.SessionBytes
+		d.Other += usage.SessionBytes
 		return d
 	}
 	kept := make(map[registry.Address]bool, len(c.Specs))
@@ -115,8 +120,11 @@ func (s *State) publishDemand(c *command.SessionPublish) usage.Demand {
 func (s *State) instancesDemand(c usage.Client, k registry.ServiceKey, specs []registry.Spec) usage.Demand {
 	d := usage.Demand{Service: k, Client: c, Owned: true, Returns: true}
 	svc := s.Reg.Service(k)
-	if svc == nil {
+	if svc == nil || usage.Unowned(svc) {
 		svc, d.Adds = new(registry.Service), registry.Amount{Services: 1, Bytes: usage.NewService(k)}
+	}
+	if svc.Len() == 0 {
+		d.Other = s.borrowersDemand(k)
 	}
 	// Of an address that is named twice the last one counts.
 	seen, clusters := make(map[registry.Address]bool), make(map[string]bool)

@@ -2,6 +2,7 @@ package state
 
 import (
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -61,6 +62,11 @@ func (s *State) adoptOutbox(live *State) {
 		for _, svc := range s.Reg.Services(namespace) {
 			if outbox.Serves(svc) {
 				s.EndOutage(svc.Key, at, outbox.ByRestore)
+			}
+			if from, to := fallback.From(live.Reg.Service(svc.Key)), fallback.From(svc); from != to && svc.Len() > 0 {
+				switched := outbox.Switched(svc.Key, from, to)
+				switched.Stamp, switched.Cause = at, outbox.ByRestore
+				s.Outbox.Append(d, switched)
 			}
 		}
 	}

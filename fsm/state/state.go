@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
@@ -42,6 +43,8 @@ type State struct {
 	Globals    codec.Globals
 	// StandingDrains are immutable; see ReplaceStandingDrain.
 	StandingDrains standing.Rules
+	// Fallbacks are immutable; see SetFallbacks.
+	Fallbacks fallback.Rules
 	// Empty holds the services without instances that were not made by hand; it follows
 	// from Reg.
 	Empty map[registry.ServiceKey]struct{}
@@ -87,10 +90,10 @@ func New() *State {
 	return s
 }
 
-// Publish puts a service that was edited into the double map.
+// Publish puts a service that was edited into the double map. One that borrows must then be linked.
 func (s *State) Publish(svc *registry.Service) {
 	s.ledger.Service(svc.Key, s.Reg.Publish(svc), svc)
-	if svc.Len() == 0 && !svc.Manual && svc.MinInstances == nil {
+	if svc.Len() == 0 && !svc.Manual && svc.MinInstances == nil && !svc.OnlyBorrows() {
 		s.Empty[svc.Key] = struct{}{}
 	} else {
 		delete(s.Empty, svc.Key)

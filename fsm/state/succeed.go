@@ -28,7 +28,7 @@ func (s *State) LogIndex() uint64 { return s.Index - s.Globals.IndexOffset }
 
 // Succeed turns the state of a backup into the successor of live, at the same entry of the log. It
 // takes over the cluster's id, members, webhooks, feature level and time, and with keepAccounts its accounts.
-// A backup from before configurations says nothing about them, so the cluster keeps its own.
+// A backup from before configurations or fallbacks says nothing about them, so the cluster keeps its own.
 func (s *State) Succeed(live *State, restoreID string, keepAccounts bool) {
 	s.SucceedBy(live, command.RestoreSwitch{ID: restoreID, KeepAccounts: keepAccounts})
 }
@@ -43,6 +43,10 @@ func (s *State) SucceedBy(live *State, c command.RestoreSwitch) {
 		keepClients(s, live, foreign)
 	}
 	s.restoreStandingDrains(live, c.KeepLive)
+	if s.Globals.Level < command.LevelFallbacks {
+		s.SetFallbacks(live.Fallbacks)
+	}
+	s.chooseSources(live.Globals.LastTime)
 	if c.KeepAccounts {
 		s.Sum.Sub(sumOfAccounts(s.Accounts))
 		s.Sum.Add(sumOfAccounts(live.Accounts))
@@ -91,6 +95,7 @@ func (s *State) SkipAhead(nowMs int64) {
 			record = codec.AppendService(record[:0], &raised)
 			s.Sum.Add(HashOf(record))
 			s.Publish(&raised)
+			s.Reg.Link(&raised)
 		}
 	}
 }

@@ -12,7 +12,7 @@ func (s *State) Ledger() *usage.Ledger { return s.ledger }
 // SettleUsage completes the ledger after a batch of changes, with what is cheaper to count anew.
 func (s *State) SettleUsage() usage.Summary {
 	l := s.ledger
-	l.Totals[usage.Bookkeeping] = l.Tombstones + int64(s.Sessions.Len())*usage.SessionBytes +
+	l.Totals[usage.Bookkeeping] = l.Tombstones + l.Borrowing + int64(s.Sessions.Len())*usage.SessionBytes +
 		int64(s.Closed.Len()+len(s.Challenges))*usage.MarkBytes
 	if s.counted != s.Accounts {
 		s.counted, l.Totals[usage.Access] = s.Accounts, usage.Accounts(s.Accounts)

@@ -40,9 +40,10 @@ type Edit struct {
 	changed uint64 // index of the last one
 	urgent  bool   // one of them does more than add capacity
 
-	// changes and edited are what the current entry did, for its event.
-	changes []notify.InstanceEvent
-	edited  bool
+	// changes, edited and borrowed are what the current entry did, for its event.
+	changes  []notify.InstanceEvent
+	edited   bool
+	borrowed *notify.Borrowed
 	// previous is the revision before the current entry.
 	previous uint64
 	// usable is what the current entry did to the usable instances.
@@ -67,11 +68,24 @@ func (s *Services) in(namespace string) []*registry.Service {
 	all := slices.DeleteFunc(s.tx.State.Reg.Services(namespace), func(svc *registry.Service) bool { return s.edits[svc.Key] != nil })
 	for _, e := range s.order {
 		if e.Key.Namespace == namespace && e.Draft != nil {
-			i, _ := slices.BinarySearchFunc(all, e.Key, func(svc *registry.Service, k registry.ServiceKey) int { return svc.Key.Compare(k) })
-			all = slices.Insert(all, i, e.Draft.Service())
+			all = append(all, e.Draft.Service())
 		}
 	}
+	slices.SortFunc(all, func(a, b *registry.Service) int { return a.Key.Compare(b.Key) })
 	return all
+}
+
+// Size counts the services of a namespace after the commands so far. If that is 0, the double map has none there either.
+func (s *Services) Size(namespace string) int {
+	if s.tx.State.Globals.Level < command.LevelFallbacks { // this splits the entry's edits, which outages can depend on
+		s.Publish()
+	}
+	for _, e := range s.order {
+		if e.Key.Namespace == namespace && e.Draft == nil {
+			s.tx.State.Remove(e.Key)
+		}
+	}
+	return len(s.in(namespace))
 }
 
 // Edit begins or continues the edit of a service, which it creates when it is not there.
@@ -121,6 +135,11 @@ func (s *Services) Publish() {
 		}
 		if e.visible {
 			s.announce(e)
+		}
+	}
+	for _, e := range s.order {
+		if e.Draft != nil {
+			s.tx.State.Reg.Link(e.Draft.Service())
 		}
 	}
 	clear(s.edits)
@@ -200,11 +219,12 @@ func (s *Services) endEntry() {
 		if s.wantEvents && (len(e.changes) > 0 || e.edited) {
 			s.events = append(s.events, notify.ServiceEvent{
 				Service: e.Key, Index: s.tx.Index, Previous: e.previous, Changes: e.changes, Edited: e.edited, Deleted: e.Draft == nil,
+				Borrowed: e.borrowed,
 			})
 		}
 		s.tx.Webhooks.endEntry(e)
 		sum.Sub(e.hash)
-		e.dirty, e.edited, e.changes, e.hash = false, false, nil, state.Sum{}
+		e.dirty, e.edited, e.changes, e.borrowed, e.hash = false, false, nil, nil, state.Sum{}
 		if e.Draft != nil {
 			e.hash = s.hash(e.Draft.Service())
 			sum.Add(e.hash)

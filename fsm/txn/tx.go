@@ -29,6 +29,7 @@ type Tx struct {
 	Edits      InstanceEdits
 	Timeline   Timeline
 	Webhooks   Webhooks
+	borrowing  borrowing
 
 	// Index, Term and Now (milliseconds, never going back) belong to the current entry.
 	Index uint64
@@ -61,6 +62,7 @@ func New(s *state.State, o Observer) *Tx {
 	t.Edits = InstanceEdits{t}
 	t.Timeline = Timeline{tx: t}
 	t.Webhooks = Webhooks{t}
+	t.borrowing = borrowing{tx: t}
 	return t
 }
 
@@ -85,6 +87,7 @@ func (t *Tx) BeginCommand(seq uint32, kind command.Kind, note *command.Note) {
 
 // EndEntry brings the digest up to date.
 func (t *Tx) EndEntry() {
+	t.borrowing.endEntry()
 	t.Services.endEntry()
 	t.Timeline.endEntry()
 	t.State.Sum.Sub(t.State.GlobalsHash)

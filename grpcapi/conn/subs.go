@@ -89,7 +89,7 @@ func (c *Conn) Subscribe(key registry.ServiceKey, clusters string, told *registr
 	}
 	// A change between the caller's look at the service and the moment at which it was
 	// listened for was told to nobody.
-	if c.table.opts.State.Service(key) != told {
+	if c.table.opts.State.Service(key).Served() != told {
 		c.due(sub, time.Now(), false)
 	}
 	return nil

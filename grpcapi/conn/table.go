@@ -198,7 +198,7 @@ func (t *Table) watch(c *Conn) {
 // Present is the service of a key; one that does not exist is empty, with a stamp that is
 // not below the last one that it had.
 func (t *Table) Present(key registry.ServiceKey) *registry.Service {
-	if s := t.opts.State.Service(key); s != nil {
+	if s := t.opts.State.Service(key).Served(); s != nil {
 		return s
 	}
 	return &registry.Service{Key: key, Stamp: t.opts.State.DeletedStamp()}

@@ -151,7 +151,7 @@ func (w *Watches) match(pat *pattern) { pat.fill(w.servicesOf(pat.Pattern), w.op
 func (w *Watches) servicesOf(p Pattern) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for _, s := range w.opts.State.Services(p.Namespace) {
-			if s.Len() > 0 && p.Matches(s.Key) && !yield(keyOf(s.Key)) {
+			if s.Served().Len() > 0 && p.Matches(s.Key) && !yield(keyOf(s.Key)) {
 				return
 			}
 		}
@@ -224,7 +224,7 @@ func (w *Watches) ServiceChanged(task notify.ChangeTask) {
 		}
 		return
 	}
-	s := w.opts.State.Service(task.Key)
+	s := w.opts.State.Service(task.Key).Served()
 	there := s != nil && s.Len() > 0
 	key := keyOf(task.Key)
 	for _, pat := range w.patterns {

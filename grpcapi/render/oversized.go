@@ -120,7 +120,7 @@ func (r *refusals) current() (all []Oversized) {
 	r.mu.Unlock()
 	for _, key := range slices.SortedFunc(maps.Keys(services), registry.ServiceKey.Compare) {
 		last, size := services[key], 0
-		if s := r.state.Service(key); s != nil {
+		if s := r.state.Service(key).Served(); s != nil {
 			l, _ := r.cache.get(s, last.view, true, new(room))
 			size = l.size + envelope(key)
 		}

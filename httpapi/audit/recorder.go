@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/observe/note"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -58,6 +59,8 @@ type Recorder struct {
 	Quotas func() registry.Quotas
 	// Standing may be nil: records of standing drains then have no values.
 	Standing standing.Source
+	// Fallbacks may be nil likewise.
+	Fallbacks fallback.Reader
 }
 
 // Propose commits a command of an HTTP request, and records it if the policy of the context's

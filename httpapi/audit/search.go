@@ -61,6 +61,9 @@ func namespaceOf(r *apiv1.AuditRecord) string {
 	switch kind, _, _ := strings.Cut(r.Action, "."); kind {
 	case "namespace", "quota":
 		return r.Target
+	case "fallback":
+		id, _, _ := strings.Cut(r.Target, "/")
+		return id
 	case "service", "instance", "override", "standing_drain", "config":
 		if id, _, found := strings.Cut(r.Target, "/"); found {
 			return id

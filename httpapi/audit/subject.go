@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config/secrets"
 	"github.com/rollcall-io/rollcall/internal/limits/quotaedit"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -50,6 +51,8 @@ func (w *Recorder) subjectOf(c command.Command) subject {
 		return w.override("override.clear", c.Key)
 	case standing.Change:
 		return w.standingDrain(c)
+	case fallback.Rule:
+		return w.fallback(c)
 	case command.ServiceCreate:
 		return w.service("service.create", c.Key)
 	case command.ServiceUpdate:
@@ -198,6 +201,22 @@ func (w *Recorder) standingDrain(c standing.Change) subject {
 		}
 		if r := w.Standing.StandingDrains().Get(&c.Selector); r != nil {
 			return apiv1.Terms{Reason: r.Reason, Until: apiv1.Time(r.Until)}
+		}
+		return nil
+	}}
+}
+
+func (w *Recorder) fallback(c fallback.Rule) subject {
+	action := "fallback.set"
+	if len(c.Sources) == 0 {
+		action = "fallback.delete"
+	}
+	return subject{action, c.String(), func() any {
+		if w.Fallbacks == nil {
+			return nil
+		}
+		if r := w.Fallbacks.Fallbacks().Get(c.Scope); r != nil {
+			return apiv1.FallbackSpec{Sources: r.Names()}
 		}
 		return nil
 	}}

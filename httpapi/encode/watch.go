@@ -3,6 +3,7 @@ package encode
 import (
 	"strconv"
 
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
@@ -58,6 +59,9 @@ func (l watchLine) append(b []byte, more bool) []byte {
 		}
 		return c.After
 	})
+	if l.event.Borrowed != nil {
+		b = appendSource(b, fallback.SourceName(key, l.event.Borrowed.Source))
+	}
 	if l.event.Deleted {
 		b = append(b, `,"deleted":true`...)
 	}
@@ -101,6 +105,13 @@ func appendServiceName(b []byte, key registry.ServiceKey) []byte {
 	return AppendString(append(b, `,"service":`...), name)
 }
 
+func appendSource(b []byte, source string) []byte {
+	if source == "" {
+		return b
+	}
+	return AppendString(append(b, `,"borrowedFrom":`...), source)
+}
+
 // resetPart is how many services and about how many instances one object of a full state
 // holds.
 const (
@@ -134,7 +145,7 @@ func appendReset(b []byte, index uint64, part int, services []*registry.Service,
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = appendServiceName(append(b, '{'), s.Key)
+		b = appendSource(appendServiceName(append(b, '{'), s.Key), fallback.From(s))
 		b = append(b, `,"hosts":[`...)
 		for k, in := range s.Instances() {
 			if k > 0 {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
-	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -59,31 +58,15 @@ func (h drains) plan(c *rest.Call, q *planQuery) (apiv1.DrainPlan, error) {
 		return apiv1.DrainPlan{}, err
 	}
 	plan, selects := apiv1.DrainPlan{Services: []apiv1.ServicePlan{}, OneLimit: !h.separatesDrains()}, InstanceFilter{AddressFilter: AddressFilter{q.Cluster, q.IP, q.Port}}
-	rules := h.standingDrains()
+	rules, f := h.standingDrains(), h.forecast()
 	for _, s := range h.servicesIn(c, q.Scope) {
 		if slices.ContainsFunc(s.Instances(), selects.matches) {
 			shown := func(in *registry.Instance) *registry.Instance { return rules.Show(s.Key, after(in)) }
-			plan.Services = append(plan.Services, planService(s, selects.matches, shown))
+			plan.Services = append(plan.Services, f.planService(s, selects.matches, shown))
 		}
 	}
-	h.countConsumers(c, &plan)
-	return plan, nil
-}
-
-func (a *API) countConsumers(c *rest.Call, plan *apiv1.DrainPlan) {
-	if len(plan.Services) == 0 {
-		return
-	}
-	keys := rest.Map(plan.Services, func(p apiv1.ServicePlan) registry.ServiceKey { return keyOf(p.ServiceKey) })
-	census := a.census(c, consumers.Query{Services: slices.SortedFunc(slices.Values(keys), registry.ServiceKey.Compare)})
-	counts := map[registry.ServiceKey]int{}
-	for _, one := range census.Consumers {
-		counts[one.Service]++
-	}
-	for i, key := range keys {
-		plan.Services[i].Consumers = counts[key]
-	}
-	plan.Incomplete = census.Incomplete
+	err = f.complete(c, &plan)
+	return plan, err
 }
 
 // effect returns what the change makes of a selected instance.
@@ -115,13 +98,15 @@ func (q *planQuery) effect() (func(*registry.Instance) *registry.Instance, error
 	}, nil
 }
 
-func planService(s *registry.Service, selects func(*registry.Instance) bool, effect func(*registry.Instance) *registry.Instance) apiv1.ServicePlan {
+// planService applies an effect to some instances of a service.
+func (f *forecast) planService(s *registry.Service, selects func(*registry.Instance) bool, effect func(*registry.Instance) *registry.Instance) apiv1.ServicePlan {
 	before, after := s.Instances(), slices.Clone(s.Instances())
 	for i, in := range before {
 		if selects(in) {
 			after[i] = effect(in)
 		}
 	}
+	f.changed[s.Key] = registry.Assemble(*s, after)
 	totalBefore, serving := totalTraffic(before)
 	totalAfter, remaining := totalTraffic(after)
 	var selected, others []apiv1.InstanceShare

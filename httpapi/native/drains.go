@@ -47,6 +47,9 @@ type putDrain struct {
 }
 
 func (h drains) begin(c *rest.Call, in *putDrain) (apiv1.DrainResult, error) {
+	if err := h.unlessBorrowed(in.Key()); err != nil {
+		return apiv1.DrainResult{}, err
+	}
 	if h.Inspector.Override(in.Key()) == nil {
 		if err := form.UnlessInstanceExists(c.Request, in.Key(), registry.ValidateIP(in.IP)); err != nil {
 			return apiv1.DrainResult{}, err

@@ -29,9 +29,13 @@ func (h instances) endpoints() []rest.Endpoint {
 type instanceQuery struct {
 	InstanceFilter
 	rest.Paging
+	Borrowed bool `query:"borrowed" doc:"List the instances that the services borrow by a fallback, in place of their own."`
 }
 
 func (h instances) list(c *rest.Call, q *instanceQuery) (apiv1.Page[apiv1.Instance], error) {
+	if q.Borrowed {
+		return h.listBorrowed(c, q)
+	}
 	key := func(b []byte, p placed) []byte { return appendInstanceKey(b, p.In(p.service)) }
 	page, err := rest.Paginate(q.Paging, h.instancesIn(c, &q.InstanceFilter), key, func(p placed) placed { return p })
 	if err != nil {
@@ -87,6 +91,9 @@ func (h instances) newValues(key registry.InstanceKey, m registry.Metadata, keys
 }
 
 func (h instances) deregister(c *rest.Call, in *InstanceChange) (apiv1.Result, error) {
+	if err := h.unlessBorrowed(in.Key()); err != nil {
+		return apiv1.Result{}, err
+	}
 	return in.Commit(c, command.Deregister{Key: in.Key(), Kind: registry.AnyKind})
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -42,10 +43,22 @@ func (h namespaces) list(c *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.Na
 		n := entry(record.ID)
 		n.Name, n.Description, n.Manual = record.Name, record.Description, true
 	}
+	rules, borrowing := h.fallbacks(), map[*fallback.Rule]int{}
 	for _, s := range h.servicesIn(c, Scope{}) {
 		n := entry(s.Key.Namespace)
 		n.Services++
 		view.Count(&n.Counts, s)
+		if _, borrows := s.Source(); borrows {
+			borrowing[rules.For(s.Key)]++
+		}
+	}
+	for _, r := range rules.All() {
+		scope := auth.Namespace(r.Namespace)
+		scope.Group = cmp.Or(r.Group, auth.Any)
+		if borrowing[r] > 0 || c.May(auth.Read, scope) {
+			n := entry(r.Namespace)
+			n.Fallbacks = append(n.Fallbacks, apiv1.Fallback{Group: r.Group, FallbackSpec: apiv1.FallbackSpec{Sources: r.Names()}, Borrowing: borrowing[r]})
+		}
 	}
 	configs := h.configCounts(c)
 	for id, count := range configs {

@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -51,7 +52,7 @@ type Roster interface {
 	Connections(context.Context, report.ConnectionQuery) []report.Connection
 }
 
-// API serves the registry's resources. All fields but Reach, Waits, Standing and Configs are required and safe for concurrent use; those
+// API serves the registry's resources. All fields but Reach, Waits, Standing, Fallbacks and Configs are required and safe for concurrent use; those
 // that take a context may wait for other nodes, and bound that wait.
 type API struct {
 	State     State
@@ -63,6 +64,8 @@ type API struct {
 	Waits waiter
 	// Standing may be nil. Standing drains are then refused.
 	Standing standing.Source
+	// Fallbacks may be nil. They are then refused.
+	Fallbacks fallback.Reader
 	// Configs, unless nil, binds the configuration service to the caller of a request, if the node serves that.
 	Configs func(*request.Context) (access configservice.Access, serves bool)
 	// Beat renews a lease.
@@ -81,7 +84,7 @@ type API struct {
 func (a *API) Endpoints() []rest.Endpoint {
 	return slices.Concat(described(), overview{a}.endpoints(), namespaces{a}.endpoints(), services{a}.endpoints(),
 		instances{a}.endpoints(), overrides{a}.endpoints(), drains{a}.endpoints(), events{a}.endpoints(), clients{a}.endpoints(),
-		standingDrains{a}.endpoints(), subscribers{a}.endpoints(), troubles{a}.endpoints(), applications{a}.endpoints())
+		standingDrains{a}.endpoints(), fallbacks{a}.endpoints(), subscribers{a}.endpoints(), troubles{a}.endpoints(), applications{a}.endpoints())
 }
 
 func metadataOf(m map[string]string) registry.Metadata {

@@ -59,6 +59,9 @@ type putOverride struct {
 }
 
 func (h overrides) put(c *rest.Call, in *putOverride) (apiv1.Result, error) {
+	if err := h.unlessBorrowed(in.Key()); err != nil {
+		return apiv1.Result{}, err
+	}
 	if h.Inspector.Override(in.Key()) == nil {
 		if err := form.UnlessInstanceExists(c.Request, in.Key(), registry.ValidateIP(in.IP)); err != nil {
 			return apiv1.Result{}, err

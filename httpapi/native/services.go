@@ -63,7 +63,7 @@ func carries(s *registry.Service, metadata []string) bool {
 
 func healthOf(s *registry.Service) string {
 	switch {
-	case s.Len() == 0:
+	case s.Served().Len() == 0:
 		return "empty"
 	case slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return !in.Healthy }):
 		return "unhealthy"
@@ -162,7 +162,8 @@ func (h services) put(c *rest.Call, in *putService) (apiv1.Result, error) {
 	if err := registry.ValidateServiceSpec(spec); err != nil {
 		return apiv1.Result{}, err
 	}
-	return upsert(c, in.Conditional, h.State.Service(key) != nil,
+	present := h.State.Service(key)
+	return upsert(c, in.Conditional, present != nil && !present.OnlyBorrows(),
 		command.ServiceCreate{Key: key, Spec: spec}, command.ServiceUpdate{Key: key, Spec: spec})
 }
 

@@ -36,13 +36,10 @@ func (a *API) standingDrains() standing.Rules {
 
 // selectorFrom parses a request's selector, if the caller has one of the permissions for all that it can cover.
 func (h standingDrains) selectorFrom(c *rest.Call, ref apiv1.SelectorQuery, anyOf ...auth.Action) (*standing.Selector, error) {
-	// The decoder drops an empty parameter, as a script sends it for a variable that is not set. That would widen the drain.
-	given := c.Request.Gin.Request.URL.Query()
-	for _, name := range []string{"namespace", "group", "service"} {
-		if values := given[name]; len(values) > 1 || slices.Contains(values, "") {
-			return nil, registry.Invalid(name, values[0], "must be given once and not be empty, or be left out")
-		}
+	if err := onceEach(c, "namespace", "group", "service"); err != nil {
+		return nil, err
 	}
+	given := c.Request.Gin.Request.URL.Query()
 	s, err := standing.ParseTyped(standing.Selector{Namespace: ref.Namespace, Group: ref.Group, Service: ref.Service, Terms: given["select"]})
 	if err != nil {
 		return nil, err
@@ -52,10 +49,25 @@ func (h standingDrains) selectorFrom(c *rest.Call, ref apiv1.SelectorQuery, anyO
 			"narrow it to a group or a service, or ask an administrator", c.Request.Caller.Name, all.Namespace, all.Group, all.Service)
 	}
 	if state, has := h.State.(leveled); !has || h.Standing == nil || state.FeatureLevel() < command.LevelStandingDrains {
-		return nil, registry.ErrUnsupported.Because(fmt.Sprintf("standing drains need feature level %d, which the cluster reaches "+
-			"when every member is up and runs a release after 1.1.0: see rollcall members", command.LevelStandingDrains))
+		return nil, needsLevel("standing drains", command.LevelStandingDrains)
 	}
 	return &s, nil
+}
+
+// onceEach refuses an empty parameter, as a script sends it for a variable that is not set. The decoder drops it, which would widen a rule.
+func onceEach(c *rest.Call, names ...string) error {
+	given := c.Request.Gin.Request.URL.Query()
+	for _, name := range names {
+		if values := given[name]; len(values) > 1 || slices.Contains(values, "") {
+			return registry.Invalid(name, values[0], "must be given once and not be empty, or be left out")
+		}
+	}
+	return nil
+}
+
+func needsLevel(rules string, level int) error {
+	return registry.ErrUnsupported.Because(fmt.Sprintf("%s need feature level %d, which the cluster reaches "+
+		"when every member is up and runs a release after 1.1.0: see rollcall members", rules, level))
 }
 
 // room keeps the last quarter of each limit for those with wider permissions, so that one service's owner cannot block an evacuation.

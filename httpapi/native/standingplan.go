@@ -37,7 +37,7 @@ func (h standingDrains) plan(c *rest.Call, q *standingPlanQuery) (out apiv1.Stan
 		if err := cmp.Or(rules.Room(s), h.room(c, s)); err != nil {
 			return out, err
 		}
-		after, out.Escapes = standing.Rules{{Selector: *s}}, h.escapes(c, s)
+		after = standing.Rules{{Selector: *s}}
 		for _, t := range s.Unmatched(services) {
 			out.Unmatched = append(out.Unmatched, apiv1.UnmatchedTerm(t))
 		}
@@ -47,28 +47,31 @@ func (h standingDrains) plan(c *rest.Call, q *standingPlanQuery) (out apiv1.Stan
 	}
 	out.Services, out.Partial = []apiv1.ServicePlan{}, slices.ContainsFunc(h.allCovered(s), unseen)
 	out.ReadOnly = !c.May(auth.Write, coveredBy(s))
-	room := maxShares
+	room, f := maxShares, h.forecast()
 	for _, svc := range services {
 		if !slices.ContainsFunc(svc.Instances(), s.Matches) {
 			continue
 		}
-		p := planService(svc, s.Matches, func(in *registry.Instance) *registry.Instance {
+		p := f.planService(svc, s.Matches, func(in *registry.Instance) *registry.Instance {
 			out.Matched++
 			return after.Show(svc.Key, standing.Released(in))
 		})
 		p.Instances = append([]apiv1.InstanceShare{}, p.Instances[:min(len(p.Instances), room)]...)
 		out.Services, room = append(out.Services, p), room-len(p.Instances)
 	}
-	h.countConsumers(c, &out.DrainPlan)
-	return out, nil
+	if !q.End {
+		out.Escapes = h.escapes(c, s, f)
+	}
+	err = f.complete(c, &out.DrainPlan)
+	return out, err
 }
 
 // escapes says why a provider gets calls although the selector matches it, or is "".
-func (h standingDrains) escapes(c *rest.Call, s *standing.Selector) string {
+func (h standingDrains) escapes(c *rest.Call, s *standing.Selector, f *forecast) string {
 	key, found := s.HalfHeld(h.State.Services(s.Namespace))
 	switch {
 	case !found:
-		return ""
+		return h.borrowedMatches(c, s, f)
 	case !c.MayRead(key.Service):
 		return "a provider" + apiv1.EscapesDrain
 	}

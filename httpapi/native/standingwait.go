@@ -47,7 +47,7 @@ func (h standingDrains) wait(c *rest.Call, q *standingWaitQuery) (out apiv1.Roll
 	out.ServiceKey = apiv1.ServiceKey{Namespace: s.Namespace, Group: s.Group, Service: s.Service}
 	if why := undone(before, after, q.End); why != "" {
 		out.Done, out.Behind, out.Failure = false, []apiv1.Subscriber{}, fmt.Sprintf("the standing drain %s of namespace %s %s", s, s.Namespace, why)
-	} else if why := h.escapes(c, s); why != "" && !q.End {
+	} else if why := h.escapes(c, s, h.forecast()); why != "" && !q.End {
 		out.Done, out.Failure = false, why
 	}
 	return out, nil
@@ -70,9 +70,6 @@ func (h standingDrains) awaitSelected(c *rest.Call, r waits.Request, s *standing
 	}
 	if len(r.Services) == 0 {
 		return apiv1.Rollout{Done: true, Behind: []apiv1.Subscriber{}, Warnings: []string{"No instance matches the selector."}}, nil
-	}
-	if err := c.Request.Reserve(serviceBytes * len(r.Services)); err != nil {
-		return apiv1.Rollout{}, err
 	}
 	if !q.End {
 		r.Selector = s

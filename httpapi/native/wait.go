@@ -102,6 +102,9 @@ func (h subscribers) wait(c *rest.Call, q *waitQuery) (apiv1.Rollout, error) {
 }
 
 func (a *API) await(c *rest.Call, r waits.Request) (waits.Result, error) {
+	if err := c.Request.Reserve(serviceBytes * (len(a.fallbacks().WithBorrowers(r.Services)) - 1)); err != nil {
+		return waits.Result{}, err
+	}
 	rc := http.NewResponseController(c.Request.Gin.Writer)
 	_, _ = rc.SetReadDeadline(time.Time{}), rc.SetWriteDeadline(time.Now().Add(r.Timeout+waitMargin)) // a writer without deadlines has none to move
 	result, err := a.Waits.Await(c, r)

@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/timeline"
 )
@@ -88,6 +89,9 @@ func (r waitReport) served(k registry.InstanceKey) string {
 	if !r.call.MayRead(k.Service) {
 		return text + ": it is registered and enabled"
 	}
+	if source := fallback.From(r.api.State.Service(k.Service)); source != "" {
+		return text + ": it is borrowed from " + source + ", so drain it there"
+	}
 	var story []string
 	events := r.api.Inspector.Events(timeline.Query{Namespace: k.Service.Namespace, Grouped: k.Service.Grouped, Cluster: k.Cluster, IP: k.IP, Port: k.Port})
 	for i, e := range events {
@@ -137,7 +141,7 @@ func (r waitReport) aboutServices(consumers int) (warnings []string) {
 // aboutSelected has one warning for all services, since there may be thousands.
 func (r waitReport) aboutSelected(consumers int) []string {
 	emptied := func(key registry.ServiceKey) bool { return leavesNothing(r.api.State.Service(key)) }
-	if consumers == 0 || !r.request.Removes() || !slices.ContainsFunc(r.request.Services, emptied) {
+	if consumers == 0 || !r.request.Removes() && !r.request.Switched || !slices.ContainsFunc(r.request.Services, emptied) {
 		return nil
 	}
 	return []string{strings.Replace(mayKeepOldList, "the service", "some service", 1)}
@@ -171,8 +175,9 @@ func (r waitReport) unseen(limit int) (warnings []string) {
 	return warnings
 }
 
-// leavesNothing reports whether a service, which may be nil, has no serving instance, or a cluster whose instances are all disabled.
+// leavesNothing reports whether a list, which may be nil, has no serving instance, or a cluster whose instances are all disabled.
 func leavesNothing(s *registry.Service) bool {
+	s = s.Served()
 	if s == nil {
 		return true
 	}

@@ -55,7 +55,7 @@ func (h *Instances) list(r *request.Context) error {
 		return err
 	}
 	view := encode.View{Clusters: r.Optional("clusterName", ""), HealthyOnly: healthyOnly}
-	service := h.Reader.Service(key)
+	service := h.Reader.Service(key).Served()
 	reader, err := h.subscribe(r, key, view.Clusters, service)
 	if err != nil {
 		return err

@@ -47,7 +47,7 @@ func (h *Instances) clientList(r *request.Context, key registry.ServiceKey) erro
 	if _, err := r.BoundFlag("healthyOnly"); err != nil {
 		return err
 	}
-	service, clusters := h.V2.Reader.Service(key), r.Optional("clusterName", "")
+	service, clusters := h.V2.Reader.Service(key).Served(), r.Optional("clusterName", "")
 	return h.V2.Readers.Note(r, readers.Poller(r, key, clusters), service, sendHosts(r, key, service, clusters))
 }
 

@@ -164,6 +164,7 @@ type Command struct {
 	//	*Command_ServiceMinimum
 	//	*Command_Attempt
 	//	*Command_StandingDrain
+	//	*Command_Fallback
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -740,6 +741,15 @@ func (x *Command) GetStandingDrain() *StandingDrain {
 	return nil
 }
 
+func (x *Command) GetFallback() *Fallback {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_Fallback); ok {
+			return x.Fallback
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -972,6 +982,10 @@ type Command_StandingDrain struct {
 	StandingDrain *StandingDrain `protobuf:"bytes,60,opt,name=standing_drain,json=standingDrain,proto3,oneof"`
 }
 
+type Command_Fallback struct {
+	Fallback *Fallback `protobuf:"bytes,61,opt,name=fallback,proto3,oneof"`
+}
+
 func (*Command_Register) isCommand_Kind() {}
 
 func (*Command_Deregister) isCommand_Kind() {}
@@ -1085,6 +1099,8 @@ func (*Command_ServiceMinimum) isCommand_Kind() {}
 func (*Command_Attempt) isCommand_Kind() {}
 
 func (*Command_StandingDrain) isCommand_Kind() {}
+
+func (*Command_Fallback) isCommand_Kind() {}
 
 type MembersSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5948,6 +5964,119 @@ func (x *StandingDrain) GetEnd() bool {
 	return false
 }
 
+// From feature level 19 on.
+type Fallback struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Group         string                 `protobuf:"bytes,2,opt,name=group,proto3" json:"group,omitempty"`
+	Sources       []*Scope               `protobuf:"bytes,3,rep,name=sources,proto3" json:"sources,omitempty"` // in the order of preference; none removes the rule
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Fallback) Reset() {
+	*x = Fallback{}
+	mi := &file_log_proto_msgTypes[71]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Fallback) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Fallback) ProtoMessage() {}
+
+func (x *Fallback) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[71]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Fallback.ProtoReflect.Descriptor instead.
+func (*Fallback) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{71}
+}
+
+func (x *Fallback) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *Fallback) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *Fallback) GetSources() []*Scope {
+	if x != nil {
+		return x.Sources
+	}
+	return nil
+}
+
+type Scope struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Group         string                 `protobuf:"bytes,2,opt,name=group,proto3" json:"group,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Scope) Reset() {
+	*x = Scope{}
+	mi := &file_log_proto_msgTypes[72]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Scope) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Scope) ProtoMessage() {}
+
+func (x *Scope) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[72]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Scope.ProtoReflect.Descriptor instead.
+func (*Scope) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{72}
+}
+
+func (x *Scope) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *Scope) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
 var File_log_proto protoreflect.FileDescriptor
 
 const file_log_proto_rawDesc = "" +
@@ -5958,7 +6087,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xcb\x1e\n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\x84\x1f\n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -6033,7 +6162,8 @@ const file_log_proto_rawDesc = "" +
 	"\rpublish_batch\x189 \x01(\v2\x1d.rollcall.log.v1.PublishBatchH\x00R\fpublishBatch\x12J\n" +
 	"\x0fservice_minimum\x18: \x01(\v2\x1f.rollcall.log.v1.ServiceMinimumH\x00R\x0eserviceMinimum\x124\n" +
 	"\aattempt\x18; \x01(\v2\x18.rollcall.log.v1.AttemptH\x00R\aattempt\x12G\n" +
-	"\x0estanding_drain\x18< \x01(\v2\x1e.rollcall.log.v1.StandingDrainH\x00R\rstandingDrainB\x06\n" +
+	"\x0estanding_drain\x18< \x01(\v2\x1e.rollcall.log.v1.StandingDrainH\x00R\rstandingDrain\x127\n" +
+	"\bfallback\x18= \x01(\v2\x19.rollcall.log.v1.FallbackH\x00R\bfallbackB\x06\n" +
 	"\x04kind\"E\n" +
 	"\n" +
 	"MembersSet\x127\n" +
@@ -6440,7 +6570,14 @@ const file_log_proto_rawDesc = "" +
 	"\x05since\x18\b \x01(\x03R\x05since\x12\x14\n" +
 	"\x05index\x18\t \x01(\x04R\x05index\x12\x10\n" +
 	"\x03end\x18\n" +
-	" \x01(\bR\x03endb\x06proto3"
+	" \x01(\bR\x03end\"p\n" +
+	"\bFallback\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
+	"\x05group\x18\x02 \x01(\tR\x05group\x120\n" +
+	"\asources\x18\x03 \x03(\v2\x16.rollcall.log.v1.ScopeR\asources\";\n" +
+	"\x05Scope\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
+	"\x05group\x18\x02 \x01(\tR\x05groupb\x06proto3"
 
 var (
 	file_log_proto_rawDescOnce sync.Once
@@ -6454,7 +6591,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 71)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 73)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -6527,6 +6664,8 @@ var file_log_proto_goTypes = []any{
 	(*ServiceMinimum)(nil),     // 68: rollcall.log.v1.ServiceMinimum
 	(*Attempt)(nil),            // 69: rollcall.log.v1.Attempt
 	(*StandingDrain)(nil),      // 70: rollcall.log.v1.StandingDrain
+	(*Fallback)(nil),           // 71: rollcall.log.v1.Fallback
+	(*Scope)(nil),              // 72: rollcall.log.v1.Scope
 }
 var file_log_proto_depIdxs = []int32{
 	1,  // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
@@ -6587,47 +6726,49 @@ var file_log_proto_depIdxs = []int32{
 	68, // 55: rollcall.log.v1.Command.service_minimum:type_name -> rollcall.log.v1.ServiceMinimum
 	69, // 56: rollcall.log.v1.Command.attempt:type_name -> rollcall.log.v1.Attempt
 	70, // 57: rollcall.log.v1.Command.standing_drain:type_name -> rollcall.log.v1.StandingDrain
-	3,  // 58: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
-	4,  // 59: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	5,  // 60: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	1,  // 61: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
-	8,  // 62: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
-	8,  // 63: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
-	4,  // 64: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	10, // 65: rollcall.log.v1.Override.drain:type_name -> rollcall.log.v1.Drain
-	4,  // 66: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	14, // 67: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	15, // 68: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	17, // 69: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	4,  // 70: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	19, // 71: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	21, // 72: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	23, // 73: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	4,  // 74: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 75: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	27, // 76: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	42, // 77: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	5,  // 78: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	44, // 79: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
-	47, // 80: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
-	48, // 81: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	14, // 82: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
-	59, // 83: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
-	57, // 84: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
-	8,  // 85: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
-	14, // 86: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
-	61, // 87: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
-	14, // 88: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
-	64, // 89: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
-	43, // 90: rollcall.log.v1.PublishBatch.publishes:type_name -> rollcall.log.v1.SessionPublish
-	8,  // 91: rollcall.log.v1.ServiceMinimum.min_instances:type_name -> rollcall.log.v1.Number
-	1,  // 92: rollcall.log.v1.Attempt.command:type_name -> rollcall.log.v1.Command
-	14, // 93: rollcall.log.v1.StandingDrain.terms:type_name -> rollcall.log.v1.Text
-	94, // [94:94] is the sub-list for method output_type
-	94, // [94:94] is the sub-list for method input_type
-	94, // [94:94] is the sub-list for extension type_name
-	94, // [94:94] is the sub-list for extension extendee
-	0,  // [0:94] is the sub-list for field type_name
+	71, // 58: rollcall.log.v1.Command.fallback:type_name -> rollcall.log.v1.Fallback
+	3,  // 59: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
+	4,  // 60: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	5,  // 61: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,  // 62: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	8,  // 63: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	8,  // 64: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	4,  // 65: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	10, // 66: rollcall.log.v1.Override.drain:type_name -> rollcall.log.v1.Drain
+	4,  // 67: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	14, // 68: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	15, // 69: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	17, // 70: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,  // 71: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	19, // 72: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	21, // 73: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	23, // 74: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,  // 75: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,  // 76: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	27, // 77: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	42, // 78: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,  // 79: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	44, // 80: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
+	47, // 81: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
+	48, // 82: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	14, // 83: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
+	59, // 84: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
+	57, // 85: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
+	8,  // 86: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
+	14, // 87: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
+	61, // 88: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
+	14, // 89: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
+	64, // 90: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
+	43, // 91: rollcall.log.v1.PublishBatch.publishes:type_name -> rollcall.log.v1.SessionPublish
+	8,  // 92: rollcall.log.v1.ServiceMinimum.min_instances:type_name -> rollcall.log.v1.Number
+	1,  // 93: rollcall.log.v1.Attempt.command:type_name -> rollcall.log.v1.Command
+	14, // 94: rollcall.log.v1.StandingDrain.terms:type_name -> rollcall.log.v1.Text
+	72, // 95: rollcall.log.v1.Fallback.sources:type_name -> rollcall.log.v1.Scope
+	96, // [96:96] is the sub-list for method output_type
+	96, // [96:96] is the sub-list for method input_type
+	96, // [96:96] is the sub-list for extension type_name
+	96, // [96:96] is the sub-list for extension extendee
+	0,  // [0:96] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -6693,6 +6834,7 @@ func file_log_proto_init() {
 		(*Command_ServiceMinimum)(nil),
 		(*Command_Attempt)(nil),
 		(*Command_StandingDrain)(nil),
+		(*Command_Fallback)(nil),
 	}
 	file_log_proto_msgTypes[9].OneofWrappers = []any{}
 	file_log_proto_msgTypes[16].OneofWrappers = []any{}
@@ -6702,7 +6844,7 @@ func file_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   71,
+			NumMessages:   73,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

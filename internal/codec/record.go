@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec/value"
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
@@ -69,6 +70,8 @@ const (
 	RecordGap RecordKind = 34
 	// RecordStandingDrain is a drain by selector.
 	RecordStandingDrain RecordKind = 35
+	// RecordFallback is the sources of a namespace or group.
+	RecordFallback RecordKind = 36
 )
 
 // Globals are the single values of the replicated state.
@@ -134,6 +137,7 @@ type Record struct {
 	Config    *ConfigVersion
 	Outbox    outbox.Record
 	Standing  *standing.Rule
+	Fallback  *fallback.Rule
 }
 
 // AppendGlobals appends a globals record to b.
@@ -195,6 +199,9 @@ func AppendService(b []byte, s *registry.Service) []byte {
 	}
 	e.Bool(12, s.Ephemeral)
 	value.WriteMinimum(e, 13, s.MinInstances)
+	source, _ := s.Source()
+	e.Str(14, source.Namespace)
+	e.Str(15, source.Grouped)
 	e.End(mark)
 	return e.Buf
 }
@@ -319,6 +326,8 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Chunk = readStagedChunk(d)
 	case RecordStandingDrain:
 		r.Standing = new(value.ReadStandingDrain(d))
+	case RecordFallback:
+		r.Fallback = new(value.ReadFallback(d))
 	case RecordQuota:
 		r.Quota = value.ReadQuota(d)
 	case RecordConfigVersion:
@@ -349,7 +358,13 @@ func readService(d *wire.Decoder) *registry.Service {
 	}
 	s.Ephemeral = d.Bool(12)
 	s.MinInstances = value.ReadMinimum(d, 13)
-	return s
+	source := registry.ServiceKey{Namespace: d.Str(14), Grouped: d.Str(15)}
+	if source == (registry.ServiceKey{}) {
+		return s
+	}
+	borrower := registry.Edit(s)
+	borrower.SetSource(source, 0)
+	return borrower.Service()
 }
 
 func readInstance(d *wire.Decoder, r *Record) {

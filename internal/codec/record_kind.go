@@ -67,6 +67,7 @@ var recordKinds = [...]RecordInfo{
 	RecordGap:          {"gap", command.LevelMinimums, DomainCluster, false},
 
 	RecordStandingDrain: {"standing drain", command.LevelStandingDrains, DomainNaming, true},
+	RecordFallback:      {"fallback", command.LevelFallbacks, DomainNaming, true},
 }
 
 // Info describes the kind. It is the zero value for a kind that this build does not know.

@@ -79,6 +79,8 @@ func writeWebhookEvent(e *wire.Encoder, v *outbox.Event) {
 	e.Str(17, v.Reason)
 	e.Str(18, v.Cause)
 	e.Str(19, v.Selector)
+	e.Str(20, v.From)
+	e.Str(21, v.To)
 }
 
 func readWebhookEvent(d *wire.Decoder) *outbox.Event {
@@ -87,6 +89,6 @@ func readWebhookEvent(d *wire.Decoder) *outbox.Event {
 		Namespace: d.Str(5), Group: d.Str(6), Name: d.Str(7), Gray: d.Str(8), Revision: d.Uint64(9),
 		Instance: registry.Address{Cluster: d.Str(10), IP: d.Str(11), Port: d.Uint16(12)},
 		Until:    d.Int(13), Since: d.Int(14), User: d.Str(15), Addr: d.Str(16), Reason: d.Str(17), Cause: d.Str(18),
-		Selector: d.Str(19),
+		Selector: d.Str(19), From: d.Str(20), To: d.Str(21),
 	}
 }

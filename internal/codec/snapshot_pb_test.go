@@ -189,6 +189,7 @@ type Record struct {
 	//	*Record_Outage
 	//	*Record_Gap
 	//	*Record_StandingDrain
+	//	*Record_Fallback
 	Kind          isRecord_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -528,6 +529,15 @@ func (x *Record) GetStandingDrain() *StandingRule {
 	return nil
 }
 
+func (x *Record) GetFallback() *Fallback {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_Fallback); ok {
+			return x.Fallback
+		}
+	}
+	return nil
+}
+
 type isRecord_Kind interface {
 	isRecord_Kind()
 }
@@ -664,6 +674,10 @@ type Record_StandingDrain struct {
 	StandingDrain *StandingRule `protobuf:"bytes,35,opt,name=standing_drain,json=standingDrain,proto3,oneof"`
 }
 
+type Record_Fallback struct {
+	Fallback *Fallback `protobuf:"bytes,36,opt,name=fallback,proto3,oneof"`
+}
+
 func (*Record_Globals) isRecord_Kind() {}
 
 func (*Record_Switches) isRecord_Kind() {}
@@ -729,6 +743,8 @@ func (*Record_Outage) isRecord_Kind() {}
 func (*Record_Gap) isRecord_Kind() {}
 
 func (*Record_StandingDrain) isRecord_Kind() {}
+
+func (*Record_Fallback) isRecord_Kind() {}
 
 type Globals struct {
 	state        protoimpl.MessageState `protogen:"open.v1"`
@@ -853,9 +869,11 @@ type Service struct {
 	Revision           uint64                 `protobuf:"varint,8,opt,name=revision,proto3" json:"revision,omitempty"`
 	Stamp              int64                  `protobuf:"varint,9,opt,name=stamp,proto3" json:"stamp,omitempty"`
 	EmptySinceMs       int64                  `protobuf:"varint,10,opt,name=empty_since_ms,json=emptySinceMs,proto3" json:"empty_since_ms,omitempty"`
-	Clusters           []*Cluster             `protobuf:"bytes,11,rep,name=clusters,proto3" json:"clusters,omitempty"`                             // sorted by name
-	Ephemeral          bool                   `protobuf:"varint,12,opt,name=ephemeral,proto3" json:"ephemeral,omitempty"`                          // from feature level 5 on
-	MinInstances       *Number                `protobuf:"bytes,13,opt,name=min_instances,json=minInstances,proto3" json:"min_instances,omitempty"` // from feature level 16 on
+	Clusters           []*Cluster             `protobuf:"bytes,11,rep,name=clusters,proto3" json:"clusters,omitempty"`                                      // sorted by name
+	Ephemeral          bool                   `protobuf:"varint,12,opt,name=ephemeral,proto3" json:"ephemeral,omitempty"`                                   // from feature level 5 on
+	MinInstances       *Number                `protobuf:"bytes,13,opt,name=min_instances,json=minInstances,proto3" json:"min_instances,omitempty"`          // from feature level 16 on
+	SourceNamespace    string                 `protobuf:"bytes,14,opt,name=source_namespace,json=sourceNamespace,proto3" json:"source_namespace,omitempty"` // of the service that it borrows from; from feature level 19 on
+	SourceService      string                 `protobuf:"bytes,15,opt,name=source_service,json=sourceService,proto3" json:"source_service,omitempty"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
@@ -979,6 +997,20 @@ func (x *Service) GetMinInstances() *Number {
 		return x.MinInstances
 	}
 	return nil
+}
+
+func (x *Service) GetSourceNamespace() string {
+	if x != nil {
+		return x.SourceNamespace
+	}
+	return ""
+}
+
+func (x *Service) GetSourceService() string {
+	if x != nil {
+		return x.SourceService
+	}
+	return ""
 }
 
 // Instance follows the record of its service, sorted by cluster, ip and port.
@@ -2807,6 +2839,8 @@ type WebhookEvent struct {
 	Reason        string                 `protobuf:"bytes,17,opt,name=reason,proto3" json:"reason,omitempty"`
 	Cause         string                 `protobuf:"bytes,18,opt,name=cause,proto3" json:"cause,omitempty"`
 	Selector      string                 `protobuf:"bytes,19,opt,name=selector,proto3" json:"selector,omitempty"`
+	From          string                 `protobuf:"bytes,20,opt,name=from,proto3" json:"from,omitempty"`
+	To            string                 `protobuf:"bytes,21,opt,name=to,proto3" json:"to,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2970,6 +3004,20 @@ func (x *WebhookEvent) GetCause() string {
 func (x *WebhookEvent) GetSelector() string {
 	if x != nil {
 		return x.Selector
+	}
+	return ""
+}
+
+func (x *WebhookEvent) GetFrom() string {
+	if x != nil {
+		return x.From
+	}
+	return ""
+}
+
+func (x *WebhookEvent) GetTo() string {
+	if x != nil {
+		return x.To
 	}
 	return ""
 }
@@ -3251,7 +3299,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\atime_ms\x18\x05 \x01(\x03R\x06timeMs\";\n" +
 	"\aTrailer\x12\x18\n" +
 	"\arecords\x18\x01 \x01(\x04R\arecords\x12\x16\n" +
-	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xe6\x0f\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\"\x9f\x10\n" +
 	"\x06Record\x129\n" +
 	"\aglobals\x18\x01 \x01(\v2\x1d.rollcall.snapshot.v1.GlobalsH\x00R\aglobals\x12:\n" +
 	"\bswitches\x18\x02 \x01(\v2\x1c.rollcall.log.v1.MetadataSetH\x00R\bswitches\x12@\n" +
@@ -3289,7 +3337,8 @@ const file_snapshot_proto_rawDesc = "" +
 	"\rwebhook_event\x18  \x01(\v2\".rollcall.snapshot.v1.WebhookEventH\x00R\fwebhookEvent\x126\n" +
 	"\x06outage\x18! \x01(\v2\x1c.rollcall.snapshot.v1.OutageH\x00R\x06outage\x12-\n" +
 	"\x03gap\x18\" \x01(\v2\x19.rollcall.snapshot.v1.GapH\x00R\x03gap\x12K\n" +
-	"\x0estanding_drain\x18# \x01(\v2\".rollcall.snapshot.v1.StandingRuleH\x00R\rstandingDrainB\x06\n" +
+	"\x0estanding_drain\x18# \x01(\v2\".rollcall.snapshot.v1.StandingRuleH\x00R\rstandingDrain\x127\n" +
+	"\bfallback\x18$ \x01(\v2\x19.rollcall.log.v1.FallbackH\x00R\bfallbackB\x06\n" +
 	"\x04kind\"\xb4\x02\n" +
 	"\aGlobals\x12\x1d\n" +
 	"\n" +
@@ -3304,7 +3353,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\flast_restore\x18\a \x01(\tR\vlastRestore\x12'\n" +
 	"\x0fconfig_revision\x18\b \x01(\x04R\x0econfigRevision\x12\x1f\n" +
 	"\vconfig_hold\x18\t \x01(\rR\n" +
-	"configHold\"\xf9\x03\n" +
+	"configHold\"\xcb\x04\n" +
 	"\aService\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12+\n" +
@@ -3319,7 +3368,9 @@ const file_snapshot_proto_rawDesc = "" +
 	" \x01(\x03R\femptySinceMs\x124\n" +
 	"\bclusters\x18\v \x03(\v2\x18.rollcall.log.v1.ClusterR\bclusters\x12\x1c\n" +
 	"\tephemeral\x18\f \x01(\bR\tephemeral\x12<\n" +
-	"\rmin_instances\x18\r \x01(\v2\x17.rollcall.log.v1.NumberR\fminInstances\"\x86\x04\n" +
+	"\rmin_instances\x18\r \x01(\v2\x17.rollcall.log.v1.NumberR\fminInstances\x12)\n" +
+	"\x10source_namespace\x18\x0e \x01(\tR\x0fsourceNamespace\x12%\n" +
+	"\x0esource_service\x18\x0f \x01(\tR\rsourceService\"\x86\x04\n" +
 	"\bInstance\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12)\n" +
@@ -3511,7 +3562,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\bprogress\x18\x04 \x01(\v2 .rollcall.log.v1.WebhookProgressR\bprogress\x12\x18\n" +
 	"\askipped\x18\x05 \x01(\x04R\askipped\x12\x1d\n" +
 	"\n" +
-	"skipped_at\x18\x06 \x01(\x03R\tskippedAt\"\xb2\x03\n" +
+	"skipped_at\x18\x06 \x01(\x03R\tskippedAt\"\xd6\x03\n" +
 	"\fWebhookEvent\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x12\n" +
@@ -3532,7 +3583,9 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x04addr\x18\x10 \x01(\tR\x04addr\x12\x16\n" +
 	"\x06reason\x18\x11 \x01(\tR\x06reason\x12\x14\n" +
 	"\x05cause\x18\x12 \x01(\tR\x05cause\x12\x1a\n" +
-	"\bselector\x18\x13 \x01(\tR\bselector\"l\n" +
+	"\bselector\x18\x13 \x01(\tR\bselector\x12\x12\n" +
+	"\x04from\x18\x14 \x01(\tR\x04from\x12\x0e\n" +
+	"\x02to\x18\x15 \x01(\tR\x02to\"l\n" +
 	"\x06Outage\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12\x14\n" +
@@ -3607,13 +3660,14 @@ var file_snapshot_proto_goTypes = []any{
 	(*APIToken)(nil),        // 34: rollcall.log.v1.APIToken
 	(*Quota)(nil),           // 35: rollcall.log.v1.Quota
 	(*Person)(nil),          // 36: rollcall.log.v1.Person
-	(*Pair)(nil),            // 37: rollcall.log.v1.Pair
-	(*Cluster)(nil),         // 38: rollcall.log.v1.Cluster
-	(*Number)(nil),          // 39: rollcall.log.v1.Number
-	(*Spec)(nil),            // 40: rollcall.log.v1.Spec
-	(*LeaseRef)(nil),        // 41: rollcall.log.v1.LeaseRef
-	(*Address)(nil),         // 42: rollcall.log.v1.Address
-	(*WebhookProgress)(nil), // 43: rollcall.log.v1.WebhookProgress
+	(*Fallback)(nil),        // 37: rollcall.log.v1.Fallback
+	(*Pair)(nil),            // 38: rollcall.log.v1.Pair
+	(*Cluster)(nil),         // 39: rollcall.log.v1.Cluster
+	(*Number)(nil),          // 40: rollcall.log.v1.Number
+	(*Spec)(nil),            // 41: rollcall.log.v1.Spec
+	(*LeaseRef)(nil),        // 42: rollcall.log.v1.LeaseRef
+	(*Address)(nil),         // 43: rollcall.log.v1.Address
+	(*WebhookProgress)(nil), // 44: rollcall.log.v1.WebhookProgress
 }
 var file_snapshot_proto_depIdxs = []int32{
 	3,  // 0: rollcall.snapshot.v1.Record.globals:type_name -> rollcall.snapshot.v1.Globals
@@ -3649,27 +3703,28 @@ var file_snapshot_proto_depIdxs = []int32{
 	23, // 30: rollcall.snapshot.v1.Record.outage:type_name -> rollcall.snapshot.v1.Outage
 	24, // 31: rollcall.snapshot.v1.Record.gap:type_name -> rollcall.snapshot.v1.Gap
 	25, // 32: rollcall.snapshot.v1.Record.standing_drain:type_name -> rollcall.snapshot.v1.StandingRule
-	37, // 33: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
-	38, // 34: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
-	39, // 35: rollcall.snapshot.v1.Service.min_instances:type_name -> rollcall.log.v1.Number
-	40, // 36: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
-	41, // 37: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
-	42, // 38: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
-	12, // 39: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
-	40, // 40: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
-	15, // 41: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
-	27, // 42: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
-	37, // 43: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
-	37, // 44: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
-	27, // 45: rollcall.snapshot.v1.OutboxHead.lost_members:type_name -> rollcall.log.v1.Text
-	27, // 46: rollcall.snapshot.v1.Webhook.namespaces:type_name -> rollcall.log.v1.Text
-	43, // 47: rollcall.snapshot.v1.Webhook.progress:type_name -> rollcall.log.v1.WebhookProgress
-	27, // 48: rollcall.snapshot.v1.StandingRule.terms:type_name -> rollcall.log.v1.Text
-	49, // [49:49] is the sub-list for method output_type
-	49, // [49:49] is the sub-list for method input_type
-	49, // [49:49] is the sub-list for extension type_name
-	49, // [49:49] is the sub-list for extension extendee
-	0,  // [0:49] is the sub-list for field type_name
+	37, // 33: rollcall.snapshot.v1.Record.fallback:type_name -> rollcall.log.v1.Fallback
+	38, // 34: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
+	39, // 35: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
+	40, // 36: rollcall.snapshot.v1.Service.min_instances:type_name -> rollcall.log.v1.Number
+	41, // 37: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
+	42, // 38: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
+	43, // 39: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
+	12, // 40: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
+	41, // 41: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
+	15, // 42: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
+	27, // 43: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
+	38, // 44: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
+	38, // 45: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
+	27, // 46: rollcall.snapshot.v1.OutboxHead.lost_members:type_name -> rollcall.log.v1.Text
+	27, // 47: rollcall.snapshot.v1.Webhook.namespaces:type_name -> rollcall.log.v1.Text
+	44, // 48: rollcall.snapshot.v1.Webhook.progress:type_name -> rollcall.log.v1.WebhookProgress
+	27, // 49: rollcall.snapshot.v1.StandingRule.terms:type_name -> rollcall.log.v1.Text
+	50, // [50:50] is the sub-list for method output_type
+	50, // [50:50] is the sub-list for method input_type
+	50, // [50:50] is the sub-list for extension type_name
+	50, // [50:50] is the sub-list for extension extendee
+	0,  // [0:50] is the sub-list for field type_name
 }
 
 func init() { file_snapshot_proto_init() }
@@ -3712,6 +3767,7 @@ func file_snapshot_proto_init() {
 		(*Record_Outage)(nil),
 		(*Record_Gap)(nil),
 		(*Record_StandingDrain)(nil),
+		(*Record_Fallback)(nil),
 	}
 	file_snapshot_proto_msgTypes[16].OneofWrappers = []any{}
 	type x struct{}

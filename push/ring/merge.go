@@ -53,7 +53,7 @@ type merging struct {
 func (m *merging) add(e *notify.ServiceEvent) {
 	m.event.Index = e.Index
 	m.event.Edited = m.event.Edited || e.Edited
-	m.event.Deleted = e.Deleted
+	m.event.Deleted, m.event.Borrowed = e.Deleted, e.Borrowed
 	for _, c := range e.Changes {
 		at := addressOf(c)
 		if i, known := m.places[at]; known {

@@ -86,8 +86,11 @@ func (r *Ring) Reset(applied uint64) {
 
 // sizeOf is about what an event keeps from being freed.
 func sizeOf(e *notify.ServiceEvent) int64 {
-	const event, instance, pair = 160, 400, 40
+	const event, instance, pair, change = 160, 400, 40, 24
 	n := int64(event)
+	if e.Borrowed != nil { // the instances count in the events of their own services
+		n += event + change*int64(len(e.Borrowed.Changes))
+	}
 	for _, c := range e.Changes {
 		// A standing drain makes a copy that shares all else with the registered instance. The state keeps that one, and then a later event.
 		if c.Before != nil && c.Before.Registered() == c.After.Registered() && c.Before.Override() == c.After.Override() {

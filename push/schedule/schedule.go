@@ -226,7 +226,7 @@ func (s *Schedule) deliver(t *Topic) {
 	since, changes := t.since, t.changes
 	t.dirty, t.changes, t.relaxed, t.urgent = false, 0, !t.urgent, false
 	s.mu.Unlock()
-	service := s.opts.Service(t.key)
+	service := s.opts.Service(t.key).Served()
 	if !s.opts.Deliver(t, service, since) {
 		changes = 0
 	}
@@ -240,7 +240,7 @@ func (s *Schedule) delivered(t *Topic, was *registry.Service, started time.Time,
 	if changes > 0 && s.opts.Window != nil {
 		least = s.opts.Window(t, was)
 	}
-	moved := s.opts.Service(t.key) != was
+	moved := s.opts.Service(t.key).Served() != was
 	now := time.Now()
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -83,9 +83,11 @@ const (
 
 	// KindStandingDrain sets or ends a drain by selector. Its type is not part of this package.
 	KindStandingDrain Kind = 60
+	// KindFallback sets or removes the fallback of a namespace or group. Its type is not part of this package.
+	KindFallback Kind = 61
 
 	// KindEnd is above all kinds.
-	KindEnd Kind = 61
+	KindEnd Kind = 62
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -157,10 +159,15 @@ const LevelKeptDrains = 17
 // LevelStandingDrains is the feature level of drains by selector.
 const LevelStandingDrains = 18
 
+// LevelFallbacks is the feature level from which a service can borrow the instances of another.
+const LevelFallbacks = 19
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {
 	switch {
+	case k > KindStandingDrain:
+		return LevelFallbacks
 	case k > KindAttempt:
 		return LevelStandingDrains
 	case k > KindServiceMinimum:

@@ -41,6 +41,8 @@ type View struct {
 	Edits []*registry.InstanceEdit
 	// HeldBy, unless nil, words the standing drains that match an instance of that service; "" for none.
 	HeldBy func(*registry.Instance) string
+	// Source, unless nil, is the view of the service that it borrows from.
+	Source *View
 	// All returns all services. It is called only to look for near misses.
 	All func() *registry.State
 }
@@ -63,6 +65,7 @@ const (
 	Disabled        Verdict = "disabled"
 	Overridden      Verdict = "overridden" // disabled by an override
 	StandingDrain   Verdict = "standing-drain"
+	FailedOver      Verdict = "failed-over" // it does not serve, and a fallback replaces the list
 	Unhealthy       Verdict = "unhealthy"
 	Empty           Verdict = "empty" // of a service: its list has no instance
 )
@@ -85,7 +88,7 @@ type Answer struct {
 
 // Fact is the outcome of one check.
 type Fact struct {
-	// Check is permission, service, instance, cluster, enabled, standing-drain, healthy, probe, threshold, weight, edit, override or connection.
+	// Check is permission, service, fallback, instance, cluster, enabled, standing-drain, healthy, probe, threshold, weight, edit, override or connection.
 	Check  string
 	OK     bool
 	Detail string
@@ -101,6 +104,14 @@ type inquiry struct {
 // Explain answers a question. Whether an instance is returned is decided by the functions that
 // make the lists, so the answer cannot disagree with them.
 func Explain(v View, q Question) Answer {
+	own := explainOwn(v, q)
+	if source, borrows := v.Service.Source(); borrows && own.Verdict != Forbidden {
+		return borrowed(own, v, q, source)
+	}
+	return own
+}
+
+func explainOwn(v View, q Question) Answer {
 	n := &inquiry{q: q, view: v}
 	if !q.mayRead(q.Service) {
 		n.fact("permission", false, "no permission to read %s", q.Service)

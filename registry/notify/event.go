@@ -57,6 +57,16 @@ type ServiceEvent struct {
 	// made by hand; Deleted that it is gone.
 	Edited  bool
 	Deleted bool
+	// Borrowed is nil unless the service borrowed before or after the entry. Edited is then set.
+	Borrowed *Borrowed
+}
+
+// Borrowed is the part of a ServiceEvent that a fallback adds.
+type Borrowed struct {
+	// Source is the service whose instances consumers get now; the zero key for their own.
+	Source registry.ServiceKey
+	// Changes are those of the list that consumers get. After merging they are those of the last entry.
+	Changes []InstanceEvent
 }
 
 // Watch says which services are watched and from where on.

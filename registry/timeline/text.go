@@ -28,6 +28,9 @@ func (e *Event) Summary() string {
 	if ofService := e.Service.Grouped != "" && e.IP == ""; ofService && standingPhrases[e.Kind] != "" {
 		return standingPhrases[e.Kind] + causePhrases[e.Cause] + By(e.Origin) + ": " + e.Detail
 	}
+	if e.IsSwitch() {
+		return e.Detail + around(", after a change of the fallback", By(e.Origin), "")
+	}
 	switch {
 	case e.SilentMs > 0:
 		silent := time.Duration(e.SilentMs) * time.Millisecond
@@ -116,6 +119,21 @@ func ServiceDetail(before, after *registry.ServiceSpec) string {
 		parts = append(parts, "metadata")
 	}
 	return strings.Join(parts, ", ")
+}
+
+const borrows, borrowsNoLonger = "borrows from ", "no longer borrows from "
+
+// SwitchDetail names the sources of a service before and after a switch; "" stands for its own instances.
+func SwitchDetail(from, to string) string {
+	if to == "" {
+		return borrowsNoLonger + from
+	}
+	return borrows + to + around(" instead of ", from, "")
+}
+
+// IsSwitch reports whether a fallback has switched the list of a service.
+func (e *Event) IsSwitch() bool {
+	return e.Kind == ServiceEdited && (strings.HasPrefix(e.Detail, borrows) || strings.HasPrefix(e.Detail, borrowsNoLonger))
 }
 
 // OverrideDetail names what an override sets, and why.

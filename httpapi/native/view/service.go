@@ -3,6 +3,7 @@ package view
 import (
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
@@ -44,6 +45,9 @@ func Service(s *registry.Service) apiv1.Service {
 		out.Clusters = append(out.Clusters, apiv1.ServiceCluster{Name: c.Name, ClusterSpec: ClusterSpec(c)})
 	}
 	Count(&out.Counts, s)
+	if source, borrows := s.Source(); borrows {
+		out.Borrowed = &apiv1.Borrowed{From: fallback.From(s), Source: ServiceKey(source), Serving: topology.Serving(s.Served())}
+	}
 	return out
 }
 

@@ -34,7 +34,7 @@ func (h *Instances) answerList(r *request.Context, key registry.ServiceKey) erro
 		CacheMillis: h.Reader.Switches().DefaultCacheMillis,
 		V1Compat2:   r.V1Compat2,
 	}
-	service := h.Reader.Service(key)
+	service := h.Reader.Service(key).Served()
 	sub, wanted, err := form.Subscriber(r, key, view.Clusters, form.PushNamesV1)
 	if err != nil {
 		return err

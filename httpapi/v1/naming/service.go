@@ -188,6 +188,6 @@ func (h *Services) serviceChecksum(r *request.Context) error {
 	if service == nil {
 		return request.Failed("serviceName not found: " + request.Shorten(key.Grouped))
 	}
-	b := encode.AppendString(append(r.Buffer(), `{"checksum":`...), h.Lists.Checksum(service))
+	b := encode.AppendString(append(r.Buffer(), `{"checksum":`...), h.Lists.Checksum(service.Served()))
 	return r.JSON(append(b, '}'))
 }

@@ -91,6 +91,7 @@ var bodies = [command.KindEnd]Body{
 	command.KindWebhookSighting:  row("webhook_sighting", 1, writeSighting, readSighting),
 
 	command.KindStandingDrain: row("standing_drain", 1, writeStandingDrain, readStandingDrain),
+	command.KindFallback:      row("fallback", 1, value.WriteFallback, value.ReadFallback),
 }
 
 // Of is a kind's row, nil for a kind that this build does not know.

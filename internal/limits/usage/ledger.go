@@ -20,7 +20,7 @@ const (
 	Naming Domain = iota
 	// Waiting is the claims that wait behind the owner of an instance.
 	Waiting
-	// Bookkeeping is sessions, and the marks of what has left.
+	// Bookkeeping is sessions, borrowed lists, and the marks of what has left.
 	Bookkeeping
 	// Access is users, roles, permissions and tokens.
 	Access
@@ -51,16 +51,19 @@ type Ledger struct {
 	Totals Totals
 	// Tombstones is their part of Bookkeeping.
 	Tombstones int64
+	// Borrowing is the part of Bookkeeping that fallbacks and their lists take.
+	Borrowing  int64
 	Departures Departures
 
 	namespaces map[string]*registry.Amount
 	sessions   map[string]int64
+	loans      map[[2]string]int64
 	groups     groups
 }
 
 // NewLedger is the ledger of an empty state.
 func NewLedger() *Ledger {
-	return &Ledger{namespaces: make(map[string]*registry.Amount), sessions: make(map[string]int64)}
+	return &Ledger{namespaces: make(map[string]*registry.Amount), sessions: make(map[string]int64), loans: make(map[[2]string]int64)}
 }
 
 // Add changes what a namespace holds.
@@ -104,14 +107,8 @@ func (l *Ledger) Instance(namespace string, in *registry.Instance, sign int64) {
 
 // Service counts the replacement of a service, apart from its instances. Either may be nil.
 func (l *Ledger) Service(k registry.ServiceKey, before, after *registry.Service) {
-	var change registry.Amount
-	if before != nil {
-		change = registry.Amount{Services: -1, Bytes: -Service(before)}
-	}
-	if after != nil {
-		change = change.Plus(registry.Amount{Services: 1, Bytes: Service(after)})
-	}
-	l.Add(k.Namespace, change)
+	l.Add(k.Namespace, l.countService(before, -1).Plus(l.countService(after, 1)))
+	l.countLoans(k.Namespace, before, after)
 }
 
 // Namespace is what a namespace holds.

@@ -23,7 +23,7 @@ func ListOf(s *registry.Service) List {
 	if s == nil {
 		return List{Empty: true}
 	}
-	return List{Revision: s.Revision, Empty: s.Len() == 0}
+	return List{Revision: s.Revision, Empty: s.Served().Len() == 0}
 }
 
 // Has reports whether l has all changes of want.

@@ -26,7 +26,11 @@ func (m *misses) dubboIn(in groupIn) *dubboGroup {
 		m.dubbo = map[groupIn]*dubboGroup{}
 	}
 	if m.dubbo[in] == nil {
-		m.dubbo[in] = readDubbo(slices.DeleteFunc(m.view.Services(in.namespace), func(s *registry.Service) bool { return s.Len() == 0 || s.Key.Group() != in.group }))
+		lists := m.view.Services(in.namespace)
+		for i, s := range lists {
+			lists[i] = s.Served()
+		}
+		m.dubbo[in] = readDubbo(slices.DeleteFunc(lists, func(s *registry.Service) bool { return s.Len() == 0 || s.Key.Group() != in.group }))
 	}
 	return m.dubbo[in]
 }
@@ -74,7 +78,7 @@ func (m *misses) mistakesInterface(asked, other registry.ServiceKey) bool {
 	}
 	// Up to 2.7.3, providers left out the empty parts. Consumers from 2.7.6 on may subscribe to both forms.
 	short := strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ":")
-	return !outbox.Serves(m.view.Service(registry.NewServiceKey(asked.Namespace, asked.Group(), short)))
+	return !outbox.Serves(m.view.Service(registry.NewServiceKey(asked.Namespace, asked.Group(), short)).Served())
 }
 
 // usesOpaque reports whether a consumer may get an interface through an application instead.

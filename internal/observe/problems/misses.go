@@ -69,7 +69,7 @@ func (m *misses) mistakes(asked, other registry.ServiceKey) bool {
 
 // of is the near miss of a subscription that gets no serving instance, and nil for any other.
 func (m *misses) of(k registry.ServiceKey, clusters string) *apiv1.NearMiss {
-	s := m.view.Service(k)
+	s := m.view.Service(k).Served()
 	if s != nil && s.Len() == 0 && s.MinInstances != nil { // the name is right, since an operator has stated it
 		return nil
 	}

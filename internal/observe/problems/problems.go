@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
@@ -43,6 +44,7 @@ type Facts struct {
 	// Clients has at least the uses that a Screen selects, and those with a reason.
 	Clients        *topology.Report
 	StandingDrains standing.Rules
+	Fallbacks      fallback.Rules
 }
 
 type key struct {
@@ -94,8 +96,9 @@ func Find(facts Facts) *Set {
 		c := &f.Clients.Clients[i]
 		for _, use := range c.Uses {
 			if k := f.Clients.Services[use.Service]; f.View.MayRead(k) {
-				if f.affect(f.judge(c, k, use), c, k); losses[k] != nil && use.Why != consumers.Denied && !f.own.has(&c.Peer, k) {
-					f.affect(losses[k], c, k)
+				f.affect(f.judge(c, k, use), c, k)
+				if loss := cmp.Or(losses[k], losses[f.provider(k)]); loss != nil && use.Why != consumers.Denied && !f.own.has(&c.Peer, k) {
+					f.affect(loss, c, k)
 				}
 			}
 		}
@@ -128,7 +131,7 @@ func (f *finder) losses() map[registry.ServiceKey]*problem {
 		losses[s.Key] = f.shortage(s)
 	}
 	for k := range f.looping {
-		if f.minimum(k) != nil && !f.mayBeEmpty(k) {
+		if f.minimum(k) != nil && !f.mayBeEmpty(k) && f.isDown(k) {
 			losses[k] = f.down(k)
 		}
 	}
@@ -142,12 +145,13 @@ func compare(a, b key) int {
 
 // judge returns the problem that a use is part of, or nil.
 func (f *finder) judge(c *topology.Client, k registry.ServiceKey, use topology.Use) *problem {
-	outage := f.outages[k]
+	provider := f.provider(k)
+	outage := f.outages[provider]
 	switch {
 	case use.Why == consumers.Denied, use.Why == consumers.Refused && use.Since == 0:
 		return f.problem(key{apiv1.ProblemMisdirected, k, string(use.Why), ""}, 0)
-	case f.isDown(k) && !f.own.has(&c.Peer, k):
-		return f.down(k)
+	case f.isDown(provider) && !f.own.has(&c.Peer, k):
+		return f.down(provider)
 	case use.Why != "":
 		return f.problem(key{apiv1.ProblemBehind, k, string(use.Why), ""}, use.Since)
 	case outage != nil && outage.Cause != outbox.Dismissed: // it restarts
@@ -167,6 +171,9 @@ func (f *finder) judge(c *topology.Client, k registry.ServiceKey, use topology.U
 }
 
 func (f *finder) isDown(k registry.ServiceKey) bool {
+	if f.covered(k) {
+		return false
+	}
 	if f.held[k] != nil {
 		return true
 	}
@@ -231,7 +238,7 @@ func (f *finder) problem(k key, since int64) *problem {
 	if p == nil {
 		p = &problem{apps: map[string]int{}}
 		p.Problem = apiv1.Problem{Kind: k.kind, ServiceKey: topology.Key(k.service), Cause: k.cause, Clusters: k.clusters, Serving: topology.Serving(f.View.Service(k.service))}
-		p.MinInstances, f.found[k] = f.minimum(k.service), p
+		p.MinInstances, p.BorrowedFrom, f.found[k] = f.minimum(k.service), fallback.From(f.View.Service(k.service)), p
 	}
 	if at := apiv1.Time(since); since != 0 && (p.Since.IsZero() || at.Before(p.Since)) {
 		p.Since = at
@@ -258,6 +265,9 @@ func (p *problem) finish() {
 	})
 	p.Applications = all[:min(len(all), maxApplications)]
 	p.MoreApplications, p.Summary = len(all)-len(p.Applications), summary(&p.Problem)
+	if p.BorrowedFrom != "" {
+		p.Summary += "; its list is borrowed from " + p.BorrowedFrom
+	}
 }
 
 // List has the most severe first, and within a kind is sorted by service.

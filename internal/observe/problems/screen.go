@@ -22,6 +22,9 @@ func NewScreen(f Facts, more []registry.ServiceKey) *Screen {
 	s := &Screen{misses{view: f.View}, map[registry.ServiceKey]bool{}}
 	for _, k := range append(f.Ailing(), more...) {
 		s.ailing[k] = true
+		for borrower := range f.Fallbacks.Borrowers(k) {
+			s.ailing[borrower] = true
+		}
 	}
 	return s
 }

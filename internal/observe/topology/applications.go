@@ -62,7 +62,7 @@ type Map struct {
 func NewMap(v *View, r *Report, namespace string, troubles Troubles) *Map {
 	m := &Map{v, troubles, map[appKey]*App{}, map[registry.ServiceKey][]*App{}, map[registry.ServiceKey][]*App{}, map[registry.ServiceKey]int{}}
 	for _, s := range v.Services(namespace) {
-		m.serving[s.Key] = Serving(s)
+		m.serving[s.Key] = Serving(s.Served())
 		for _, in := range s.Instances() {
 			m.addInstance(s.Key, in)
 		}

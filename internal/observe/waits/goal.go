@@ -49,19 +49,26 @@ func NewGoal(r *Request, h *consumers.History) *Goal {
 	g.Want.Revision = min(g.Want.Revision, r.Revision)
 	switch {
 	case !g.removes:
+		g.Emptied = r.Switched
 	case h.Service == nil:
 		g.Emptied, g.spans = true, []span{{until: math.MaxUint64}}
-	case r.Selector != nil && len(Selected(r.Selector, h)) == 0: // only a list from before the history can have one
-		g.removes, g.Want = false, consumers.List{Revision: h.Oldest()}
 	default:
-		g.trace(r.targetsIn(h))
-		g.Served, g.Emptied, g.changed = len(g.served) > 0, g.emptied(), h.TimeOf(g.Want.Revision)
+		g.remove(r.targetsIn(h))
 	}
 	return g
 }
 
+func (g *Goal) remove(isTarget func(registry.Address) bool) {
+	if isTarget == nil { // only a list from before the history can have one
+		g.removes, g.Want = false, consumers.List{Revision: g.history.Oldest()}
+		return
+	}
+	g.trace(isTarget)
+	g.Served, g.Emptied, g.changed = len(g.served) > 0, g.emptied(), g.history.TimeOf(g.Want.Revision)
+}
+
 // IsOf reports whether the goal was made for that state of its service.
-func (g *Goal) IsOf(s *registry.Service) bool { return g != nil && g.history.Service == s }
+func (g *Goal) IsOf(s *registry.Service) bool { return g != nil && g.history.Service == s.Served() }
 
 // trace finds the lists that had the instances. Any list from before the history may have had them.
 func (g *Goal) trace(isTarget func(registry.Address) bool) {
@@ -126,6 +133,9 @@ func (g *Goal) emptied() bool {
 
 // lacks is why the goal is not reached for a consumer, or "".
 func (g *Goal) lacks(c *consumers.Consumer, now time.Time) consumers.Reason {
+	if !g.removes && g.Emptied && g.stuck(c) {
+		return consumers.OldList
+	}
 	if !g.removes {
 		return unless(c.Confirms(g.Want), c.Why)
 	}

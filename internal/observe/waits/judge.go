@@ -29,6 +29,9 @@ type Judge struct {
 func (j *Judge) Look(reports []consumers.Consumer, evidence consumers.Evidence, now time.Time) (r Result) {
 	for _, key := range j.Request.Services {
 		g := j.Goals[key]
+		if !j.Request.names(key) {
+			continue
+		}
 		for _, a := range g.served {
 			r.Served = append(r.Served, a.In(key))
 		}

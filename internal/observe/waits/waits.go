@@ -13,12 +13,16 @@ import (
 
 // Request is what a caller waits for.
 type Request struct {
-	// Services are sorted, distinct and of one namespace.
+	// Services are sorted and distinct.
 	Services []registry.ServiceKey
+	// Named, unless nil, are those that the caller has named. The other Services may borrow from them.
+	Named []registry.ServiceKey
 	// Instances, unless empty, ask that nobody can call these. Otherwise all consumers must have the changes up to Revision.
 	Instances Targets
 	// Selector, unless nil, names the instances in place of Instances.
 	Selector *standing.Selector
+	// Switched says that a fallback has changed the lists. A consumer that ignores an empty one then lacks the change.
+	Switched bool
 	// Revision 0 stands for every write that was acknowledged before the wait.
 	Revision uint64
 	Ignore   Ignore
@@ -31,15 +35,6 @@ type Request struct {
 
 // Removes reports whether the wait asks that nobody can call some instances.
 func (r *Request) Removes() bool { return len(r.Instances) > 0 || r.Selector != nil }
-
-// targetsIn returns the test of whether the wait is about an address of a service.
-func (r *Request) targetsIn(h *consumers.History) func(registry.Address) bool {
-	if r.Selector == nil {
-		return r.Instances.Has
-	}
-	selected := Selected(r.Selector, h)
-	return func(a registry.Address) bool { return selected[a] }
-}
 
 // Targets select instances. An empty cluster and the port 0 select all.
 type Targets []registry.Address

@@ -44,6 +44,7 @@ type DrainPlan struct {
 	Services   []ServicePlan `json:"services"`
 	Incomplete []string      `json:"incomplete,omitempty" doc:"Why there may be more consumers."`
 	OneLimit   bool          `json:"oneLimit,omitempty" doc:"Below feature level 14, a drain shares its reason and time limit with the rest of the override."`
+	ListSwitches
 }
 
 // ServicePlan is the part of a DrainPlan for one service. A serving instance is healthy and enabled, and has a weight above 0.
@@ -51,8 +52,10 @@ type ServicePlan struct {
 	ServiceKey
 	Serving   int             `json:"serving"`
 	Remaining int             `json:"remaining" doc:"The serving instances afterwards."`
-	Consumers int             `json:"consumers"`
+	Consumers int             `json:"consumers" doc:"Including those who borrow it."`
 	Instances []InstanceShare `json:"instances" doc:"The selected ones, then up to 100 others."`
+
+	FallsBackTo string `json:"fallsBackTo,omitempty" doc:"The source whose instances its consumers get afterwards."`
 }
 
 // InstanceShare is an instance's share of the weights of its service's serving instances, from 0 to 1.

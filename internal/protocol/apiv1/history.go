@@ -101,25 +101,27 @@ type WatchBatch struct {
 
 // WatchEvent is a change of one service or, with Reset, a part of the full state; see docs/watch.md.
 type WatchEvent struct {
-	Index     uint64         `json:"index"`
-	More      bool           `json:"more,omitempty" doc:"The next event belongs to the same index."`
-	Reset     bool           `json:"reset,omitempty"`
-	Part      int            `json:"part,omitempty"`
-	Services  []WatchService `json:"services,omitempty"`
-	Namespace string         `json:"namespace,omitempty"`
-	Group     string         `json:"group,omitempty"`
-	Service   string         `json:"service,omitempty"`
-	Reason    string         `json:"reason,omitempty"`
-	Deleted   bool           `json:"deleted,omitempty"`
-	Added     []Host         `json:"added,omitempty"`
-	Removed   []Host         `json:"removed,omitempty"`
-	Modified  []Host         `json:"modified,omitempty"`
+	Index        uint64         `json:"index"`
+	More         bool           `json:"more,omitempty" doc:"The next event belongs to the same index."`
+	Reset        bool           `json:"reset,omitempty"`
+	Part         int            `json:"part,omitempty"`
+	Services     []WatchService `json:"services,omitempty"`
+	Namespace    string         `json:"namespace,omitempty"`
+	Group        string         `json:"group,omitempty"`
+	Service      string         `json:"service,omitempty"`
+	Reason       string         `json:"reason,omitempty"`
+	Deleted      bool           `json:"deleted,omitempty"`
+	BorrowedFrom string         `json:"borrowedFrom,omitempty" doc:"Consumers get the instances of this source, which a watch does not carry."`
+	Added        []Host         `json:"added,omitempty"`
+	Removed      []Host         `json:"removed,omitempty"`
+	Modified     []Host         `json:"modified,omitempty"`
 }
 
 // WatchService is a service in a full state.
 type WatchService struct {
 	ServiceKey
-	Hosts []Host `json:"hosts"`
+	BorrowedFrom string `json:"borrowedFrom,omitempty"`
+	Hosts        []Host `json:"hosts"`
 }
 
 // Host is an instance as a Nacos list spells it; such a list has further fields.

@@ -54,8 +54,9 @@ type Instance struct {
 	Registered   *Values   `json:"registered,omitempty" doc:"The values without the override and standing drains; present with either. They include the edit of an ephemeral instance. A persistent instance has them with an edit too, which they leave out."`
 	Revision     uint64    `json:"revision" doc:"For If-Match."`
 
-	Application string          `json:"application,omitempty" doc:"As /applications names it."`
-	HeldBy      []StandingDrain `json:"heldBy,omitempty" doc:"The standing drains that keep it out of traffic."`
+	Application  string          `json:"application,omitempty" doc:"As /applications names it."`
+	HeldBy       []StandingDrain `json:"heldBy,omitempty" doc:"The standing drains that keep it out of traffic."`
+	BorrowedFrom string          `json:"borrowedFrom,omitempty" doc:"The source of a borrowed instance, which has only what consumers get."`
 }
 
 // Lease tells how an instance beats.

@@ -33,6 +33,7 @@ type Problem struct {
 	Config       *ProblemConfig `json:"config,omitempty" doc:"A configuration of the service's application that changed just before it failed, if the caller may read it."`
 
 	StandingDrain string `json:"standingDrain,omitempty" doc:"The names and reasons of the standing drains without which the service would not be down."`
+	BorrowedFrom  string `json:"borrowedFrom,omitempty" doc:"The source whose instances the consumers get now."`
 
 	Consumers        int              `json:"consumers" doc:"The clients that are affected."`
 	Applications     []ApplicationRef `json:"applications" doc:"Their applications, those with the most clients first; at most 20."`

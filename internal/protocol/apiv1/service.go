@@ -16,6 +16,8 @@ type Namespace struct {
 	Services int  `json:"services"`
 	Configs  int  `json:"configs"`
 	Counts
+
+	Fallbacks []Fallback `json:"fallbacks,omitempty" doc:"That of the namespace, then those of its groups."`
 }
 
 // Counts are numbers of instances. Healthy and Unhealthy add up to Instances.
@@ -52,7 +54,8 @@ type Service struct {
 	Writable  bool             `json:"writable" doc:"The caller may change it and its instances."`
 	Detail    *ServiceDetail   `json:"detail,omitempty" doc:"Only in a list with detail=true."`
 
-	MinInstances *int `json:"minInstances,omitempty" doc:"Absent if it is not set; see /service/minimum."`
+	MinInstances *int      `json:"minInstances,omitempty" doc:"Absent if it is not set; see /service/minimum."`
+	Borrowed     *Borrowed `json:"borrowed,omitempty" doc:"Present while its consumers get the instances of a fallback. The counts are those of its own."`
 }
 
 // ServiceMinimum is how many instances a service needs.

@@ -12,7 +12,7 @@ type WaitQuery struct {
 type Rollout struct {
 	ServiceKey
 	Done         bool         `json:"done" doc:"Every consumer that counts holds a list with the change, or without the named instances, and none can be missing."`
-	Failure      string       `json:"failure,omitempty" doc:"Why waiting longer is of no use. Only for a wait that names instances or a standing drain."`
+	Failure      string       `json:"failure,omitempty" doc:"Why waiting longer is of no use. Only for a wait that names instances, a standing drain or a fallback."`
 	Revision     uint64       `json:"revision" doc:"The revision that was awaited; pass it to go on waiting. 0 if the service does not exist."`
 	Total        int          `json:"total" doc:"Without those that were left out."`
 	Current      int          `json:"current"`

@@ -13,7 +13,7 @@ import (
 // Kind is what happened. The numbers are stored.
 type Kind uint8
 
-// The kinds. Those from MemberLost on belong to no namespace.
+// The kinds. Those from MemberLost to BackupRestored belong to no namespace.
 const (
 	ConfigChanged Kind = iota + 1
 	ConfigDeleted
@@ -24,6 +24,8 @@ const (
 	MemberLost
 	MemberBack
 	BackupRestored
+	// ServiceSwitched has no bit in Kinds, so that stored filters stay valid. It goes to those that have ServiceDown and ServiceUp.
+	ServiceSwitched
 	// KindEnd is above all kinds.
 	KindEnd
 )
@@ -33,7 +35,7 @@ var kindNames = [KindEnd]string{
 	ServiceDown: "service.down", ServiceUp: "service.up",
 	InstanceDrained: "instance.drained", InstanceUndrained: "instance.undrained",
 	MemberLost: "member.lost", MemberBack: "member.back",
-	BackupRestored: "backup.restored",
+	BackupRestored: "backup.restored", ServiceSwitched: "service.switched",
 }
 
 // String is the kind's name in settings and messages.
@@ -43,12 +45,12 @@ func (k Kind) String() string { return kindNames[k] }
 type Kinds uint32
 
 // AllKinds has every kind.
-const AllKinds Kinds = 1<<KindEnd - 2
+const AllKinds Kinds = 1<<ServiceSwitched - 2
 
 // KindsNamed is the kind of a name such as service.down, or all kinds of a family such as service. It is
 // empty for any other word.
 func KindsNamed(name string) (set Kinds) {
-	for k := ConfigChanged; k < KindEnd; k++ {
+	for k := ConfigChanged; k < ServiceSwitched; k++ {
 		if k.String() == name || strings.HasPrefix(k.String(), name+".") {
 			set |= 1 << k
 		}
@@ -61,7 +63,7 @@ func (s Kinds) Has(k Kind) bool { return s&(1<<k) != 0 }
 
 // Names lists the set.
 func (s Kinds) Names() (names []string) {
-	for k := ConfigChanged; k < KindEnd; k++ {
+	for k := ConfigChanged; k < ServiceSwitched; k++ {
 		if s.Has(k) {
 			names = append(names, k.String())
 		}
@@ -78,6 +80,9 @@ type Filter struct {
 
 // Wants reports whether an event of a kind in a namespace passes.
 func (f Filter) Wants(k Kind, namespace string) bool {
+	if k == ServiceSwitched {
+		return f.Wants(ServiceDown, namespace) && f.Kinds.Has(ServiceUp)
+	}
 	return f.Kinds.Has(k) && (k >= MemberLost || len(f.Namespaces) == 0 || slices.Contains(f.Namespaces, namespace))
 }
 
@@ -118,17 +123,25 @@ type Event struct {
 	Until    int64
 	// Selector has the terms of a standing drain, with commas between them. Such an event has no Instance.
 	Selector string
+	// From and To are the sources of a service that has switched; "" for its own instances. An event without a Name
+	// is about a fallback, and has all its sources, with commas between them.
+	From, To string
 	// Since is when a service that is up again went down.
 	Since int64
 	// User and Addr are who asked for the change and Reason is their text. Cause is one word of rollcall's.
 	User, Addr, Reason, Cause string
 }
 
+// Switched is the event of a service whose consumers get the instances of another source.
+func Switched(k registry.ServiceKey, from, to string) Event {
+	return Event{Kind: ServiceSwitched, Namespace: k.Namespace, Group: k.Group(), Name: k.FullName(), From: from, To: to}
+}
+
 // eventBytes is what an event takes beside its texts.
 const eventBytes = 240
 
-func (e *Event) texts() [11]*string {
-	return [...]*string{&e.Namespace, &e.Group, &e.Name, &e.Gray, &e.Instance.Cluster, &e.Instance.IP, &e.User, &e.Addr, &e.Reason, &e.Cause, &e.Selector}
+func (e *Event) texts() [13]*string {
+	return [...]*string{&e.Namespace, &e.Group, &e.Name, &e.Gray, &e.Instance.Cluster, &e.Instance.IP, &e.User, &e.Addr, &e.Reason, &e.Cause, &e.Selector, &e.From, &e.To}
 }
 
 func (e *Event) weight() int {
@@ -151,6 +164,8 @@ func (e Event) clone() *Event {
 // expect an instance.
 func (e *Event) Type() string {
 	switch {
+	case e.Kind == ServiceSwitched && e.Name == "":
+		return "fallback.changed"
 	case e.Selector == "":
 		return e.Kind.String()
 	case e.Kind == InstanceDrained:

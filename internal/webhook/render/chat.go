@@ -86,6 +86,9 @@ func sentence(e *outbox.Event) string {
 		predicate = standingPredicates[e.Kind]
 	}
 	text := fmt.Sprintf(predicate, subject(e))
+	if e.Kind == outbox.ServiceSwitched {
+		text = switchSentence(e)
+	}
 	if who := cmp.Or(e.User, e.Addr); who != "" {
 		text += " by " + plain(who, maxName)
 	}
@@ -107,6 +110,18 @@ func sentence(e *outbox.Event) string {
 	return text
 }
 
+func switchSentence(e *outbox.Event) string {
+	switch {
+	case e.Name == "" && e.To == "":
+		return "The " + subject(e) + " was removed"
+	case e.Name == "":
+		return "The " + subject(e) + " was set to " + plain(e.To, maxName)
+	case e.To == "":
+		return "Service " + subject(e) + " no longer borrows from " + plain(e.From, maxName)
+	}
+	return "Service " + subject(e) + " borrows from " + plain(e.To, maxName)
+}
+
 // Subject names what an event is about. It holds users' text as it is.
 func Subject(e *outbox.Event) string {
 	switch e.Kind {
@@ -119,6 +134,8 @@ func Subject(e *outbox.Event) string {
 	switch {
 	case e.Selector != "":
 		name = "standing drain " + e.Selector + " of " + strings.TrimRight(name, "/")
+	case e.Kind == outbox.ServiceSwitched && e.Name == "":
+		name = "fallback of " + strings.TrimRight(name, "/")
 	case e.Gray != "":
 		name += " (gray " + e.Gray + ")"
 	case e.Instance.IP != "":

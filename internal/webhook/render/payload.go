@@ -40,6 +40,8 @@ type data struct {
 	Service   string    `json:"service,omitempty"`
 	Instance  *instance `json:"instance,omitempty"`
 	Select    []string  `json:"select,omitempty"`
+	From      string    `json:"from,omitempty"`
+	To        string    `json:"to,omitempty"`
 	Member    string    `json:"member,omitempty"`
 	User      string    `json:"user,omitempty"`
 	Address   string    `json:"address,omitempty"`
@@ -68,8 +70,8 @@ func (s Source) Event(e *outbox.Event) Message {
 	switch e.Kind {
 	case outbox.ConfigChanged, outbox.ConfigDeleted:
 		d.DataID = e.Name
-	case outbox.ServiceDown, outbox.ServiceUp:
-		d.Service = e.Name
+	case outbox.ServiceDown, outbox.ServiceUp, outbox.ServiceSwitched:
+		d.Service, d.From, d.To = e.Name, e.From, e.To
 	case outbox.InstanceDrained, outbox.InstanceUndrained:
 		d.Service, d.Instance = e.Name, &instance{e.Instance.Cluster, e.Instance.IP, e.Instance.Port}
 		if e.Selector != "" {
@@ -106,6 +108,9 @@ func (s Source) message(id string, p payload) Message {
 func (s Source) link(e *outbox.Event) string {
 	if e.Selector != "" {
 		return s.page("overrides?" + url.Values{"namespace": {e.Namespace}}.Encode())
+	}
+	if e.Kind == outbox.ServiceSwitched && e.Name == "" {
+		return s.page("namespaces")
 	}
 	query := url.Values{"namespace": {e.Namespace}, "group": {e.Group}}
 	switch e.Kind {

@@ -19,6 +19,7 @@ var headings = []struct {
 }{
 	{outbox.MemberLost, "Members that do not respond"},
 	{outbox.ServiceDown, "Services without a healthy instance"},
+	{outbox.ServiceSwitched, "Switches by fallbacks"},
 	{outbox.BackupRestored, "Backups restored"},
 	{outbox.MemberBack, "Members that are back"},
 	{outbox.ServiceUp, "Services with a healthy instance again"},
@@ -63,6 +64,9 @@ func latestByKind(events []*outbox.Event) map[outbox.Kind][]*outbox.Event {
 	seen, latest := map[thing]bool{}, map[outbox.Kind][]*outbox.Event{}
 	for _, e := range slices.Backward(events) {
 		family, _, _ := strings.Cut(e.Kind.String(), ".")
+		if e.Kind == outbox.ServiceSwitched { // it must not hide the outage that caused it
+			family = "fallback"
+		}
 		if t := (thing{family, e.Namespace, e.Group, e.Name, e.Gray, e.Selector, e.Instance}); !seen[t] || e.Kind == outbox.BackupRestored {
 			seen[t], latest[e.Kind] = true, append(latest[e.Kind], e)
 		}

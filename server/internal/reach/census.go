@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
@@ -132,8 +133,8 @@ func (r *Reach) addEvidence(out *response, q *question, subscribed map[string]bo
 	if r.opts.Port != nil {
 		r.opts.Port.Naming(func(opened consumers.Sign, namespace string) {
 			traits := sdk.Of(opened.Agent)
-			inNamespace := traits.OmitsNamespace || len(q.Services) > 0 && q.Services[0].Namespace == namespace
-			if traits.StartsFromDisk && inNamespace && !subscribed[opened.Connection] {
+			_, asked := slices.BinarySearchFunc(q.Services, namespace, func(k registry.ServiceKey, id string) int { return strings.Compare(k.Namespace, id) })
+			if traits.StartsFromDisk && (traits.OmitsNamespace || asked) && !subscribed[opened.Connection] {
 				out.Idle++
 			}
 			switch {

@@ -53,7 +53,7 @@ func (r *Reach) AnswerClients(text []byte) ([]byte, error) {
 }
 
 func (r *Reach) facts(view *topology.View, clients *topology.Report) problems.Facts {
-	f := problems.Facts{Now: r.opts.Now(), View: view, Timeline: r.opts.Timeline, Failures: r.opts.State.Failures(), Clients: clients}
+	f := problems.Facts{Now: r.opts.Now(), View: view, Timeline: r.opts.Timeline, Failures: r.opts.State.Failures(), Clients: clients, Fallbacks: r.fallbacks()}
 	f.StandingDrains = r.opts.Standing.StandingDrains()
 	r.opts.State.ReadOutbox(func(o *outbox.Outbox) { f.Outages, f.Gaps = o.Outages(), o.Gaps() })
 	return f

@@ -21,8 +21,12 @@ type parts struct {
 	results []*waits.Result
 }
 
-// newParts fixes the revision that a request waits for. The node must have caught up.
+// newParts fixes the services and the revision that a request waits for. The node must have caught up.
 func (r *Reach) newParts(request waits.Request) (p parts) {
+	if !request.Switched {
+		// Not only the present borrowers: draining the last instance has ended the borrowing.
+		request.Named, request.Services = request.Services, r.fallbacks().WithBorrowers(request.Services)
+	}
 	var newest uint64
 	for _, key := range request.Services {
 		newest = max(newest, consumers.ListOf(r.opts.State.Service(key)).Revision)

@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/problems"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
@@ -65,12 +66,13 @@ type Changes interface {
 
 // Options configure a Reach.
 type Options struct {
-	Node     Node
-	State    State
-	Timeline problems.Timeline
-	Changes  Changes
-	Standing standing.Source
-	Memory   *consumers.Memory
+	Node      Node
+	State     State
+	Timeline  problems.Timeline
+	Changes   Changes
+	Standing  standing.Source
+	Fallbacks fallback.Reader
+	Memory    *consumers.Memory
 	// Now is the wall clock, and Leads reports whether this node is the leader.
 	Now   func() time.Time
 	Leads func() bool
@@ -98,6 +100,13 @@ type Reach struct {
 
 // New makes a Reach for a node that is about to start.
 func New(o Options) *Reach { return &Reach{opts: o, absences: newAbsences(o)} }
+
+func (r *Reach) fallbacks() fallback.Rules {
+	if r.opts.Fallbacks == nil {
+		return fallback.Rules{}
+	}
+	return r.opts.Fallbacks.Fallbacks()
+}
 
 // Run watches the members and frees memory until ctx ends, and returns its error.
 func (r *Reach) Run(ctx context.Context) error {

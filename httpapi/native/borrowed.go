@@ -1,0 +1,96 @@
+package native
+
+import (
+	"fmt"
+	"iter"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/native/view"
+	"github.com/rollcall-io/rollcall/internal/observe/topology"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// lent is an instance in a borrowed list, with the total traffic of that list.
+type lent struct {
+	*registry.Instance
+	list  *registry.Service
+	total float64
+}
+
+// listBorrowed shows no more than a consumer gets, because the caller need not have a permission for the source.
+func (h instances) listBorrowed(c *rest.Call, q *instanceQuery) (apiv1.Page[apiv1.Instance], error) {
+	if q.Client != "" {
+		return apiv1.Page[apiv1.Instance]{}, registry.Invalid("client", q.Client, "cannot be given together with borrowed: ask the source")
+	}
+	key := func(b []byte, l lent) []byte { return appendInstanceKey(b, l.In(l.list.Key)) }
+	return rest.Paginate(q.Paging, h.borrowedIn(c, &q.InstanceFilter), key, func(l lent) apiv1.Instance {
+		return apiv1.Instance{
+			InstanceKey: view.InstanceKey(l.In(l.list.Key)), Values: apiv1.Values{Weight: l.Weight, Enabled: true, Metadata: view.Metadata(l.Metadata)},
+			Healthy: l.Healthy, Share: share(l.Instance, l.total), Ephemeral: l.Ephemeral, Owner: view.Owner(l.Instance), BorrowedFrom: fallback.From(l.list),
+		}
+	})
+}
+
+func (a *API) borrowedIn(c *rest.Call, f *InstanceFilter) iter.Seq[lent] {
+	return func(yield func(lent) bool) {
+		for _, s := range a.servicesIn(c, f.Scope) {
+			list := s.Served()
+			if list == s {
+				continue
+			}
+			total, _ := totalTraffic(list.Instances())
+			for _, in := range list.Instances() {
+				if in.Enabled && f.matches(in) && !yield(lent{in, list, total}) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// unlessBorrowed is the error for a change of a borrowed instance under the borrower's name, which would succeed and do nothing.
+func (a *API) unlessBorrowed(key registry.InstanceKey) error {
+	s := a.State.Service(key.Service)
+	source, borrows := s.Source()
+	if !borrows || s.Instance(key.Address()) != nil {
+		return nil
+	}
+	if in := s.Served().Instance(key.Address()); in == nil || !in.Enabled {
+		return nil
+	}
+	return rest.Errorf(apiv1.CodeConflict, "%s is borrowed from namespace %s, group %s: change it there", hostPort(key.Address()), source.Namespace, source.Group())
+}
+
+// borrowedMatches names the borrowed instances that a standing drain matches but does not hold, or is "". A drain of
+// everything is how a namespace fails over on purpose, so there only an address counts that is also an own instance's.
+func (h standingDrains) borrowedMatches(c *rest.Call, s *standing.Selector, f *forecast) string {
+	const maxNamed = 5
+	var named []string
+	total, everything := 0, s.Terms[0] == standing.All
+	for _, svc := range h.allCovered(s) {
+		source, list := f.served(svc.Key)
+		if source == "" || list == nil || s.Covers(list.Key) {
+			continue
+		}
+		for _, in := range list.Instances() {
+			if !in.Enabled || !s.Matches(in) || everything && svc.Instance(in.Address) == nil {
+				continue
+			}
+			total++
+			if len(named) < maxNamed && c.MayRead(svc.Key) {
+				named = append(named, fmt.Sprintf("%s of %s from %s", hostPort(in.Address), topology.Label(svc.Key), source))
+			}
+		}
+	}
+	if total == 0 {
+		return ""
+	}
+	if total > len(named) {
+		named = append(named, fmt.Sprintf("%d not shown", total-len(named)))
+	}
+	return "borrowed instances match and go on serving: " + strings.Join(named, ", ") + apiv1.BorrowedEscapes
+}

@@ -1,0 +1,149 @@
+package native
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/timeline"
+)
+
+// fallbacks are for administrators, since a rule discloses addresses and can send test traffic to production.
+// The list of namespaces has the rules.
+type fallbacks struct{ *API }
+
+func (h fallbacks) endpoints() []rest.Endpoint {
+	read, write := request.AdminReads, request.AdminWrite
+	return rest.Tagged("namespaces",
+		rest.JSON(rest.Put("/fallback", "putFallback", "Name where a namespace or group borrows the services that it lacks", write), h.put),
+		rest.JSON(rest.Delete("/fallback", "deleteFallback", "Remove a fallback", write), h.delete),
+		rest.JSON(rest.Get("/fallback/plan", "planFallback", "Say what setting or removing a fallback would do", read), h.plan),
+		rest.JSON(rest.Get("/fallback/wait", "waitForFallback", "Wait until all consumers have the lists that follow from a fallback, or from its removal", read), h.wait),
+	)
+}
+
+func (a *API) fallbacks() fallback.Rules {
+	if a.Fallbacks == nil {
+		return fallback.Rules{}
+	}
+	return a.Fallbacks.Fallbacks()
+}
+
+type putFallback struct {
+	apiv1.FallbackQuery
+	Body apiv1.FallbackSpec
+}
+
+type fallbackWaitQuery struct {
+	apiv1.SourcesQuery
+	apiv1.WaitQuery
+}
+
+// ruleFrom parses the rule of a request.
+func (h fallbacks) ruleFrom(c *rest.Call, q apiv1.FallbackQuery, sources []string) (*fallback.Rule, error) {
+	if err := onceEach(c, "namespace", "group"); err != nil {
+		return nil, err
+	}
+	if state, has := h.State.(leveled); !has || h.Fallbacks == nil || state.FeatureLevel() < command.LevelFallbacks {
+		return nil, needsLevel("fallbacks", command.LevelFallbacks)
+	}
+	return fallback.Parse(fallback.Scope(q), sources)
+}
+
+// sourcesOf also has an empty parameter, which the decoder drops. It must not read as a removal.
+func sourcesOf(c *rest.Call) []string { return c.Request.Gin.Request.URL.Query()["source"] }
+
+func (h fallbacks) put(c *rest.Call, in *putFallback) (apiv1.Result, error) {
+	if len(in.Body.Sources) == 0 {
+		return apiv1.Result{}, registry.Invalid("sources", "", "must name at least one; DELETE removes the fallback")
+	}
+	return h.commit(c, in.FallbackQuery, in.Body.Sources)
+}
+
+func (h fallbacks) delete(c *rest.Call, in *apiv1.FallbackQuery) (apiv1.Result, error) {
+	return h.commit(c, *in, nil)
+}
+
+func (h fallbacks) commit(c *rest.Call, q apiv1.FallbackQuery, sources []string) (apiv1.Result, error) {
+	rule, err := h.ruleFrom(c, q, sources)
+	if err != nil {
+		return apiv1.Result{}, err
+	}
+	return c.Commit(*rule)
+}
+
+// plan fails where the change would be refused.
+func (h fallbacks) plan(c *rest.Call, q *apiv1.SourcesQuery) (out apiv1.FallbackPlan, err error) {
+	rule, err := h.ruleFrom(c, q.FallbackQuery, sourcesOf(c))
+	if err != nil {
+		return out, err
+	}
+	f := h.forecast()
+	out.Present, out.Sources = f.rules.Get(rule.Scope).Names(), rule.Names()
+	if f.rules, err = f.rules.With(rule); err != nil {
+		return out, err
+	}
+	for i, lender := range rule.Lenders() {
+		if !slices.ContainsFunc(h.State.Services(lender.Namespace), func(s *registry.Service) bool { return lender.Covers(s.Key) && !s.OnlyBorrows() }) {
+			out.Unknown = append(out.Unknown, out.Sources[i])
+		}
+	}
+	keys := f.rules.Candidates(rule.Scope, h.State)
+	audience, err := h.audienceOf(c, keys)
+	out.ListSwitches, out.Incomplete = f.switches(c, keys, audience), audience.incomplete
+	return out, err
+}
+
+func (h fallbacks) wait(c *rest.Call, q *fallbackWaitQuery) (out apiv1.Rollout, err error) {
+	rule, err := h.ruleFrom(c, q.FallbackQuery, sourcesOf(c))
+	if err != nil {
+		return out, err
+	}
+	r, err := h.waitRequest(c, q.WaitQuery)
+	if err != nil {
+		return out, err
+	}
+	holds, err := h.inForce(c, rule)
+	out = apiv1.Rollout{Done: true, Behind: []apiv1.Subscriber{}}
+	r.Services, r.Switched = h.switched(rule.Scope), true
+	if holds && len(r.Services) > 0 {
+		result, failed := h.await(c, r)
+		if failed != nil {
+			return out, failed
+		}
+		out = waitReport{api: h.API, call: c, request: &r, selected: true, Result: &result}.rollout(q.Limit)
+		holds, err = h.inForce(c, rule)
+	}
+	out.ServiceKey = apiv1.ServiceKey{Namespace: rule.Namespace, Group: rule.Group}
+	if !holds {
+		out.Done, out.Failure = false, fmt.Sprintf("the fallback of %s has the sources %q, not %q", rule, h.fallbacks().Get(rule.Scope).Names(), rule.Names())
+	}
+	return out, err
+}
+
+// inForce reads linearizably.
+func (h fallbacks) inForce(c *rest.Call, rule *fallback.Rule) (bool, error) {
+	if err := c.Request.CatchUp(c); err != nil {
+		return false, request.LateRead(err, noMajority)
+	}
+	return h.fallbacks().Has(rule), nil
+}
+
+// switched lists the services of a scope that borrow, or have lately stopped doing so. Those may have been cleaned up since.
+func (h fallbacks) switched(scope fallback.Scope) []registry.ServiceKey {
+	const lately = 10 * time.Minute
+	keys := fallback.Rules{}.Candidates(scope, h.State)
+	for _, e := range h.Inspector.Events(timeline.Query{Namespace: scope.Namespace, Kind: timeline.ServiceEdited, Since: h.Now().Add(-lately).UnixMilli()}) {
+		if e.IsSwitch() && scope.Covers(e.Service) {
+			keys = append(keys, e.Service)
+		}
+	}
+	slices.SortFunc(keys, registry.ServiceKey.Compare)
+	return slices.Compact(keys)
+}

@@ -1,0 +1,61 @@
+package apiv1
+
+// FallbackSpec is the body that sets a fallback.
+type FallbackSpec struct {
+	Sources []string `json:"sources" minItems:"1" maxItems:"64" doc:"Up to 8, in the order of preference. Each is NAMESPACE or, in the fallback of a group, NAMESPACE/GROUP."`
+}
+
+// Fallback names where the services of a namespace, or of one group, borrow instances while none of their own serves.
+type Fallback struct {
+	Group string `json:"group,omitempty" doc:"Absent for the fallback of all groups that have none of their own."`
+	FallbackSpec
+	Borrowing int `json:"borrowing" doc:"The services that borrow by it now, and that the caller may read."`
+}
+
+// Borrowed says where the list of a service comes from.
+type Borrowed struct {
+	From    string     `json:"from" doc:"The source, as the fallback names it."`
+	Source  ServiceKey `json:"source" doc:"The service there."`
+	Serving int        `json:"serving" doc:"Its serving instances."`
+}
+
+// ListSwitch is a service whose consumers would get their list from elsewhere after a change.
+type ListSwitch struct {
+	ServiceKey
+	From      string `json:"from,omitempty" doc:"Its source now; absent if it borrows nothing."`
+	To        string `json:"to,omitempty" doc:"Its source afterwards; absent if it borrows nothing then."`
+	Serving   int    `json:"serving" doc:"The serving instances that its consumers get afterwards."`
+	Consumers int    `json:"consumers"`
+}
+
+// ListSwitches is what fallbacks make of a change. The totals include services that the caller may not read.
+type ListSwitches struct {
+	Switches         []ListSwitch `json:"switches,omitempty" doc:"Up to 1,000, those with the most consumers first."`
+	SwitchesTotal    int          `json:"switchesTotal,omitempty"`
+	KeepOldList      []Subscriber `json:"keepOldList,omitempty" doc:"Up to 20 consumers that a switch leaves with an empty list, which their SDK (Go, Python or Node.js) ignores."`
+	KeepOldListTotal int          `json:"keepOldListTotal,omitempty"`
+}
+
+// FallbackPlan is what setting or removing a fallback would do.
+type FallbackPlan struct {
+	Present []string `json:"present" doc:"The sources now."`
+	Sources []string `json:"sources" doc:"The sources afterwards."`
+	Unknown []string `json:"unknown,omitempty" doc:"The sources that have no service of their own, and may be mistyped."`
+	ListSwitches
+	Incomplete []string `json:"incomplete,omitempty" doc:"Why there may be more consumers."`
+}
+
+// BorrowedEscapes ends the failure of a wait whose standing drain is in force, but matches borrowed instances.
+const BorrowedEscapes = "; a standing drain holds only a namespace's own instances, so drain these at their source"
+
+// FallbackQuery selects the fallback of a namespace, or of one group in it.
+type FallbackQuery struct {
+	Namespace string `query:"namespace" required:"true" example:"dev-feature"`
+	Group     string `query:"group" doc:"By default all that have no fallback of their own."`
+}
+
+// SourcesQuery is a fallback as a plan or a wait names it.
+type SourcesQuery struct {
+	FallbackQuery
+	Sources []string `query:"source,explode" maxItems:"64" example:"dev" doc:"Repeat it, in the order of preference. Without any, the request is about the fallback's removal."`
+}

@@ -1,0 +1,171 @@
+package fallback
+
+import (
+	"fmt"
+	"iter"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+const (
+	// MaxBorrowers bounds the rules that name one namespace as a source, since each change there updates all its borrowers.
+	MaxBorrowers = 64
+	// MaxRules bounds the rules of a cluster.
+	MaxRules = 1024
+)
+
+// Rules are all fallbacks of a cluster. They are immutable, and the zero value has none.
+type Rules struct {
+	all     []*Rule // sorted by scope
+	byScope map[Scope]*Rule
+	// byLender has, for a namespace, the sources in it, in the order of their rules.
+	byLender map[string][]edge
+}
+
+type edge struct {
+	rule   *Rule
+	lender Scope
+}
+
+// Reader reads the rules of a node's state, without blocking.
+type Reader interface{ Fallbacks() Rules }
+
+// Finder has the services that rules choose from. One that does not exist is nil.
+type Finder interface {
+	Service(registry.ServiceKey) *registry.Service
+}
+
+// Lister has the services of a namespace, sorted by key.
+type Lister interface {
+	Services(namespace string) []*registry.Service
+}
+
+// NewRules takes over rules with distinct scopes.
+func NewRules(all []*Rule) Rules {
+	if len(all) == 0 {
+		return Rules{}
+	}
+	slices.SortFunc(all, func(a, b *Rule) int { return a.Compare(b.Scope) })
+	rs := Rules{all, make(map[Scope]*Rule, len(all)), map[string][]edge{}}
+	for _, r := range all {
+		rs.byScope[r.Scope] = r
+		for _, lender := range r.Lenders() {
+			rs.byLender[lender.Namespace] = append(rs.byLender[lender.Namespace], edge{r, lender})
+		}
+	}
+	return rs
+}
+
+// All is sorted by scope. Do not modify it.
+func (rs Rules) All() []*Rule { return rs.all }
+
+// Get is the rule of exactly that scope, or nil.
+func (rs Rules) Get(s Scope) *Rule { return rs.byScope[s] }
+
+// Has reports whether a rule is in force as it is; one without sources is, if its scope has none.
+func (rs Rules) Has(r *Rule) bool { return slices.Equal(rs.Get(r.Scope).Names(), r.Names()) }
+
+// With replaces the rule of a scope, or removes it. Beyond a limit, the error is an ErrInvalid.
+func (rs Rules) With(r *Rule) (Rules, error) {
+	all := slices.DeleteFunc(slices.Clone(rs.all), func(o *Rule) bool { return o.Scope == r.Scope })
+	if len(r.Sources) > 0 {
+		all = append(all, r)
+	}
+	if len(all) > MaxRules {
+		return rs, registry.Invalid("namespace", r.String(), fmt.Sprintf("the cluster has %d fallbacks, which is the limit: remove those that are unused", MaxRules))
+	}
+	next := NewRules(all)
+	for _, source := range r.Sources {
+		borrowers := slices.CompactFunc(slices.Clone(next.byLender[source.Namespace]), func(a, b edge) bool { return a.rule == b.rule })
+		if len(borrowers) > MaxBorrowers {
+			return rs, registry.Invalid("source", source.Namespace, fmt.Sprintf("has %d borrowers, which is the limit: remove the fallbacks that are unused", MaxBorrowers))
+		}
+	}
+	return next, nil
+}
+
+// For is the rule that applies to a service, or nil. That of its group replaces that of its namespace.
+func (rs Rules) For(k registry.ServiceKey) *Rule {
+	if len(rs.all) == 0 {
+		return nil
+	}
+	group := k.Group()
+	if r := rs.byScope[Scope{k.Namespace, group}]; r != nil || reserved(group) {
+		return r
+	}
+	return rs.byScope[Scope{Namespace: k.Namespace}]
+}
+
+// Sources yields the services that k may borrow from, in the order of preference.
+func (rs Rules) Sources(k registry.ServiceKey) iter.Seq[registry.ServiceKey] {
+	return func(yield func(registry.ServiceKey) bool) {
+		r := rs.For(k)
+		for i := 0; r != nil && i < len(r.Sources) && yield(r.Sources[i].namesake(k)); {
+			i++
+		}
+	}
+}
+
+// Borrowers yields the services that may borrow from k, whether they do so now or not.
+func (rs Rules) Borrowers(k registry.ServiceKey) iter.Seq[registry.ServiceKey] {
+	return func(yield func(registry.ServiceKey) bool) {
+		for _, e := range rs.byLender[k.Namespace] {
+			if !e.lender.Covers(k) {
+				continue
+			}
+			if borrower := e.rule.namesake(k); rs.For(borrower) == e.rule && !yield(borrower) {
+				return
+			}
+		}
+	}
+}
+
+// WithBorrowers is some services and all that may borrow from them, sorted and distinct.
+func (rs Rules) WithBorrowers(keys []registry.ServiceKey) []registry.ServiceKey {
+	all := slices.Clone(keys)
+	for _, k := range keys {
+		all = slices.AppendSeq(all, rs.Borrowers(k))
+	}
+	return distinct(all)
+}
+
+// Choose is the service that k borrows from, or the zero key if it serves itself or nobody does. Only a source's own
+// instances count, so rules form no chains or loops.
+func (rs Rules) Choose(k registry.ServiceKey, c Finder) registry.ServiceKey {
+	if r := rs.For(k); r != nil && !outbox.Serves(c.Service(k)) {
+		for _, scope := range r.Sources {
+			if source := c.Service(scope.namesake(k)); outbox.Serves(source) {
+				return source.Key
+			}
+		}
+	}
+	return registry.ServiceKey{}
+}
+
+// Candidates are the services in a scope that borrow now, or have a namesake in a source under these rules. They are sorted.
+func (rs Rules) Candidates(s Scope, c Lister) (keys []registry.ServiceKey) {
+	for _, svc := range c.Services(s.Namespace) {
+		if _, borrows := svc.Source(); borrows && s.Covers(svc.Key) {
+			keys = append(keys, svc.Key)
+		}
+	}
+	r := rs.For(registry.ServiceKey{Namespace: s.Namespace, Grouped: s.Group})
+	if r == nil {
+		return keys
+	}
+	for _, lender := range r.Lenders() {
+		for _, svc := range c.Services(lender.Namespace) {
+			if k := r.namesake(svc.Key); lender.Covers(svc.Key) && s.Covers(k) {
+				keys = append(keys, k)
+			}
+		}
+	}
+	return distinct(keys)
+}
+
+func distinct(keys []registry.ServiceKey) []registry.ServiceKey {
+	slices.SortFunc(keys, registry.ServiceKey.Compare)
+	return slices.Compact(keys)
+}

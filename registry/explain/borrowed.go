@@ -1,0 +1,51 @@
+package explain
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// borrowed answers for a service whose consumers get the instances of a source. own is the answer as if it borrowed nothing.
+func borrowed(own Answer, v View, q Question, source registry.ServiceKey) Answer {
+	fact := Fact{Check: "fallback", OK: true, Detail: fmt.Sprintf("no own instance serves, so the list is borrowed from %s", source)}
+	note := fmt.Sprintf(" The list is borrowed from %s.", source)
+	lent := atSource(v, q, source)
+	switch {
+	case q.IP == "", lent.Returned, own.Instance == nil && lent.Instance != nil:
+		// The instance and its override belong to the source's key.
+		lent.Instance, lent.Override, lent.NearMisses = nil, nil, nil
+		lent.Facts, lent.Summary = slices.Concat(own.Facts[:2], []Fact{fact}, lent.Facts[2:]), lent.Summary+note
+		if q.IP == "" {
+			lent.Events = own.Events
+		}
+		return lent
+	case own.Returned:
+		own.Returned, own.Verdict, own.Summary = false, FailedOver, fmt.Sprintf("%s is not returned: it is unhealthy or has no weight.", q.subject())
+		own.Facts, fact.OK = slices.DeleteFunc(own.Facts, func(f Fact) bool { return f.Check == "threshold" }), false
+	}
+	own.Facts, own.Summary = append(own.Facts, fact), own.Summary+note
+	return own
+}
+
+// atSource answers from the borrowed list. A caller who may not read the source learns only what a consumer gets.
+func atSource(v View, q Question, source registry.ServiceKey) Answer {
+	if v.Source != nil && q.IP != "" && q.mayRead(source) {
+		q.Service = source
+		return explainOwn(*v.Source, q)
+	}
+	n := &inquiry{q: q, view: View{Service: v.Service.Served()}, Answer: Answer{Facts: make([]Fact, 2)}}
+	list := q.list(n.view.Service)
+	i := slices.IndexFunc(list.Hosts, func(h registry.Selected) bool { return q.names(h.Address) })
+	switch {
+	case q.IP == "":
+		n.service(list)
+	case i >= 0:
+		bare := &registry.Instance{Spec: list.Hosts[i].Spec}
+		list.Hosts[i].Instance = bare
+		n.instance(bare, list)
+		n.Facts = slices.DeleteFunc(n.Facts, func(f Fact) bool { return f.Check == "instance" })
+	}
+	return n.Answer
+}

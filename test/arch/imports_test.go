@@ -200,7 +200,7 @@ var allowed = map[string][]string{
 
 	cliTree + "admin":    commandsMay("registry", "internal/security/signin/outside", "internal/text/input", cliTree+"contexts"),
 	cliTree + "webhooks": commandsMay(),
-	cliTree + "catalog":  commandsMay("internal/traffic/...", "internal/observe/waits", "registry", "internal/config/secrets"),
+	cliTree + "catalog":  commandsMay("internal/traffic/...", "internal/observe/waits", "registry", "internal/config/secrets", "internal/text/input"),
 	cliTree + "configs":  commandsMay("registry", "internal/system/atomicfile", "internal/config", "internal/config/configplan", "internal/config/configsyntax", "internal/config/configzip", "internal/text/input", cliTree+"nacosdump", "internal/config/secrets", cliTree+"backups"),
 	cliTree + "diagnose": commandsMay("internal/codec/lineage", "internal/system/sockets", "internal/security/permcheck", "registry"),
 	cliTree + "manifest": commandsMay("internal/traffic/...", "registry", "internal/security/permcheck", "internal/text/input", "internal/text/input/yamldoc"),

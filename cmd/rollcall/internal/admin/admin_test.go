@@ -7,6 +7,9 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/catalog"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/contexts"
@@ -18,7 +21,7 @@ import (
 
 func TestSettings(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		s, c := clitest.Live(t, Commands, nil)
+		s, c := clitest.Live(t, func() []*cobra.Command { return append(Commands(), catalog.Commands()...) }, nil)
 		s.Run("namespaces set prod --name Production", `namespaces set prod --description "Customer traffic" -o json`)
 		s.Show("namespaces")
 		s.Run("namespaces delete prod", "namespaces create test", "namespaces delete test -o json")

@@ -1,12 +1,10 @@
-// Package admin holds the commands for namespaces, switches, accounts, the audit log, and
+// Package admin holds the commands for quotas, switches, accounts, the audit log, and
 // the user's own logins and contexts.
 package admin
 
 import (
-	"cmp"
 	"context"
 	"net/http"
-	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -20,7 +18,7 @@ func Commands() []*cobra.Command {
 	accounts := newAccounts()
 	accounts.AddCommand(newRoleExplanation())
 	return []*cobra.Command{
-		newNamespaces(), newQuotas(), newSwitches(), accounts, newTokens(), newAudit(),
+		newQuotas(), newSwitches(), accounts, newTokens(), newAudit(),
 		newLogin(), newLogout(), newWhoami(), newContexts(),
 	}
 }
@@ -28,63 +26,6 @@ func Commands() []*cobra.Command {
 // write is a change of the resource that the names and values in selector select.
 func write(method, resource string, body any, selector ...string) api.Request {
 	return api.Request{Method: method, Path: api.Path(resource), Query: api.Query(selector...), Body: body}
-}
-
-func newNamespaces() *cobra.Command {
-	cmd := &cobra.Command{
-		Use:     "namespaces",
-		GroupID: cli.GroupChange,
-		Short:   "List, create and delete namespaces",
-		Example: "  rollcall namespaces\n  rollcall namespaces set prod --name Production",
-	}
-	cmd.AddCommand(newNamespaceSet(), cli.Remote(cli.AddReason(&cobra.Command{
-		Use:               "delete ID",
-		Short:             "Delete a namespace that has no services and no configurations",
-		Example:           "  rollcall namespaces delete staging",
-		ValidArgsFunction: cli.Positional(cli.CompleteNamespaces()),
-	}), func(ctx context.Context, s *cli.Session, args []string) error {
-		if err := s.NoteNamespaceNames(ctx, args[0]); err != nil {
-			return err
-		}
-		return s.Change(ctx, write(http.MethodDelete, "namespace", nil, "namespace", args[0]),
-			"Deleted namespace %s", args[0])
-	}))
-	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
-		return cli.Listing[apiv1.Namespace]{
-			Header: []any{"ID", "NAME", "SERVICES", "INSTANCES", "UNHEALTHY", "CONFIGS", "DESCRIPTION"},
-			Row: func(n apiv1.Namespace) []any {
-				return []any{n.ID, n.Name, n.Services, n.Instances, n.Unhealthy, n.Configs, n.Description}
-			},
-			Empty: "You may read no namespace.",
-		}.Fetch(ctx, s, "namespaces", nil)
-	})
-}
-
-func newNamespaceSet() *cobra.Command {
-	cmd := cli.AddReason(&cobra.Command{
-		Use:               "set ID",
-		Aliases:           []string{"create"},
-		Short:             "Create a namespace or change its name and description",
-		Example:           `  rollcall namespaces set prod --name Production --description "Customer traffic"`,
-		ValidArgsFunction: cli.Positional(cli.CompleteNamespaces()),
-	})
-	var spec apiv1.NamespaceSpec
-	cmd.Flags().StringVar(&spec.Name, "name", "", "display `name`; default: the id")
-	cmd.Flags().StringVar(&spec.Description, "description", "", "free `text`")
-	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
-		all, err := api.List[apiv1.Namespace](ctx, s.API, api.Path("namespaces"), nil)
-		if err != nil {
-			return err
-		}
-		if i := slices.IndexFunc(all, func(n apiv1.Namespace) bool { return n.ID == args[0] }); i >= 0 {
-			spec.Name = cmp.Or(spec.Name, all[i].Name)
-			if !cmd.Flags().Changed("description") {
-				spec.Description = all[i].Description
-			}
-		}
-		return s.Change(ctx, write(http.MethodPut, "namespace", spec, "namespace", args[0]),
-			"Set namespace %s", args[0])
-	})
 }
 
 func newSwitches() *cobra.Command {

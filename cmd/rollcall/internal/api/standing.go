@@ -26,14 +26,18 @@ func (c *Client) StandingDrains(ctx context.Context, scope apiv1.ServiceKey) ([]
 	return all, err
 }
 
-// DoStanding is Do for a route about one standing drain. Only a node without those routes responds with 404.
+// DoStanding is Do for a route about one standing drain.
 func (c *Client) DoStanding(ctx context.Context, r Request, response any) error {
-	err := c.Do(ctx, r, response)
+	return c.explainOlder(c.Do(ctx, r, response), "standing drains")
+}
+
+// explainOlder is for the routes of rules that 1.1.0 lacks. Only a node without those routes responds with 404.
+func (c *Client) explainOlder(err error, rules string) error {
 	if refusal, is := errors.AsType[*Error](err); is && strings.Contains(refusal.Message, "need feature level") { // no outage, whatever its status says
 		return errors.New(refusal.Message)
 	}
 	if IsNotFound(err) {
-		return fmt.Errorf("%s runs 1.1.0 or earlier, which has no standing drains: upgrade all members", c.Host())
+		return fmt.Errorf("%s runs 1.1.0 or earlier, which has no %s: upgrade all members", c.Host(), rules)
 	}
 	return err
 }

@@ -52,7 +52,7 @@ func (d addressDrain) run(ctx context.Context, undoing bool) error {
 		maps.Copy(plan, api.Query("enabled", ownValue, "host", "true"))
 	}
 	if d.edit.dryRun && len(instances) == 0 {
-		return d.nothingThere()
+		return d.nothingThere(ctx)
 	} else if d.edit.dryRun {
 		return printPlan(ctx, d.Session, plan)
 	}
@@ -61,7 +61,7 @@ func (d addressDrain) run(ctx context.Context, undoing bool) error {
 		return err
 	}
 	if len(results) == 0 {
-		return d.nothingThere()
+		return d.nothingThere(ctx)
 	}
 	err = d.report(results)
 	if !undoing && slices.ContainsFunc(results, func(r drainResult) bool { return r.err == nil }) {
@@ -77,10 +77,16 @@ func (d addressDrain) run(ctx context.Context, undoing bool) error {
 	if undoing {
 		return await(ctx, d.Session, undrain{host: true}, keys...)
 	}
+	if err := unlessBorrowed(ctx, d.Session, d.scope); err != nil {
+		d.Note("Warning: the address may still get calls from this namespace: %v", err)
+	}
 	return await(ctx, d.Session, removal{}, keys...)
 }
 
-func (d addressDrain) nothingThere() error {
+func (d addressDrain) nothingThere(ctx context.Context) error {
+	if err := unlessBorrowed(ctx, d.Session, d.scope); err != nil {
+		return err
+	}
 	where := ""
 	if strings.Contains(d.scope.IP, "/") {
 		where = "; --inside drains a network"
@@ -140,9 +146,7 @@ func (d addressDrain) confirm(ctx context.Context, instances []apiv1.Instance) e
 	if err != nil || len(warnings) == 0 {
 		return err
 	}
-	for _, warning := range warnings {
-		d.Note("%s", warning)
-	}
+	noteLines(d.Session, append(warnings, switchLines(plan.ListSwitches, cli.MaxNamed)...))
 	return d.Confirm("Go on?")
 }
 

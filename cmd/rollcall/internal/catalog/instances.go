@@ -28,7 +28,8 @@ func newInstances() *cobra.Command {
 LAST BEAT is empty after an election, until the new leader gets a heartbeat.
 OWNER is what keeps it registered: a lease (heartbeats), a session (a gRPC connection) or nothing
 (persistent). OVERRIDE shows an operator's values beside the client's own. SHARE is the instance's
-part of the weights of all that serve.`,
+part of the weights of all that serve. BORROWED FROM marks those of a fallback; -A lists them
+only at their source.`,
 		Example: `  rollcall instances orders
   rollcall instances -A --ip 10.0.0.7
   rollcall instances --health unhealthy -m zone=eu --show-metadata`,
@@ -45,12 +46,12 @@ part of the weights of all that serve.`,
 	cli.CompleteFlag(cmd, "owner", cli.Words(apiv1.OwnerLease, apiv1.OwnerSession, apiv1.OwnerPersistent))
 	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		filter := withFlags(s, api.InstanceQuery(key), "ip", "port", "health", "owner", "client", "metadata")
-		instances, err := listInstances(ctx, s, filter)
+		instances, err := listWithBorrowed(ctx, s, key.ServiceKey, filter)
 		if err != nil {
 			return err
 		}
 		defer noteUnknownService(ctx, s, key.ServiceKey, len(instances))
-		return instanceListing(key.ServiceKey, *metadata).Print(s, instances)
+		return instanceListing(key.ServiceKey, instances, *metadata).Print(s, instances)
 	})
 }
 
@@ -59,7 +60,7 @@ func listInstances(ctx context.Context, s *cli.Session, filter url.Values) ([]ap
 	return sortByInstance(all, func(in apiv1.Instance) apiv1.InstanceKey { return in.InstanceKey }), err
 }
 
-func instanceListing(scope apiv1.ServiceKey, metadata bool) cli.Listing[apiv1.Instance] {
+func instanceListing(scope apiv1.ServiceKey, all []apiv1.Instance, metadata bool) cli.Listing[apiv1.Instance] {
 	l := cli.Listing[apiv1.Instance]{
 		Header: []any{"ADDRESS", "CLUSTER", "STATE", "WEIGHT", "SHARE", "AGE", "LAST BEAT", "LEFT", "OWNER", "APP", "VERSION",
 			"OVERRIDE"},
@@ -70,6 +71,7 @@ func instanceListing(scope apiv1.ServiceKey, metadata bool) cli.Listing[apiv1.In
 		l.Header = append(l.Header, "METADATA")
 		l.Row = func(in apiv1.Instance) []any { return append(instanceRow(in), in.Metadata) }
 	}
+	l = l.WithOptional(borrowedHeader, all, func(in apiv1.Instance) string { return in.BorrowedFrom })
 	return within(scope, l, func(in apiv1.Instance) apiv1.ServiceKey { return in.ServiceKey })
 }
 
@@ -150,7 +152,7 @@ func findInstance(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) (a
 	case err != nil:
 		return apiv1.Instance{}, err
 	case len(found) == 0:
-		return apiv1.Instance{}, notFound(ctx, s, key)
+		return apiv1.Instance{}, cmp.Or(unlessBorrowed(ctx, s, key), notFound(ctx, s, key))
 	case len(found) > 1:
 		return apiv1.Instance{}, ambiguous(key, len(found))
 	}

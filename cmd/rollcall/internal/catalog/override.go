@@ -204,6 +204,11 @@ func (e *edit) confirm(ctx context.Context, s *cli.Session, in apiv1.Instance, o
 	if err != nil || !last {
 		return err
 	}
+	noteLines(s, switchLines(plan.ListSwitches, cli.MaxNamed))
+	if failoverOf(in.ServiceKey, plan) != "" {
+		s.Note("%s", downWarning(in.ServiceKey, plan))
+		return s.Confirm("Go on?")
+	}
 	consumers := strings.Replace(forConsumers(in.ServiceKey, plan), "and", "which", 1)
 	return s.Confirm(instanceName(in.InstanceKey) + " is the last serving instance of its service" + consumers + ". Go on?")
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"slices"
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
@@ -63,6 +64,7 @@ func renderPlan(t *output.Text, plan apiv1.DrainPlan) {
 			t.Line("%s", downWarning(p.ServiceKey, plan))
 		}
 	}
+	renderLines(t, switchLines(plan.ListSwitches, mostNamed))
 }
 
 // percent shows a share above 0 as that, however small.
@@ -75,7 +77,18 @@ func percent(share float64) string {
 
 // downWarning is for a service that loses its last serving instance.
 func downWarning(k apiv1.ServiceKey, plan apiv1.DrainPlan) string {
+	if source := failoverOf(k, plan); source != "" {
+		return fmt.Sprintf("This starts a failover of %s in namespace %s to %s.", serviceName(k), k.Namespace, source)
+	}
 	return fmt.Sprintf("%s in namespace %s will have no serving instance%s.", serviceName(k), k.Namespace, forConsumers(k, plan))
+}
+
+// failoverOf is the source that a service has after the plan, or "".
+func failoverOf(k apiv1.ServiceKey, plan apiv1.DrainPlan) string {
+	if i := slices.IndexFunc(plan.Services, func(p apiv1.ServicePlan) bool { return p.ServiceKey == k }); i >= 0 {
+		return plan.Services[i].FallsBackTo
+	}
+	return ""
 }
 
 // forConsumers is empty if the plan knows of none.

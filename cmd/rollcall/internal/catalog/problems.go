@@ -69,7 +69,7 @@ func mustBeKnown(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) err
 		}
 	}
 	named, err := api.List[apiv1.Service](ctx, s.API, api.Path("services"), api.ServiceQuery(key.ServiceKey))
-	if err != nil || slices.ContainsFunc(named, func(v apiv1.Service) bool { return v.MinInstances != nil }) {
+	if err != nil || slices.ContainsFunc(named, func(v apiv1.Service) bool { return v.MinInstances != nil || v.Borrowed != nil }) {
 		return err
 	}
 	if key.Namespace != "" {

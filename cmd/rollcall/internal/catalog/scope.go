@@ -1,4 +1,4 @@
-// Package catalog holds the commands that inspect and change services and instances.
+// Package catalog holds the commands that inspect and change namespaces, services and instances.
 package catalog
 
 import (
@@ -26,7 +26,7 @@ import (
 func Commands() []*cobra.Command {
 	return []*cobra.Command{
 		newProblems(), newApps(), newServices(), newService(), newInstances(), newOverrides(), newClients(), newSubscribers(), newAI(),
-		newWatch(), newEvents(), newExplain(), newRegister(), newDeregister(), newSet(), newDrain(), newUndrain(),
+		newWatch(), newEvents(), newExplain(), newRegister(), newDeregister(), newSet(), newDrain(), newUndrain(), newNamespaces(),
 	}
 }
 

@@ -53,12 +53,15 @@ func newServices() *cobra.Command {
 		return within(key.ServiceKey, cli.Listing[apiv1.Service]{
 			Header: []any{"INSTANCES", "HEALTHY", "UNHEALTHY", "DISABLED", "THRESHOLD", "CHANGED"},
 			Row: func(v apiv1.Service) []any {
+				if api.OnlyBorrows(v) { // zeros would look like an outage
+					return []any{nil, nil, nil, nil, nil, output.Age(v.ChangedAt)}
+				}
 				return []any{v.Instances, v.Healthy, v.Unhealthy, v.Disabled, v.ProtectThreshold,
 					output.Age(v.ChangedAt)}
 			},
 			Empty: "No services found",
 		}, func(v apiv1.Service) apiv1.ServiceKey { return v.ServiceKey }).
-			Print(s, all)
+			WithOptional(borrowedHeader, all, sourceOf).Print(s, all)
 	})
 }
 
@@ -124,7 +127,7 @@ func newService() *cobra.Command {
 
 // complete adds the instances and events, and prints the description.
 func (d description) complete(ctx context.Context, s *cli.Session, query url.Values) (err error) {
-	if d.Instances, err = listInstances(ctx, s, query); err != nil {
+	if d.Instances, err = listWithBorrowed(ctx, s, d.Service.ServiceKey, query); err != nil {
 		return err
 	}
 	recent, err := readTimeline(ctx, s, query, recentEvents)
@@ -148,7 +151,12 @@ func (d description) render(t *output.Text) {
 	t.Row("Service:", v.Service)
 	t.Row("Group:", v.Group)
 	t.Row("Namespace:", v.Namespace)
-	t.Row("Instances:", fmt.Sprintf("%d healthy, %d unhealthy, %d disabled", v.Healthy, v.Unhealthy, v.Disabled))
+	counted := "Instances:"
+	if v.Borrowed != nil {
+		t.Row("Borrowed from:", sourceOf(v))
+		counted = "Own instances:"
+	}
+	t.Row(counted, fmt.Sprintf("%d healthy, %d unhealthy, %d disabled", v.Healthy, v.Unhealthy, v.Disabled))
 	if v.MinInstances != nil {
 		t.Row("Minimum:", output.Count(*v.MinInstances, "serving instance"))
 	}
@@ -161,7 +169,7 @@ func (d description) render(t *output.Text) {
 	}
 	if len(d.Instances) > 0 {
 		t.Line("")
-		instanceListing(v.ServiceKey, false).Render(t, d.Instances)
+		instanceListing(v.ServiceKey, d.Instances, false).Render(t, d.Instances)
 	}
 	if d.Graph != nil {
 		renderDependencies(t, d.Graph)
@@ -240,6 +248,10 @@ func newServiceDelete() *cobra.Command {
 		Example: "  rollcall services delete orders",
 	}), func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		r := api.Request{Method: http.MethodDelete, Path: api.Path("service"), Query: api.ServiceQuery(key.ServiceKey)}
+		borrowers, _ := borrowersIn(ctx, s, key.ServiceKey) // only for the wording
+		if v, borrows := borrowers[key.ServiceKey]; borrows {
+			return s.Change(ctx, r, "Deleted the settings of service %s; it is still borrowed from %s", serviceName(key.ServiceKey), v.Borrowed.From)
+		}
 		return s.Change(ctx, r, "Deleted service %s", serviceName(key.ServiceKey))
 	})
 }

@@ -31,13 +31,18 @@ func (d standingDrain) plan(ctx context.Context, namespaces []string) (all stand
 		return d.API.DoStanding(ctx, api.Request{Path: api.Path("standing-drain", "plan"), Query: d.readQuery(namespace)}, &plans[i])
 	})
 	all.Services, all.Unmatched = []apiv1.ServicePlan{}, plans[0].Unmatched
+	sourcesDrainedToo := len(plans) > 1 && d.selector.Group == "" && slices.ContainsFunc(plans, func(p apiv1.StandingDrainPlan) bool { return p.Matched > 0 })
 	for i, p := range plans {
 		if p.ReadOnly && !d.edit.dryRun {
 			return all, cli.Exitf(cli.ExitDenied, "you may not change all that this standing drain can cover in namespace %s, so nothing was changed: "+
 				"narrow it to a namespace, a group or a service, or ask an administrator", namespaces[i])
 		}
+		if sourcesDrainedToo && strings.HasSuffix(p.Escapes, apiv1.BorrowedEscapes) { // the wait checks that they are
+			p.Escapes = ""
+		}
 		all.add(p)
 	}
+	discountEmptied(&all.DrainPlan)
 	return all, err
 }
 
@@ -46,6 +51,8 @@ func (all *standingPlan) add(p apiv1.StandingDrainPlan) {
 	all.Services, all.Incomplete = append(all.Services, p.Services...), union(all.Incomplete, p.Incomplete)
 	all.Matched, all.Partial = all.Matched+p.Matched, all.Partial || p.Partial
 	all.Escapes = cmp.Or(all.Escapes, p.Escapes)
+	all.Switches, all.SwitchesTotal = append(all.Switches, p.Switches...), all.SwitchesTotal+p.SwitchesTotal
+	all.KeepOldList, all.KeepOldListTotal = append(all.KeepOldList, p.KeepOldList...), all.KeepOldListTotal+p.KeepOldListTotal
 	if p.Present != nil {
 		all.Present = append(all.Present, *p.Present)
 	}
@@ -56,6 +63,11 @@ func (all *standingPlan) add(p apiv1.StandingDrainPlan) {
 		}
 	}
 	all.Unmatched = everywhere
+}
+
+// onlyBorrowed reports whether all that the selector matches is borrowed. It holds nothing then, but is not mistyped.
+func (all *standingPlan) onlyBorrowed() bool {
+	return all.Matched == 0 && strings.HasSuffix(all.Escapes, apiv1.BorrowedEscapes)
 }
 
 // reasonIn is that of the rule which a namespace has already, or "".
@@ -87,6 +99,9 @@ func (d standingDrain) doubts(plan standingPlan) (doubts []string) {
 	if len(plan.Present) > 0 { // the selector was accepted before, and its instances may have been stopped since
 		return doubts
 	}
+	if plan.onlyBorrowed() {
+		return append(doubts, "No own instance matches the selector.")
+	}
 	for _, u := range plan.Unmatched {
 		hint := "check the selector, the namespace and the service"
 		if len(u.Found) > 0 {
@@ -108,7 +123,7 @@ func (d standingDrain) doubts(plan standingPlan) (doubts []string) {
 func (d standingDrain) misses(plan standingPlan) bool {
 	positive := slices.ContainsFunc(d.selector.Terms, func(term string) bool { return !strings.Contains(term, "!=") })
 	unknown := slices.ContainsFunc(plan.Unmatched, func(u apiv1.UnmatchedTerm) bool { return slices.Contains(d.selector.Terms, u.Term) })
-	return (unknown || positive && plan.Matched == 0) && len(plan.Present) == 0 && !plan.Partial
+	return (unknown || positive && plan.Matched == 0) && len(plan.Present) == 0 && !plan.Partial && !plan.onlyBorrowed()
 }
 
 // confirm asks once, before any change.
@@ -116,26 +131,30 @@ func (d standingDrain) confirm(plan standingPlan) error {
 	if d.edit.limit == 0 && slices.ContainsFunc(plan.Present, func(r apiv1.StandingDrain) bool { return !r.Until.IsZero() }) {
 		d.Note("Without --for, the standing drain loses its time limit.")
 	}
-	warnings, down := d.doubts(plan), 0
+	warnings, down, failovers := d.doubts(plan), 0, 0
 	byConsumers := slices.SortedStableFunc(slices.Values(plan.Services), func(a, b apiv1.ServicePlan) int { return b.Consumers - a.Consumers })
 	for _, p := range byConsumers {
-		if p.Serving == 0 || p.Remaining > 0 {
-			continue
-		}
-		down++
-		if down <= cli.MaxNamed {
-			warnings = append(warnings, downWarning(p.ServiceKey, plan.DrainPlan))
+		switch {
+		case p.Serving == 0 || p.Remaining > 0:
+		case p.FallsBackTo != "":
+			failovers++
+		default:
+			down++
+			if down <= cli.MaxNamed {
+				warnings = append(warnings, downWarning(p.ServiceKey, plan.DrainPlan))
+			}
 		}
 	}
 	if down > cli.MaxNamed {
 		warnings = append(warnings, fmt.Sprintf("In all, %d services will have no serving instance; --dry-run lists them.", down))
 	}
+	if failovers > 0 {
+		warnings = append(warnings, "This starts a failover of "+output.Count(failovers, "service")+".")
+	}
 	if len(warnings) == 0 {
 		return nil
 	}
-	for _, warning := range warnings {
-		d.Note("%s", warning)
-	}
+	noteLines(d.Session, append(warnings, switchLines(plan.ListSwitches, cli.MaxNamed)...))
 	if _, waits := d.Wait(); waits && d.misses(plan) { // a pipeline passes --yes, and stops the zone after a success
 		return cli.Exitf(cli.ExitNotFound, "nothing was changed, because the selector may be mistyped: if it is meant for instances that start later, leave out --wait")
 	}

@@ -39,6 +39,10 @@ consumer has been behind. Clients of DNS and gRPC clients that only look service
 		if err != nil {
 			return err
 		}
+		borrowers, err := borrowersIn(ctx, s, key.ServiceKey)
+		if err != nil {
+			return err
+		}
 		empty := "No subscribers found"
 		if state, _ := cmd.Flags().GetString("state"); state != "" {
 			empty = "No subscriber is " + state
@@ -66,7 +70,7 @@ consumer has been behind. Clients of DNS and gRPC clients that only look service
 			},
 			Empty: empty,
 		}, func(v apiv1.Subscriber) apiv1.ServiceKey { return v.ServiceKey }).
-			Print(s, all)
+			WithOptional(borrowedHeader, all, func(v apiv1.Subscriber) string { return sourceOf(borrowers[v.ServiceKey]) }).Print(s, all)
 	})
 }
 

@@ -33,7 +33,7 @@ func withWaits(printed any, rollouts []apiv1.Rollout) any {
 	return printed
 }
 
-// subjectOf is the service of a wait, or the namespace of a standing drain.
+// subjectOf is the service of a wait, or the namespace of a standing drain or fallback.
 func subjectOf(r apiv1.Rollout) string {
 	if r.Service == "" {
 		return "namespace " + r.Namespace
@@ -73,7 +73,7 @@ func noteUnseen(s *cli.Session, rollouts []apiv1.Rollout) (leftOut int) {
 
 // failureOf is the error for a wait that has failed before its timeout.
 func failureOf(r apiv1.Rollout) error {
-	if strings.HasSuffix(r.Failure, apiv1.EscapesDrain) {
+	if strings.HasSuffix(r.Failure, apiv1.EscapesDrain) || strings.HasSuffix(r.Failure, apiv1.BorrowedEscapes) {
 		return cli.Exitf(cli.ExitDiffers, "%s\nThe standing drain is set.", output.Escape(r.Failure))
 	}
 	var stuck []string

@@ -27,7 +27,8 @@ func newWatch() *cobra.Command {
 		Short:   "Print the instances of a service, then its changes as they happen",
 		Long: `Print the current instances (=), then each one that is added (+), changed (~) or removed (-),
 until Ctrl-C. A name that ends in * watches all services with that prefix. When a node fails,
-the watch continues at the next --addr from the same index. JSON is one object a line.`,
+the watch continues at the next --addr from the same index. JSON is one object a line.
+For a service that borrows, it names the source at each change; watch that for the instances.`,
 		Example: "  rollcall watch orders\n  rollcall watch '*' -g '*' -o json",
 	}, watch)
 }
@@ -39,13 +40,14 @@ func watch(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 	}
 	query := api.Query("namespace", key.Namespace, "group", key.Group, selector, key.Service, "wait", pollWait.String())
 	request := api.Request{Path: api.Path("watch"), Query: query}
+	sources := map[string]string{}
 	poll := func() (time.Duration, error) {
 		var batch apiv1.WatchBatch
 		if err := s.API.Do(ctx, request, &batch); err != nil {
 			return 0, err
 		}
 		for _, e := range batch.Events {
-			if err := s.Stream(e, func(t *output.Text) { renderWatchEvent(t, e) }); err != nil {
+			if err := s.Stream(e, func(t *output.Text) { renderWatchEvent(t, e, sources) }); err != nil {
 				return 0, err
 			}
 		}
@@ -59,7 +61,8 @@ func watch(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 	return s.Follow(ctx, poll)
 }
 
-func renderWatchEvent(t *output.Text, e apiv1.WatchEvent) {
+// renderWatchEvent keeps the source of each service that borrows in sources, because no event says that this has ended.
+func renderWatchEvent(t *output.Text, e apiv1.WatchEvent, sources map[string]string) {
 	now, printed := time.Now(), 0
 	rows := func(sign string, service apiv1.ServiceKey, hosts []apiv1.Host) {
 		for _, h := range hosts {
@@ -68,13 +71,29 @@ func renderWatchEvent(t *output.Text, e apiv1.WatchEvent) {
 				fmt.Sprintf("%-18s", state(h.Healthy, h.Enabled)), cmp.Or(e.Reason, "current"))
 		}
 	}
+	source := func(sign, name, from string) {
+		switch was := sources[name]; {
+		case from != "":
+			sources[name] = from
+			t.Row(now, sign, name, "borrowed from "+from)
+			printed++
+		case was != "":
+			delete(sources, name)
+			t.Row(now, sign, name, "no longer borrowed from "+was)
+			printed++
+		}
+	}
 	for _, svc := range e.Services {
 		rows("=", svc.ServiceKey, svc.Hosts)
+		source("=", serviceName(svc.ServiceKey), svc.BorrowedFrom)
 	}
 	service := apiv1.ServiceKey{Group: e.Group, Service: e.Service}
 	rows("+", service, e.Added)
 	rows("~", service, e.Modified)
 	rows("-", service, e.Removed)
+	if e.Reason == "edited" { // a switch has one such event, beside those of the instances
+		source("~", serviceName(service), e.BorrowedFrom)
+	}
 	switch {
 	case e.Deleted:
 		t.Row(now, "-", serviceName(service), "service deleted")

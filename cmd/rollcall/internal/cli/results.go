@@ -80,6 +80,15 @@ type Listing[T any] struct {
 	Empty string
 }
 
+// WithOptional adds a last column, unless its cell is empty for all items.
+func (l Listing[T]) WithOptional(header string, items []T, cell func(T) string) Listing[T] {
+	if !slices.ContainsFunc(items, func(item T) bool { return cell(item) != "" }) {
+		return l
+	}
+	row := func(item T) []any { return append(l.Row(item), cell(item)) }
+	return Listing[T]{Header: append(slices.Clip(l.Header), header), Row: row, Empty: l.Empty}
+}
+
 // Fetch prints all pages of a list below /api/v1.
 func (l Listing[T]) Fetch(ctx context.Context, s *Session, resource string, filter url.Values) error {
 	items, err := api.List[T](ctx, s.API, api.Path(resource), filter)

@@ -1,0 +1,79 @@
+package catalog
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"net/url"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+)
+
+const borrowedHeader = "BORROWED FROM"
+
+// sourceOf is "" for a service that borrows nothing.
+func sourceOf(v apiv1.Service) string {
+	if v.Borrowed == nil {
+		return ""
+	}
+	return fmt.Sprintf("%s (%d serving)", v.Borrowed.From, v.Borrowed.Serving)
+}
+
+// serviceAt is the service of a source that lends to a borrower.
+func serviceAt(source string, borrower apiv1.ServiceKey) apiv1.ServiceKey {
+	namespace, group, _ := strings.Cut(source, "/")
+	return apiv1.ServiceKey{Namespace: namespace, Group: cmp.Or(group, borrower.Group), Service: borrower.Service}
+}
+
+// borrowersIn has those services of a scope that borrow now.
+func borrowersIn(ctx context.Context, s *cli.Session, scope apiv1.ServiceKey) (map[apiv1.ServiceKey]apiv1.Service, error) {
+	all, err := api.List[apiv1.Service](ctx, s.API, api.Path("services"), api.ServiceQuery(scope))
+	borrowers := map[apiv1.ServiceKey]apiv1.Service{}
+	for _, v := range all {
+		if v.Borrowed != nil {
+			borrowers[v.ServiceKey] = v
+		}
+	}
+	return borrowers, err
+}
+
+// listBorrowed has the borrowed instances that a filter selects. It is empty for all namespaces, where the sources list them.
+func listBorrowed(ctx context.Context, s *cli.Session, scope apiv1.ServiceKey, filter url.Values) ([]apiv1.Instance, error) {
+	if scope.Namespace == "" || filter.Has("client") {
+		return nil, nil
+	}
+	borrowers, err := borrowersIn(ctx, s, scope)
+	if len(borrowers) == 0 { // a node of 1.1.0 refuses the parameter
+		return nil, err
+	}
+	filter = maps.Clone(filter)
+	filter.Set("borrowed", "true")
+	return listInstances(ctx, s, filter)
+}
+
+// listWithBorrowed is listInstances for a view. Changes apply to own instances only.
+func listWithBorrowed(ctx context.Context, s *cli.Session, scope apiv1.ServiceKey, filter url.Values) ([]apiv1.Instance, error) {
+	own, err := listInstances(ctx, s, filter)
+	if err != nil {
+		return nil, err
+	}
+	borrowed, err := listBorrowed(ctx, s, scope, filter)
+	return sortByInstance(append(own, borrowed...), func(in apiv1.Instance) apiv1.InstanceKey { return in.InstanceKey }), err
+}
+
+// unlessBorrowed is an error that names the source, if a key selects a borrowed instance.
+func unlessBorrowed(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+	found, err := listBorrowed(ctx, s, key.ServiceKey, api.InstanceQuery(key))
+	if len(found) == 0 {
+		return err
+	}
+	in := found[0]
+	there := serviceAt(in.BorrowedFrom, in.ServiceKey)
+	return cli.Exitf(cli.ExitFailure, "%s is borrowed from %s: change it there, as %s -n %s",
+		output.Escape(instanceName(in.InstanceKey)), in.BorrowedFrom, output.Escape(serviceName(there)), there.Namespace)
+}

@@ -39,8 +39,9 @@ func newExport() *cobra.Command {
 		Use:     "export",
 		GroupID: cli.GroupInspect,
 		Short:   "Print what operators have configured, as YAML for apply",
-		Long: `Print namespaces, quotas, service settings, persistent instances, overrides, standing drains, users and
-permissions. Passwords and ephemeral instances are left out: for a full copy, use rollcall backup.`,
+		Long: `Print namespaces, quotas, service settings, persistent instances, overrides, standing drains, fallbacks,
+users and permissions. Passwords, ephemeral instances and what is borrowed are left out: for a full
+copy, use rollcall backup.`,
 		Example: "  rollcall export > registry.yaml\n  rollcall export -n prod | rollcall diff -f - --context staging",
 	}
 	scope := addScope(cmd)
@@ -123,7 +124,7 @@ func planned(cmd *cobra.Command, run func(context.Context, *cli.Session, []chang
 		}
 		want.resolveImplicit(l)
 		refusal := errors.Join(want.checkNewAddresses(l), want.checkNewNames(l), want.identifyPeople(l, signIn), want.checkPermissions(l, s.Note),
-			want.checkRoomForDrains(l))
+			want.checkRoomForDrains(l), want.checkRoomForFallbacks(l))
 		if refusal == nil {
 			refusal, err = want.checkNewPeople(ctx, s.API)
 		}
@@ -196,6 +197,9 @@ who sign in through LDAP or OpenID Connect.`,
 	dryRun := cmd.Flags().Bool("dry-run", false, "show the changes without making them")
 	return planned(cmd, func(ctx context.Context, s *cli.Session, changes []change) error {
 		total := output.Count(len(changes), "change")
+		if err := planFallbacks(ctx, s, changes); err != nil {
+			return err
+		}
 		empties, err := planStandingDrains(ctx, s, changes)
 		if err != nil {
 			return err

@@ -36,7 +36,11 @@ func readLive(ctx context.Context, c *api.Client, scope string) (*live, error) {
 	}
 	l.namespaces = namespaces
 	for _, n := range namespaces {
-		if n.Manual && n.ID != registry.DefaultNamespace && inScope(n.ID, scope) == nil {
+		if inScope(n.ID, scope) != nil {
+			continue
+		}
+		l.addFallbacks(n)
+		if n.Manual && n.ID != registry.DefaultNamespace {
 			n.Name = cmp.Or(n.Name, n.ID) // as normalize does; the Nacos routes can store an empty one
 			l.Namespaces = append(l.Namespaces, namespace{ID: n.ID, NamespaceSpec: n.NamespaceSpec})
 		}

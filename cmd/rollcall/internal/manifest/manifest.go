@@ -26,6 +26,7 @@ type manifest struct {
 	Permissions []permission `json:"permissions,omitzero"`
 
 	StandingDrains []standingDrain `json:"standingDrains,omitzero"`
+	Fallbacks      []fallbackEntry `json:"fallbacks,omitzero"`
 
 	lines entryLines
 }

@@ -30,6 +30,7 @@ func (m *manifest) normalize(scope string) error {
 		each(m.lines, "instances", m.Instances, scope, (*instance).normalize),
 		each(m.lines, "overrides", m.Overrides, scope, (*override).normalize),
 		each(m.lines, sectionStandingDrains, m.StandingDrains, scope, (*standingDrain).normalize),
+		each(m.lines, sectionFallbacks, m.Fallbacks, scope, (*fallbackEntry).normalize),
 		each(m.lines, "users", m.Users, scope, (*user).normalize),
 		each(m.lines, "permissions", m.Permissions, scope, (*permission).normalize),
 	)

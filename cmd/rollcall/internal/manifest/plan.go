@@ -88,7 +88,7 @@ func withSurvivors(want manifest, l *live) manifest {
 	want.Namespaces, want.Services = managed(want.Namespaces, l.Namespaces), managed(want.Services, l.Services)
 	want.Instances, want.Overrides = managed(want.Instances, l.Instances), managed(want.Overrides, l.Overrides)
 	want.Users, want.Permissions = managed(want.Users, l.Users), managed(want.Permissions, l.Permissions)
-	want.StandingDrains = managed(want.StandingDrains, l.StandingDrains)
+	want.StandingDrains, want.Fallbacks = managed(want.StandingDrains, l.StandingDrains), managed(want.Fallbacks, l.Fallbacks)
 	for _, name := range l.admins {
 		if !slices.ContainsFunc(want.Users, func(u user) bool { return u.Name == name }) {
 			want.Users = append(want.Users, user{Name: name})
@@ -109,6 +109,9 @@ func withSurvivors(want manifest, l *live) manifest {
 	}
 	for _, d := range want.StandingDrains {
 		inUse[d.Namespace] = true
+	}
+	for _, f := range want.Fallbacks {
+		inUse[f.Namespace] = true
 	}
 	for _, n := range l.Namespaces {
 		if inUse[n.ID] && !slices.ContainsFunc(want.Namespaces, func(w namespace) bool { return w.ID == n.ID }) {

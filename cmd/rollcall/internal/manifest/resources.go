@@ -70,6 +70,9 @@ func (m *manifest) resources(l *live) iter.Seq[resource] {
 		for _, s := range m.Services {
 			add(s.resources()...)
 		}
+		for _, f := range m.Fallbacks { // before the drains, so that those fail over without a gap
+			add(f.resource())
+		}
 		for _, d := range m.StandingDrains {
 			add(d.resource())
 		}

@@ -108,11 +108,22 @@ func planStandingDrains(ctx context.Context, s *cli.Session, changes []change) (
 		for _, u := range plan.Unmatched {
 			s.Note("Standing drain %s: no instance matches %q now.", c.Name, u.Term)
 		}
-		var down []string
+		if plan.Escapes != "" {
+			s.Note("Standing drain %s: %s.", c.Name, plan.Escapes)
+		}
+		var down, failovers []string
 		for _, p := range plan.Services {
-			if p.Serving > 0 && p.Remaining == 0 {
+			switch {
+			case p.Serving == 0 || p.Remaining > 0:
+			case p.FallsBackTo != "":
+				failovers = append(failovers, serviceName(p.ServiceKey)+" to "+p.FallsBackTo)
+			default:
 				down = append(down, serviceName(p.ServiceKey))
 			}
+		}
+		if len(failovers) > 0 {
+			empties = true
+			s.Note("Standing drain %s starts a failover of %s.", c.Name, cli.SomeOf(failovers, len(failovers), ", "))
 		}
 		if len(down) > 0 {
 			empties = true

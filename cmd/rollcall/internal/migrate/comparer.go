@@ -48,7 +48,7 @@ func (c comparer) compare(ctx context.Context, earlier []plan.Difference) (compa
 
 // services lists the services of both registries.
 func (c comparer) services(ctx context.Context) (keys []apiv1.ServiceKey, err error) {
-	if keys, err = api.ListIn[apiv1.ServiceKey](ctx, c.API, api.Path("services"), c.namespaces); err != nil {
+	if keys, err = c.API.OwnServices(ctx, c.namespaces...); err != nil {
 		return nil, err
 	}
 	theirs, err := c.source.Services(ctx, c.namespaces, namespacesOf(keys)...)

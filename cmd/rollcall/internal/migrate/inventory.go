@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/manifest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
@@ -40,7 +39,7 @@ func (m *migration) inventory(ctx context.Context) (all inventory, err error) {
 		if more, all.unlisted = m.source.HiddenServices(ctx); all.unlisted != nil && !nacos.IsRefusal(all.unlisted) {
 			return all, all.unlisted
 		}
-		ours, err := api.List[apiv1.ServiceKey](ctx, m.API, api.Path("services"), nil)
+		ours, err := m.API.OwnServices(ctx)
 		if err != nil {
 			return all, err
 		}

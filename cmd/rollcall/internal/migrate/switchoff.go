@@ -104,7 +104,7 @@ func (c comparer) inspect(ctx context.Context) *verdict {
 	v := &verdict{
 		Source: c.source.Product(), Users: []user{}, Configs: []configsync.Item{}, Findings: findings{}, Unchecked: []string{}, Blind: c.source.Blind(),
 	}
-	services, err := api.List[apiv1.ServiceKey](ctx, c.API, api.Path("services"), nil)
+	services, err := c.API.OwnServices(ctx)
 	v.checked("the services of rollcall", err)
 	var persistent []apiv1.Instance
 	if s, err := c.surveySource(ctx); v.checked("the services", err) {

@@ -32,6 +32,17 @@ func changesOf(ctx context.Context, s *cli.Session, file *io.SectionReader, r ou
 	return changes, err
 }
 
+func fallbackRow(f outline.FallbackChange) (verb, what string) {
+	what, from, to := "the fallback of "+f.Scope.String(), strings.Join(f.From, ","), strings.Join(f.To, ",")
+	switch {
+	case from == "":
+		return "set", what + " to " + to
+	case to == "":
+		return "remove", what + " to " + from
+	}
+	return "change", what + " from " + from + " to " + to
+}
+
 // listChanges names each thing that would be lost or changed, and counts what would only be added.
 func listChanges(c outline.Changes) string {
 	return strings.TrimSpace(output.Render(func(t *output.Text) {
@@ -64,6 +75,9 @@ func listChanges(c outline.Changes) string {
 		rules("end", c.Standing.Ended)
 		rules("set", c.Standing.Set)
 		rules("perhaps release instances from", c.Standing.Shifted)
+		for _, f := range c.Fallbacks {
+			t.Row(fallbackRow(f))
+		}
 		for _, what := range c.Others {
 			t.Row("restore", what)
 		}

@@ -4,11 +4,15 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/backup/archive"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/backups/outline"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/security/agefile"
@@ -54,6 +58,17 @@ func load(f *io.SectionReader) (loaded, error) {
 	return loaded{described: described{Manifest: file.Manifest}, state: state}, err
 }
 
+func (b loaded) ownServices(namespace string) []*registry.Service {
+	return slices.DeleteFunc(slices.Clone(b.state.Services(namespace)), (*registry.Service).OnlyBorrows)
+}
+
+func (b loaded) onlyBorrowed() (n int) {
+	for _, id := range b.state.Namespaces() {
+		n += len(b.state.Services(id)) - len(b.ownServices(id))
+	}
+	return n
+}
+
 // liveManifest describes what the cluster holds now.
 func liveManifest(ctx context.Context, s *cli.Session) (m archive.Manifest, err error) {
 	if err := reachable(ctx, s); err != nil {
@@ -93,6 +108,9 @@ type inspection struct {
 	described
 	ByNamespace []tally `json:"byNamespace"`
 	ByService   []tally `json:"byService,omitempty"`
+	// Fallbacks has the sources of each, and OnlyBorrowed counts the services that exist only by them.
+	Fallbacks    map[string][]string `json:"fallbacks,omitempty"`
+	OnlyBorrowed int                 `json:"onlyBorrowed,omitempty"`
 }
 
 func inspectCommand() *cobra.Command {
@@ -100,10 +118,14 @@ func inspectCommand() *cobra.Command {
 	cmd := cli.Local(&cobra.Command{
 		Use: "inspect FILE", Short: "Show what a backup holds, without a cluster",
 		Example: "  rollcall backup inspect monday.rcbak\n  rollcall backup inspect monday.rcbak --services -o json",
-	}, withFile(func(_ context.Context, s *cli.Session, b loaded, _ *io.SectionReader) error {
-		found := inspection{described: b.described, ByNamespace: []tally{}}
+	}, withFile(func(_ context.Context, s *cli.Session, b loaded, file *io.SectionReader) error {
+		saved, err := outline.Read(io.NewSectionReader(file, 0, file.Size()))
+		if err != nil {
+			return err
+		}
+		found := inspection{described: b.described, ByNamespace: []tally{}, Fallbacks: saved.Fallbacks(), OnlyBorrowed: b.onlyBorrowed()}
 		for _, id := range b.state.Namespaces() {
-			all := b.state.Services(id)
+			all := b.ownServices(id)
 			found.ByNamespace = append(found.ByNamespace, tally{Namespace: id}.of(all...))
 			if !services {
 				continue
@@ -129,6 +151,12 @@ func (i inspection) render(t *output.Text) {
 	t.Row("sessions", i.Sessions)
 	t.Row("users", i.Users)
 	t.Row("configurations", i.Configs)
+	for _, scope := range slices.Sorted(maps.Keys(i.Fallbacks)) {
+		t.Row("fallback", scope+" to "+strings.Join(i.Fallbacks[scope], ","))
+	}
+	if i.OnlyBorrowed > 0 {
+		t.Row("only borrowed", output.Count(i.OnlyBorrowed, "service")+", not counted below")
+	}
 	t.Line("")
 	t.Row("NAMESPACE", "SERVICES", "INSTANCES", "HEALTHY", "PERSISTENT")
 	for _, n := range i.ByNamespace {

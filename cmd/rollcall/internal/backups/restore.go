@@ -174,7 +174,7 @@ func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded, file *
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(s.Cmd.ErrOrStderr(), comparison(now, b.Manifest))
+	fmt.Fprintln(s.Cmd.ErrOrStderr(), comparison(withoutBorrowed(ctx, s, now, b)))
 	if err := archive.CheckOrigin(b.BackupContents, now.BackupContents); err != nil && !r.allowForeign {
 		return err
 	}
@@ -220,6 +220,16 @@ func (r *restorer) warn(s *cli.Session, now archive.Manifest, b loaded, changes 
 	if now.Configs > 0 && b.Level < command.LevelConfigs {
 		s.Note("the backup is older than the configuration service, so the cluster keeps its configurations")
 	}
+}
+
+// withoutBorrowed takes the services that only borrow out of both counts, since a restore neither gains nor loses them.
+func withoutBorrowed(ctx context.Context, s *cli.Session, now archive.Manifest, b loaded) (live, backup archive.Manifest) {
+	all, err := api.List[apiv1.Service](ctx, s.API, api.Path("services"), nil)
+	if err == nil { // otherwise both include them; a count must not stop a restore
+		now.Services -= len(all) - len(slices.DeleteFunc(all, api.OnlyBorrows))
+		b.Services -= b.onlyBorrowed()
+	}
+	return now, b.Manifest
 }
 
 func comparison(now, backup archive.Manifest) string {

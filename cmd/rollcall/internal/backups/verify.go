@@ -46,7 +46,7 @@ func (v *verifier) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 	if now.Digest == b.Digest {
 		return s.Done(b.described, "the cluster holds exactly %s: %s", b.File, b.summary())
 	}
-	differences := comparison(now, b.Manifest)
+	differences := comparison(withoutBorrowed(ctx, s, now, b))
 	// Below that level a restore keeps no instance, so the digests are equal after one.
 	onlyExact := now.Level < command.LevelLiveClients
 	if !v.exact && (!onlyExact || v.keepAccounts) {

@@ -27,6 +27,7 @@ type Changes struct {
 	// EndedDrains and RevivedDrains are filled in for an exact restore only.
 	EndedDrains, RevivedDrains []registry.InstanceKey
 	Standing                   StandingDrains
+	Fallbacks                  []FallbackChange
 	// Others names each further part of the state that differs.
 	Others []string
 
@@ -51,7 +52,7 @@ func (c *Changes) ReplacesDrains() bool { return len(c.EndedDrains)+len(c.Revive
 
 // None reports whether the cluster has all that the restore would give it.
 func (c *Changes) None() bool {
-	return len(c.Changed)+len(c.Deleted)+len(c.Created)+len(c.Removed)+len(c.Others)+len(c.Standing.Ended)+len(c.Standing.Set) == 0
+	return len(c.Changed)+len(c.Deleted)+len(c.Created)+len(c.Removed)+len(c.Others)+len(c.Standing.Ended)+len(c.Standing.Set)+len(c.Fallbacks) == 0
 }
 
 // Skips reports whether the backup has something that the restore would leave out and an operator may want.
@@ -86,6 +87,7 @@ func Compare(live, backup *Outline, r Restore) Changes {
 	c.other("ephemeral instances", c.neverAdded())
 	c.other("overrides", c.overrides())
 	c.standingDrains()
+	c.fallbacks()
 	if r.Exact {
 		c.replacedDrains()
 	}

@@ -8,6 +8,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io"
+	"maps"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/fsm/intern"
@@ -15,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -44,7 +46,8 @@ type Outline struct {
 	contents map[config.Key]map[string]checksum
 	mappings map[config.Key]string
 
-	standing standing.Rules
+	standing  standing.Rules
+	fallbacks map[fallback.Scope]*fallback.Rule
 
 	texts intern.Table
 }
@@ -53,8 +56,8 @@ type service struct {
 	settings checksum
 	clusters map[string]checksum
 	// inUse are the clusters that have an ephemeral instance.
-	inUse           map[string]bool
-	manual, healthy bool
+	inUse                        map[string]bool
+	manual, healthy, onlyBorrows bool
 }
 
 // registration is a persistent instance without its edit and override.
@@ -91,11 +94,13 @@ func Read(file io.Reader) (*Outline, error) {
 		services: map[registry.ServiceKey]*service{}, persistent: map[registry.InstanceKey]registration{},
 		ephemeral: map[registry.InstanceKey]bool{}, edits: map[registry.InstanceKey]overlay{}, overrides: map[registry.InstanceKey]overlay{},
 		contents: map[config.Key]map[string]checksum{}, mappings: map[config.Key]string{}, texts: intern.New(),
+		fallbacks: map[fallback.Scope]*fallback.Rule{},
 	}
 	unpacker := &codec.Unpacker{Level: header.Level}
 	for {
 		frame, block, err := r.Frame()
 		if err != nil || frame != snapshot.FrameBlock {
+			maps.DeleteFunc(o.services, func(_ registry.ServiceKey, s *service) bool { return s.onlyBorrows }) // they follow from the fallbacks
 			return o, err
 		}
 		if err := o.addBlock(string(block), unpacker); err != nil {
@@ -142,6 +147,9 @@ func (o *Outline) add(r *codec.Record, text string) {
 	case codec.RecordStandingDrain:
 		rule, _ := standing.NewRule(*r.Standing) // a node refuses a backup with an invalid one
 		o.standing = append(o.standing, rule)
+	case codec.RecordFallback:
+		rule, _ := fallback.NewRule(*r.Fallback) // a node refuses a backup with an invalid one
+		o.fallbacks[rule.Scope] = rule
 	case codec.RecordConfigVersion:
 		o.addVersion(r.Config.Key.Clone(), &r.Config.Version)
 	}
@@ -153,6 +161,7 @@ func (o *Outline) add(r *codec.Record, text string) {
 
 func (o *Outline) addService(s *registry.Service) {
 	added := &service{settings: sumOf(s.ServiceSpec, s.Manual, s.Ephemeral), manual: s.Manual, clusters: map[string]checksum{}, inUse: map[string]bool{}}
+	added.onlyBorrows = s.OnlyBorrows() // until an instance follows
 	if s.MinInstances != nil {
 		added.settings, added.manual = sumOf(added.settings, *s.MinInstances), true
 	}
@@ -172,6 +181,7 @@ func (s *service) cluster(name string) checksum {
 
 func (o *Outline) addInstance(k registry.InstanceKey, in *registry.Instance) {
 	if s := o.services[k.Service]; s != nil {
+		s.onlyBorrows = false
 		if s.healthy = s.healthy || in.Healthy; in.Ephemeral {
 			s.inUse[k.Cluster] = true
 		}

@@ -1,0 +1,17 @@
+package outline
+
+import (
+	"testing"
+
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+func TestCompare_BackupFromBeforeFallbacksRemovesNone(t *testing.T) {
+	rule, _ := fallback.Parse(fallback.Scope{Namespace: "lab"}, []string{"dev"})
+	live, backup := Outline{fallbacks: map[fallback.Scope]*fallback.Rule{rule.Scope: rule}}, Outline{}
+	backup.globals.Level = command.LevelFallbacks - 1
+	if c := Compare(&live, &backup, Restore{}); !c.None() {
+		t.Errorf("%+v", c)
+	}
+}

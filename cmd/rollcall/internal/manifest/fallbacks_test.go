@@ -44,3 +44,11 @@ func TestFallbacks(t *testing.T) {
 		s.Golden("fallbacks")
 	})
 }
+
+func TestParse_RefusesAKeyWithoutValueThatWouldWidenARule(t *testing.T) {
+	for _, text := range []string{"fallbacks:\n- group:\n  sources: [dev]", "standingDrains:\n- service:\n  select: [all]"} {
+		if _, err := parse([]byte(header + text)); err == nil {
+			t.Errorf("accepted %q", text)
+		}
+	}
+}

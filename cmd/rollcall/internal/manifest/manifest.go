@@ -3,6 +3,7 @@
 package manifest
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -119,9 +120,24 @@ func parse(raw []byte) (m manifest, err error) {
 		name := strings.ToLower(section.Key)
 		for _, entry := range entries {
 			m.lines[name] = append(m.lines[name], entry.Line())
+			if name == sectionFallbacks || strings.EqualFold(name, sectionStandingDrains) {
+				err = cmp.Or(err, unlessWidened(entry))
+			}
 		}
 	}
 	return m, err
+}
+
+// unlessWidened refuses "group:" or "service:" without a value, as a template writes it for an unset variable.
+// It decodes like an absent field, so the rule would cover all.
+func unlessWidened(rule yamldoc.Value) error {
+	fields, err := rule.Fields()
+	for _, f := range fields {
+		if key := strings.ToLower(f.Key); f.Value.Null() && (key == "group" || key == "service") {
+			return fmt.Errorf("line %d: %s is empty: name it, or leave it out to cover all", f.Line, key)
+		}
+	}
+	return err
 }
 
 // entryLines are the lines on which the entries of each section begin.

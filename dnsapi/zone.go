@@ -49,6 +49,9 @@ func (z *zone) answer(reply *dns.Msg, q dns.Question, name string) {
 	if len(keys) > 1 {
 		keys = slices.DeleteFunc(slices.Clone(keys), z.empty)
 	}
+	if len(keys) > 1 && slices.ContainsFunc(keys, z.owned) {
+		keys = slices.DeleteFunc(keys, func(k registry.ServiceKey) bool { return !z.owned(k) })
+	}
 	switch ip, isAddress := parseAddressName(name); {
 	case len(keys) > 1:
 		fail(reply, dns.ExtendedErrorCodeOther, "several services have this name when case is ignored: rename one")
@@ -88,6 +91,9 @@ func (z *zone) empty(key registry.ServiceKey) bool {
 	service := z.state.Service(key).Served()
 	return service == nil || service.Len() == 0
 }
+
+// owned keeps a borrowed name from making one of the namespace ambiguous.
+func (z *zone) owned(key registry.ServiceKey) bool { return !z.state.Service(key).OnlyBorrows() }
 
 // serving returns, shuffled, the instances that are healthy, enabled and have a weight.
 func (z *zone) serving(key registry.ServiceKey) []*registry.Instance {

@@ -24,6 +24,7 @@ func contents(tb testing.TB, f *FSM) string {
 	fmt.Fprintf(&b, "cluster %q level %d term %d deleted %d\n", g.ClusterID, g.Level, g.TermStart, g.DeletedStamp)
 	fmt.Fprintf(&b, "switches %+v\nnamespaces %+v known %q\n", f.state.Switches, f.state.Records(), f.state.Reg.Namespaces())
 	fmt.Fprintf(&b, "quotas %+v\n", f.state.Quotas)
+	fmt.Fprintf(&b, "fallbacks %s\n", asJSON(tb, f.state.Fallbacks.All()))
 	for _, r := range f.state.StandingDrains {
 		fmt.Fprintf(&b, "standing drain %s\n", asJSON(tb, r))
 	}
@@ -35,6 +36,10 @@ func contents(tb testing.TB, f *FSM) string {
 			settings := *s
 			fmt.Fprintf(&b, "service %s %+v manual %t ephemeral %t clusters %+v revision %d stamp %d empty since %d\n", s.Key,
 				settings.ServiceSpec, s.Manual, s.Ephemeral, s.Clusters, s.Revision, s.Stamp, s.EmptySince)
+			if source, borrows := s.Source(); borrows {
+				list := s.Served()
+				fmt.Fprintf(&b, "  borrows from %s: %d %d %g %t %+v\n", source, list.Revision, list.Stamp, list.ProtectThreshold, list.Manual, specsOf(list))
+			}
 			if s.MinInstances != nil {
 				fmt.Fprintf(&b, "  minimum %d\n", *s.MinInstances)
 			}

@@ -43,6 +43,9 @@ func genLog(t *rapid.T, f *FSM, s *script) (logs []*raft.Log, responses []any) {
 			if rapid.IntRange(0, 3).Draw(t, "standing drain") == 3 {
 				commands = slices.Insert(commands, len(commands)/2, genStandingDrain(t, s))
 			}
+			if rapid.IntRange(0, 3).Draw(t, "fallback") == 3 {
+				commands = slices.Insert(commands, len(commands)/2, genFallback(t))
+			}
 			commands = append(commands, genConfigWrites(t)...)
 			commands = withWebhookCommands(t, f, commands)
 			commands = withRestoreSteps(t, f, s, commands)

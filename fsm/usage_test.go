@@ -53,8 +53,11 @@ func TestDemand_CoversWhatACommandAdds(t *testing.T) {
 		genLog(rt, f, s)
 		for range 20 {
 			c := genCommand(rt, f, s)
+			if rapid.IntRange(0, 9).Draw(rt, "fallback") == 9 {
+				c = genFallback(rt)
+			}
 			d, before := f.state.Demand(c), f.state.Ledger().Namespace(f.state.Demand(c).Service.Namespace)
-			if _, most, known := usage.Most(c); known && d.Bytes() > most {
+			if namespace, most, known := usage.Most(c); known && d.Bytes() > f.Meter().Summary().WithBorrowers(namespace, most) {
 				rt.Fatalf("%+v demands %d bytes, above its bound of %d", c, d.Bytes(), most)
 			}
 			overlays := f.state.Edits.Len() + f.state.Overrides.Len()

@@ -11,6 +11,9 @@ const maxHistory = 512
 // History is a service as its consumers get it, which may be nil, with those of its last changes that the ring still has.
 func (w *Watches) History(s *registry.Service) *consumers.History {
 	h := &consumers.History{Service: s.Served()}
+	if h.Service != s {
+		h.Hidden = s.Instances()
+	}
 	for index := consumers.ListOf(s).Revision; index != 0 && len(h.Changes) < maxHistory; {
 		e, found := w.ring.Find(s.Key, index)
 		if !found {

@@ -28,7 +28,7 @@ func deleteBorrower(t *txn.Tx, svc *registry.Service, cleanup bool) command.Resu
 	case cleanup:
 		return t.Refuse(registry.ErrGuardFailed)
 	case !svc.Manual:
-		return t.Refuse(registry.ErrServiceNotEmpty.Because("service is borrowed from " + fallback.From(svc) +
+		return t.Refuse(registry.ErrInvalid.Because("service is borrowed from " + fallback.From(svc) +
 			" by a fallback of namespace " + svc.Key.Namespace + ", and has nothing of its own to delete"))
 	}
 	e := t.Services.Edit(svc.Key)

@@ -7,6 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -85,6 +86,29 @@ func (s *State) chooseSources(now int64) {
 		s.Sum.Add(HashOf(codec.AppendService(nil, draft.Service())))
 		s.Publish(draft.Service())
 	}
+}
+
+// switchesSince are the webhook events for the rules that a restore changes, and for the services with own instances that it switches.
+func (s *State) switchesSince(live *State) (events []outbox.Event) {
+	for _, r := range live.Fallbacks.All() {
+		if s.Fallbacks.Get(r.Scope) == nil {
+			events = append(events, fallback.Changed(r.Scope, live.Fallbacks, s.Fallbacks))
+		}
+	}
+	for _, r := range s.Fallbacks.All() {
+		if !live.Fallbacks.Has(r) {
+			events = append(events, fallback.Changed(r.Scope, live.Fallbacks, s.Fallbacks))
+		}
+	}
+	for _, namespace := range s.Reg.Namespaces() {
+		for _, svc := range s.Reg.Services(namespace) {
+			before := live.Reg.Service(svc.Key)
+			if from, to := fallback.From(before), fallback.From(svc); from != to && (svc.Len() > 0 || outbox.Serves(before)) {
+				events = append(events, outbox.Switched(svc.Key, from, to))
+			}
+		}
+	}
+	return events
 }
 
 // fallbackDemand is what a rule adds. Its removal demands nothing, so that a full budget can be relieved.

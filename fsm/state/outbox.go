@@ -2,7 +2,6 @@ package state
 
 import (
 	"github.com/rollcall-io/rollcall/internal/codec"
-	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -63,11 +62,10 @@ func (s *State) adoptOutbox(live *State) {
 			if outbox.Serves(svc) {
 				s.EndOutage(svc.Key, at, outbox.ByRestore)
 			}
-			if from, to := fallback.From(live.Reg.Service(svc.Key)), fallback.From(svc); from != to && svc.Len() > 0 {
-				switched := outbox.Switched(svc.Key, from, to)
-				switched.Stamp, switched.Cause = at, outbox.ByRestore
-				s.Outbox.Append(d, switched)
-			}
 		}
+	}
+	for _, e := range s.switchesSince(live) {
+		e.Stamp, e.Cause = at, outbox.ByRestore
+		s.Outbox.Append(d, e)
 	}
 }

@@ -19,7 +19,7 @@ func (s *State) SettleUsage() usage.Summary {
 	}
 	s.countConfigs() // the level may have risen
 	l.Departures.Expire(s.Globals.LastTime)
-	return usage.Summary{Bytes: l.Totals.Sum(), Quotas: s.Quotas, Level: s.Globals.Level, Configs: s.Configs.Weight(""), Hold: s.Globals.ConfigHold}
+	return usage.Summary{Bytes: l.Totals.Sum(), Quotas: s.Quotas, Level: s.Globals.Level, Configs: s.Configs.Weight(""), Hold: s.Globals.ConfigHold, Fallbacks: s.Fallbacks}
 }
 
 // CountClaims counts claims that wait: sign is 1 when they come and -1 when they go.

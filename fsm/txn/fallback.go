@@ -3,7 +3,6 @@ package txn
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
@@ -12,12 +11,20 @@ import (
 	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
+// maxReported bounds, for one entry, the reported switches of services that have nothing of their own. A drain of a whole source
+// switches each service in every borrower, which would erase the timeline and the webhooks' backlog.
+const maxReported = 1000
+
 // borrowing chooses the sources of services at the end of each entry. The end of a batch would not do, because nodes cut
 // the log into different batches. It is the fallback.Finder and Lister of the state after the commands so far.
 type borrowing struct {
 	tx *Tx
 	// changed are the scopes whose rules the current entry has replaced.
-	changed []changedScope
+	changed  []changedScope
+	reported int
+	// last is the event of the last borrower without instances, and from its earlier source. The next mostly has the same.
+	last *notify.Borrowed
+	from registry.ServiceKey
 }
 
 type changedScope struct {
@@ -37,11 +44,11 @@ func (t *Tx) SetFallback(r *fallback.Rule) error {
 	if err != nil {
 		return err
 	}
-	by := cmp.Or(t.Timeline.origin, &registry.Origin{})
-	t.Webhooks.Append(outbox.Event{
-		Kind: outbox.ServiceSwitched, Namespace: r.Namespace, Group: r.Group, User: by.User, Addr: by.Addr,
-		From: strings.Join(t.State.Fallbacks.Get(r.Scope).Names(), ","), To: strings.Join(r.Names(), ","),
-	})
+	event := fallback.Changed(r.Scope, t.State.Fallbacks, rules)
+	if by := t.Timeline.origin; by != nil {
+		event.User, event.Addr = by.User, by.Addr
+	}
+	t.Webhooks.Append(event)
 	t.State.SetFallbacks(rules)
 	t.borrowing.changed = append(t.borrowing.changed, changedScope{r.Scope, t.Timeline.origin})
 	return nil
@@ -54,6 +61,7 @@ func (b *borrowing) endEntry() {
 	}
 	// Only what the commands have changed is passed on, since nobody borrows a borrowed list.
 	edited := t.Services.dirty
+	b.reported, b.last = 0, nil
 	t.Timeline.Cause, t.Timeline.silentMs = timeline.ByRequest, 0
 	for _, scope := range b.changed {
 		t.Timeline.origin = scope.by
@@ -88,10 +96,8 @@ func (b *borrowing) choose(k registry.ServiceKey, byRule bool) {
 		return
 	}
 	e := t.Services.Edit(k)
-	e.borrowed = &notify.Borrowed{Source: source}
-	if change != nil {
-		e.borrowed.Changes, e.urgent = change.changes, e.urgent || change.urgent
-	}
+	e.borrowed = b.event(e, was, source, change)
+	e.urgent = e.urgent || source != was || change != nil && change.urgent
 	if source != was {
 		e.Draft.SetSource(source, t.Now)
 		b.reportSwitch(e, was, byRule)
@@ -110,19 +116,39 @@ func (b *borrowing) changeOf(k registry.ServiceKey) *Edit {
 	return nil
 }
 
-// reportSwitch tells listeners, the timeline and the webhooks. A new rule has one webhook event for all services that
-// have nothing of their own, since there may be thousands.
-func (b *borrowing) reportSwitch(e *Edit, was registry.ServiceKey, byRule bool) {
-	t, source := b.tx, e.borrowed.Source
-	e.urgent = true
-	if t.Services.wantEvents {
-		diff := registry.Diff(b.Service(cmp.Or(was, e.Key)), b.Service(cmp.Or(source, e.Key)))
-		e.borrowed.Changes = withDiff(e.borrowed.Changes, diff)
+// event is what the entry did to the list of a borrower: the changes of its earlier list, if any, and then the switch.
+func (b *borrowing) event(e *Edit, was, source registry.ServiceKey, change *Edit) *notify.Borrowed {
+	shares := e.Draft.Service().Len() == 0 && len(e.changes) == 0
+	if shares && b.last != nil && b.from == was && b.last.Source == source {
+		return b.last
 	}
-	from, to := fallback.SourceName(e.Key, was), fallback.SourceName(e.Key, source)
-	t.Timeline.Service(e.Key, timeline.ServiceEdited, timeline.SwitchDetail(from, to))
-	if !byRule || e.Draft.Service().Len() > 0 {
-		t.Webhooks.Append(outbox.Switched(e.Key, from, to))
+	event := &notify.Borrowed{Source: source}
+	if change != nil {
+		event.Changes = change.changes
+	}
+	if source != was && b.tx.Services.wantEvents {
+		event.Changes = withDiff(event.Changes, registry.Diff(b.Service(cmp.Or(was, e.Key)), b.Service(cmp.Or(source, e.Key))))
+	}
+	if shares {
+		b.last, b.from = event, was
+	}
+	return event
+}
+
+// reportSwitch tells the timeline and the webhooks. The webhook event of a changed rule stands for the services that have nothing of their own.
+func (b *borrowing) reportSwitch(e *Edit, was registry.ServiceKey, byRule bool) {
+	own := e.Draft.Service()
+	bare := len(own.Clusters) == 0 && !own.Manual && own.MinInstances == nil
+	if bare {
+		if b.reported == maxReported {
+			return
+		}
+		b.reported++
+	}
+	from, to := fallback.SourceName(e.Key, was), fallback.From(own)
+	b.tx.Timeline.Service(e.Key, timeline.ServiceEdited, timeline.SwitchDetail(from, to))
+	if !byRule || !bare {
+		b.tx.Webhooks.Append(outbox.Switched(e.Key, from, to))
 	}
 }
 

@@ -102,7 +102,7 @@ func (f metadataFilter) matches(s *registry.Service) bool {
 		v, found := s.Metadata.Get(f.key)
 		return found && v == f.value
 	}
-	for _, in := range s.Instances() {
+	for _, in := range s.Served().Instances() {
 		if v, found := in.Metadata.Get(f.key); found && v == f.value {
 			return true
 		}

@@ -52,17 +52,11 @@ func (a *API) borrowedIn(c *rest.Call, f *InstanceFilter) iter.Seq[lent] {
 	}
 }
 
-// unlessBorrowed is the error for a change of a borrowed instance under the borrower's name, which would succeed and do nothing.
 func (a *API) unlessBorrowed(key registry.InstanceKey) error {
-	s := a.State.Service(key.Service)
-	source, borrows := s.Source()
-	if !borrows || s.Instance(key.Address()) != nil {
-		return nil
+	if err := fallback.UnlessBorrowed(a.State.Service(key.Service), key.Address()); err != nil {
+		return rest.Errorf(apiv1.CodeConflict, "%s", rest.Translate(err).Message)
 	}
-	if in := s.Served().Instance(key.Address()); in == nil || !in.Enabled {
-		return nil
-	}
-	return rest.Errorf(apiv1.CodeConflict, "%s is borrowed from namespace %s, group %s: change it there", hostPort(key.Address()), source.Namespace, source.Group())
+	return nil
 }
 
 // borrowedMatches names the borrowed instances that a standing drain matches but does not hold, or is "". A drain of

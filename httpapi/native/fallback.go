@@ -3,10 +3,10 @@ package native
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/limits/usage"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/registry"
@@ -110,7 +110,7 @@ func (h fallbacks) wait(c *rest.Call, q *fallbackWaitQuery) (out apiv1.Rollout, 
 		return out, err
 	}
 	holds, err := h.inForce(c, rule)
-	out = apiv1.Rollout{Done: true, Behind: []apiv1.Subscriber{}}
+	out = apiv1.Rollout{Done: true, Behind: []apiv1.Subscriber{}, Warnings: []string{"No service borrows here, or is known to have done so."}}
 	r.Services, r.Switched = h.switched(rule.Scope), true
 	if holds && len(r.Services) > 0 {
 		result, failed := h.await(c, r)
@@ -122,7 +122,8 @@ func (h fallbacks) wait(c *rest.Call, q *fallbackWaitQuery) (out apiv1.Rollout, 
 	}
 	out.ServiceKey = apiv1.ServiceKey{Namespace: rule.Namespace, Group: rule.Group}
 	if !holds {
-		out.Done, out.Failure = false, fmt.Sprintf("the fallback of %s has the sources %q, not %q", rule, h.fallbacks().Get(rule.Scope).Names(), rule.Names())
+		out.Done, out.Warnings = false, nil
+		out.Failure = fmt.Sprintf("the fallback of %s has the sources %q, not %q", rule, h.fallbacks().Get(rule.Scope).Names(), rule.Names())
 	}
 	return out, err
 }
@@ -135,11 +136,14 @@ func (h fallbacks) inForce(c *rest.Call, rule *fallback.Rule) (bool, error) {
 	return h.fallbacks().Has(rule), nil
 }
 
-// switched lists the services of a scope that borrow, or have lately stopped doing so. Those may have been cleaned up since.
-func (h fallbacks) switched(scope fallback.Scope) []registry.ServiceKey {
-	const lately = 10 * time.Minute
-	keys := fallback.Rules{}.Candidates(scope, h.State)
-	for _, e := range h.Inspector.Events(timeline.Query{Namespace: scope.Namespace, Kind: timeline.ServiceEdited, Since: h.Now().Add(-lately).UnixMilli()}) {
+// switched lists the services of a scope that borrow, or have done so. Only the timeline knows those that were cleaned up since.
+func (h fallbacks) switched(scope fallback.Scope) (keys []registry.ServiceKey) {
+	for _, s := range h.State.Services(scope.Namespace) {
+		if scope.Covers(s.Key) && (s.Served() != s || usage.Unowned(s)) {
+			keys = append(keys, s.Key)
+		}
+	}
+	for _, e := range h.Inspector.Events(timeline.Query{Namespace: scope.Namespace, Kind: timeline.ServiceEdited}) {
 		if e.IsSwitch() && scope.Covers(e.Service) {
 			keys = append(keys, e.Service)
 		}

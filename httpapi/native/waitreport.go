@@ -89,7 +89,7 @@ func (r waitReport) served(k registry.InstanceKey) string {
 	if !r.call.MayRead(k.Service) {
 		return text + ": it is registered and enabled"
 	}
-	if source := fallback.From(r.api.State.Service(k.Service)); source != "" {
+	if source := fallback.From(r.api.State.Service(k.Service)); source != "" && !consumers.Listed(r.api.State.Instance(k)) {
 		return text + ": it is borrowed from " + source + ", so drain it there"
 	}
 	var story []string

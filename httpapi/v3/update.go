@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -65,6 +66,9 @@ func (h *Instances) setFields(r *request.Context, service registry.ServiceKey, f
 		return spec, err
 	}
 	key := form.AsRegistered(r, service, spec.Address).In(service)
+	if err := fallback.UnlessBorrowed(h.V2.Reader.Service(service), key.Address()); err != nil {
+		return spec, err
+	}
 	set := func(o *registry.Override, weight *float64, enabled *bool, metadata registry.Metadata) {
 		if fields&command.FieldWeight != 0 {
 			o.Weight = weight

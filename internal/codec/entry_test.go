@@ -30,6 +30,7 @@ var entryFiles = map[uint32]string{
 	command.LevelAttempts:     "entry-v1-level17.hex",
 
 	command.LevelStandingDrains: "entry-v1-level18.hex",
+	command.LevelFallbacks:      "entry-v1-level19.hex",
 }
 
 // sampleEntry is an entry of the samples of one level, of all with level 0.

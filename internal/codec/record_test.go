@@ -12,6 +12,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/roster"
@@ -146,6 +148,9 @@ var records = map[string]struct {
 	"webhook event": {codec.AppendOutbox(nil, &sampleWebhookEvent), codec.Record{Kind: codec.RecordWebhookEvent, Outbox: &sampleWebhookEvent}},
 	"outage":        {codec.AppendOutbox(nil, &sampleOutage), codec.Record{Kind: codec.RecordOutage, Outbox: &sampleOutage}},
 	"standing":      {codec.AppendStandingDrain(nil, &sampleRule), codec.Record{Kind: codec.RecordStandingDrain, Standing: &sampleRule}},
+	"fallback":      {codec.AppendFallback(nil, &sampleFallback), codec.Record{Kind: codec.RecordFallback, Fallback: &sampleFallback}},
+	"borrower":      {codec.AppendService(nil, sampleBorrower()), codec.Record{Kind: codec.RecordService, Service: sampleBorrower()}},
+	"switch event":  {codec.AppendOutbox(nil, &sampleSwitch), codec.Record{Kind: codec.RecordWebhookEvent, Outbox: &sampleSwitch}},
 	"gap":           {codec.AppendOutbox(nil, &sampleGap), codec.Record{Kind: codec.RecordGap, Outbox: &sampleGap}},
 	"person":        {codec.AppendPerson(nil, &samplePerson), codec.Record{Kind: codec.RecordPerson, Person: &samplePerson}},
 	"edit":          {codec.AppendEdit(nil, &sampleEdit), codec.Record{Kind: codec.RecordEdit, Edit: &sampleEdit}},
@@ -186,6 +191,17 @@ var sampleVersion = codec.ConfigVersion{Key: config.NewKey("dev", "shop", "db.ya
 var sampleQuota = registry.Quota{Namespace: "dev", Limit: registry.Amount{Instances: 1000, Services: 50, Bytes: 1 << 33}}
 
 var sampleChunk = codec.StagedChunk{RestoreChunk: command.RestoreChunk{ID: "r1", Offset: 7, Data: "\xff\x00"}, Time: 9}
+
+var (
+	sampleFallback = fallback.Rule{Scope: fallback.Scope{Namespace: "laptop", Group: "g"}, Sources: []fallback.Scope{{Namespace: "dev"}, {Namespace: "public", Group: "shared"}}}
+	sampleSwitch   = outbox.Switched(sampleService, "dev", "public/shared")
+)
+
+func sampleBorrower() *registry.Service {
+	d := registry.NewDraft(sampleService, 5)
+	d.SetSource(registry.NewServiceKey("shared", "g", "orders"), 5)
+	return d.Service()
+}
 
 func TestRecord_RoundTripAndGeneratedCode(t *testing.T) {
 	for name, tc := range records {
@@ -309,6 +325,8 @@ func FuzzDecodeRecord(f *testing.F) {
 			again = codec.AppendPerson(nil, r.Person)
 		case codec.RecordOutboxHead, codec.RecordWebhook, codec.RecordWebhookEvent, codec.RecordOutage, codec.RecordGap:
 			again = codec.AppendOutbox(nil, r.Outbox)
+		case codec.RecordFallback:
+			again = codec.AppendFallback(nil, r.Fallback)
 		case codec.RecordStandingDrain:
 			again = codec.AppendStandingDrain(nil, r.Standing)
 		case codec.RecordAuthKey:

@@ -60,6 +60,7 @@ var samples = map[string]command.Command{
 	"service-create":   command.ServiceCreate{Key: sampleService, Spec: registry.ServiceSpec{ProtectThreshold: 0.5, Metadata: sampleSpec.Metadata, Selector: registry.Selector{Type: registry.SelectorLabel, Expression: "a = b"}}},
 	"attempt":          command.Attempt{ID: 1<<63 | 6, Term: 7, Command: command.IfRevision(command.Deregister{Key: registry.InstanceKey{Service: sampleService}}, 3)},
 	"standing-drain":   standing.Change{Rule: sampleRule, End: true},
+	"fallback":         sampleFallback,
 	"minimum":          command.ServiceMinimum{Key: sampleService, MinInstances: new(3)},
 	"minimum-zero":     command.ServiceMinimum{Key: sampleService, MinInstances: new(0)},
 	"minimum-unset":    command.ServiceMinimum{Key: sampleService},

@@ -49,8 +49,13 @@ func New(maxEvents int, maxBytes int64) *Ring {
 func (r *Ring) Add(at time.Time, events []notify.ServiceEvent) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	var shared *notify.Borrowed // by the borrowers of one source; the instances count in the events of their own services
 	for _, e := range events {
 		k := Event{e, at, sizeOf(&e)}
+		if e.Borrowed != nil && e.Borrowed != shared {
+			const borrowed, change = 64, 24
+			shared, k.bytes = e.Borrowed, k.bytes+borrowed+change*int64(len(e.Borrowed.Changes))
+		}
 		r.bytes += k.bytes
 		r.events = append(r.events, k)
 		r.last = e.Index
@@ -86,11 +91,8 @@ func (r *Ring) Reset(applied uint64) {
 
 // sizeOf is about what an event keeps from being freed.
 func sizeOf(e *notify.ServiceEvent) int64 {
-	const event, instance, pair, change = 160, 400, 40, 24
+	const event, instance, pair = 160, 400, 40
 	n := int64(event)
-	if e.Borrowed != nil { // the instances count in the events of their own services
-		n += event + change*int64(len(e.Borrowed.Changes))
-	}
 	for _, c := range e.Changes {
 		// A standing drain makes a copy that shares all else with the registered instance. The state keeps that one, and then a later event.
 		if c.Before != nil && c.Before.Registered() == c.After.Registered() && c.Before.Override() == c.After.Override() {

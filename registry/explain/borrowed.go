@@ -13,13 +13,14 @@ func borrowed(own Answer, v View, q Question, source registry.ServiceKey) Answer
 	note := fmt.Sprintf(" The list is borrowed from %s.", source)
 	lent := atSource(v, q, source)
 	switch {
-	case q.IP == "", lent.Returned, own.Instance == nil && lent.Instance != nil:
+	case q.IP == "":
+		failed := slices.DeleteFunc(own.Facts[2:], func(f Fact) bool { return f.OK || v.Service.Len() == 0 || f.Check == "threshold" })
+		own.Facts, own.NearMisses = own.Facts[:2+len(failed)], nil
+		own.Returned, own.Verdict, own.Summary = lent.Returned, lent.Verdict, lent.Summary
+	case lent.Instance != nil && (own.Instance == nil || lent.Returned && own.Instance.Address == lent.Instance.Address):
 		// The instance and its override belong to the source's key.
 		lent.Instance, lent.Override, lent.NearMisses = nil, nil, nil
 		lent.Facts, lent.Summary = slices.Concat(own.Facts[:2], []Fact{fact}, lent.Facts[2:]), lent.Summary+note
-		if q.IP == "" {
-			lent.Events = own.Events
-		}
 		return lent
 	case own.Returned:
 		own.Returned, own.Verdict, own.Summary = false, FailedOver, fmt.Sprintf("%s is not returned: it is unhealthy or has no weight.", q.subject())
@@ -40,12 +41,15 @@ func atSource(v View, q Question, source registry.ServiceKey) Answer {
 	i := slices.IndexFunc(list.Hosts, func(h registry.Selected) bool { return q.names(h.Address) })
 	switch {
 	case q.IP == "":
+		enabled := slices.DeleteFunc(slices.Clone(n.view.Service.Instances()), func(in *registry.Instance) bool { return !in.Enabled })
+		n.view.Service = registry.Assemble(*n.view.Service, enabled)
+		list.Found = q.list(n.view.Service).Found
 		n.service(list)
 	case i >= 0:
 		bare := &registry.Instance{Spec: list.Hosts[i].Spec}
 		list.Hosts[i].Instance = bare
 		n.instance(bare, list)
-		n.Facts = slices.DeleteFunc(n.Facts, func(f Fact) bool { return f.Check == "instance" })
+		n.Facts = slices.DeleteFunc(n.Facts, func(f Fact) bool { return f.Check == "instance" || f.Check == "threshold" })
 	}
 	return n.Answer
 }

@@ -68,7 +68,7 @@ func nearMisses(v View, q *Question) []NearMiss {
 	for _, namespace := range all.Namespaces() {
 		for _, s := range all.Services(namespace) {
 			alike := Similar(name, strings.ToLower(s.Key.Name())) || Family(s.Key.Name()) == family
-			if !alike || !q.mayRead(s.Key) {
+			if !alike || s.OnlyBorrows() && namespace != q.Service.Namespace || !q.mayRead(s.Key) {
 				continue
 			}
 			before := len(instances)

@@ -32,7 +32,7 @@ var allowed = map[string][]string{
 	"internal/testkit/sdkmodel/light": {"internal/system/sockets"},
 	"grpcapi/internal/busy":           {},
 	"grpcapi/internal/fairshare":      {"internal/system/coalesce"},
-	"internal/limits/usage":           {"internal/config", "registry"},
+	"internal/limits/usage":           {"internal/traffic/fallback", "internal/config", "registry"},
 	"internal/limits/admission":       {"internal/config", "registry", "internal/limits/usage"},
 	"internal/limits/inflight":        {"registry"},
 	"internal/limits/quotaedit":       {"registry"},

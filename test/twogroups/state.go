@@ -36,7 +36,7 @@ func (w *World) Protected(from string) (s State) {
 			s.rules = append(s.rules, rule)
 		}
 	}
-	s.settings = []any{state.Accounts(), state.Switches(), state.Namespaces(), state.Quotas()}
+	s.settings = []any{state.Accounts(), state.Switches(), state.Namespaces(), state.Quotas(), state.Inspector().Fallbacks().All()}
 	return s
 }
 

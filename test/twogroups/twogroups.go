@@ -122,6 +122,8 @@ func (w *World) RenewServices() {
 		w.commit(standing.Change{Rule: *old, End: true})
 	}
 	w.put("/standing-drain?select=all&group=THEIRS&service="+w.Hollow.Service, `{"reason":"`+Secret+`"}`)
+	w.put("/fallback?namespace=public&group=THEIRS", `{"sources":["`+Secret+`"]}`)
+	w.put("/fallback?namespace="+Secret, `{"sources":["public"]}`)
 	w.put("/service"+full, "{"+metadata+"}")
 	w.put("/service/minimum"+full, `{"minInstances":2}`)
 	w.put("/service/cluster"+full, `{"checker":{"type":"NONE"},`+metadata+"}")

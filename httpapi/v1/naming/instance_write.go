@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/internal/readers"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/liveness"
@@ -109,6 +110,9 @@ func (h *Instances) update(r *request.Context) error {
 		return err
 	}
 	spec.Address = form.AsRegistered(r, key, spec.Address)
+	if err := fallback.UnlessBorrowed(h.Reader.Service(key), spec.Address); err != nil {
+		return err
+	}
 	named := form.Named(r)
 	if !spec.Ephemeral && r.Optional("ephemeral", "") != "" && !holdsPersistent(h.Reader.Service(key), spec.Address) {
 		named = 0 // it must not edit an ephemeral instance

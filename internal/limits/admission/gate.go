@@ -115,6 +115,7 @@ func (g *Gate) admit(c command.Command, ahead int64) (Ticket, *registry.Error) {
 	if most == 0 {
 		return Ticket{}, nil
 	}
+	most = g.state.Summary().WithBorrowers(namespace, most)
 	// What is in flight is read before the state: a command that is applied in between counts twice.
 	inFlight := g.unchecked.Add(most) + g.inFlight.bytes.Load()
 	summary := g.state.Summary()

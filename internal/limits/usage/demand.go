@@ -2,6 +2,7 @@ package usage
 
 import (
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -52,9 +53,15 @@ type Summary struct {
 	Bytes  int64
 	Quotas registry.Quotas
 	// Level is the feature level.
-	Level   uint32
-	Configs config.Weight
-	Hold    config.Hold
+	Level     uint32
+	Configs   config.Weight
+	Hold      config.Hold
+	Fallbacks fallback.Rules
+}
+
+// WithBorrowers raises the result of Most by what a new service can add in the namespaces that borrow it.
+func (s *Summary) WithBorrowers(namespace string, most int64) int64 {
+	return most * int64(1+s.Fallbacks.Lends(namespace))
 }
 
 // Most bounds the Demand of the frequent commands, in bytes, without reading the state. It is 0 for
@@ -77,7 +84,7 @@ func Most(c command.Command) (namespace string, bytes int64, known bool) {
 		return "", c.MostWeight(), true
 	case command.Update, command.Patch, command.MetadataBatch, command.OverrideSet, command.ServiceMinimum,
 		command.ServiceCreate, command.ServiceUpdate, command.ClusterUpdate, command.NamespaceCreate, command.NamespaceUpdate,
-		command.UserCreate, command.RoleAdd, command.PermissionAdd, command.PermissionAhead, command.PersonSet, command.TokenCreate:
+		command.UserCreate, command.RoleAdd, command.PermissionAdd, command.PermissionAhead, command.PersonSet, command.TokenCreate, fallback.Rule:
 		return "", 0, false
 	}
 	return "", 0, true

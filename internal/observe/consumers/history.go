@@ -18,6 +18,8 @@ type Change struct {
 type History struct {
 	// Service is nil if it does not exist.
 	Service *registry.Service
+	// Hidden are the own instances of a service that borrows. They are in its list again as soon as one serves.
+	Hidden []*registry.Instance
 	// Changes lead up to Service without a gap, the newest first.
 	Changes []Change
 
@@ -106,4 +108,12 @@ func (h *History) MayBeEmpty(revision uint64, clusters string) bool {
 		h.empty[key] = empty
 	}
 	return empty
+}
+
+// NeverListed reports whether the history shows that no list since the service's creation had an instance of some clusters.
+func (h *History) NeverListed(clusters string) bool {
+	q := registry.Query{Clusters: registry.SplitClusters(clusters)}
+	lists := func(e notify.InstanceEvent) bool { return Listed(e.After) && q.Wants(e.After) }
+	n := len(h.Changes)
+	return n > 0 && h.Changes[n-1].Previous == 0 && !slices.ContainsFunc(h.Changes, func(c Change) bool { return slices.ContainsFunc(c.Changes, lists) })
 }

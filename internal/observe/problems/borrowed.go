@@ -1,9 +1,13 @@
 package problems
 
 import (
+	"github.com/rollcall-io/rollcall/internal/observe/topology"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 )
+
+const causeSourceDown = "source_down"
 
 func (f *Facts) borrows(k registry.ServiceKey) bool {
 	_, borrows := f.View.Service(k).Source()
@@ -20,27 +24,43 @@ func (f *Facts) covered(k registry.ServiceKey) bool {
 	return f.borrows(k)
 }
 
-// provider is the service whose problems the consumers of k have: its source, or if nobody serves them, the one that failed
-// last. Otherwise a source that only borrowers use could be down without being a problem.
+// provider is the service on which the consumers of k depend: its source, or if nobody serves them, the one that failed last.
+// The caller may not be allowed to read it.
 func (f *finder) provider(k registry.ServiceKey) registry.ServiceKey {
 	if f.Fallbacks.For(k) == nil || outbox.Serves(f.View.Service(k)) {
 		return k
 	}
 	if source, borrows := f.View.Service(k).Source(); borrows {
-		return f.ifReadable(source, k)
+		return source
 	}
 	last := k
 	for source := range f.Fallbacks.Sources(k) {
-		if o := f.outages[source]; o != nil && !f.borrows(source) && (f.outages[last] == nil || o.Since > f.outages[last].Since) {
-			last = f.ifReadable(source, last)
+		if f.failedAt(source) > f.failedAt(last) {
+			last = source
 		}
 	}
 	return last
 }
 
-func (f *finder) ifReadable(k, otherwise registry.ServiceKey) registry.ServiceKey {
-	if f.View.MayRead(k) {
-		return k
+// failedAt is 0 for a service that has no outage and is not held.
+func (f *finder) failedAt(k registry.ServiceKey) int64 {
+	switch o := f.outages[k]; {
+	case o != nil && o.Cause != outbox.Dismissed:
+		return o.Since
+	case f.held[k] != nil:
+		return f.held[k].since
 	}
-	return otherwise
+	return 0
+}
+
+// starved is the problem of a service whose source fails. The client also counts at the source, which would otherwise be no
+// problem if only borrowers use it.
+func (f *finder) starved(c *topology.Client, k, source registry.ServiceKey) *problem {
+	if f.View.MayRead(source) && f.isDown(source) {
+		f.affect(f.down(source), c, k)
+	}
+	if f.downs[k] == nil {
+		f.downs[k] = f.problem(key{apiv1.ProblemDown, k, causeSourceDown, ""}, f.failedAt(source))
+	}
+	return f.downs[k]
 }

@@ -150,8 +150,10 @@ func (f *finder) judge(c *topology.Client, k registry.ServiceKey, use topology.U
 	switch {
 	case use.Why == consumers.Denied, use.Why == consumers.Refused && use.Since == 0:
 		return f.problem(key{apiv1.ProblemMisdirected, k, string(use.Why), ""}, 0)
-	case f.isDown(provider) && !f.own.has(&c.Peer, k):
-		return f.down(provider)
+	case provider == k && f.isDown(k) && !f.own.has(&c.Peer, k):
+		return f.down(k)
+	case provider != k && !f.covered(k) && f.fails(provider):
+		return f.starved(c, k, provider)
 	case use.Why != "":
 		return f.problem(key{apiv1.ProblemBehind, k, string(use.Why), ""}, use.Since)
 	case outage != nil && outage.Cause != outbox.Dismissed: // it restarts
@@ -170,10 +172,10 @@ func (f *finder) judge(c *topology.Client, k registry.ServiceKey, use topology.U
 	return nil
 }
 
-func (f *finder) isDown(k registry.ServiceKey) bool {
-	if f.covered(k) {
-		return false
-	}
+func (f *finder) isDown(k registry.ServiceKey) bool { return f.fails(k) && !f.covered(k) }
+
+// fails looks at a service's own instances.
+func (f *finder) fails(k registry.ServiceKey) bool {
 	if f.held[k] != nil {
 		return true
 	}

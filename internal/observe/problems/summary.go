@@ -18,6 +18,7 @@ var outageTexts = map[string]string{
 	outbox.ByHealth:         "its last instance is unhealthy",
 	outbox.ByDisabling:      "its last instance was drained or disabled",
 	outbox.ByRestore:        "a restore removed its instances",
+	causeSourceDown:         "it has no serving instance, and the source of its fallback has lost its last one",
 }
 
 // summary says what is wrong, without the service, the time and the consumers.

@@ -53,6 +53,9 @@ func NewGoal(r *Request, h *consumers.History) *Goal {
 	case h.Service == nil:
 		g.Emptied, g.spans = true, []span{{until: math.MaxUint64}}
 	default:
+		if r.names(h.Service.Key) {
+			g.find(h.Hidden, r.Instances.Has)
+		}
 		g.remove(r.targetsIn(h))
 	}
 	return g
@@ -70,10 +73,9 @@ func (g *Goal) remove(isTarget func(registry.Address) bool) {
 // IsOf reports whether the goal was made for that state of its service.
 func (g *Goal) IsOf(s *registry.Service) bool { return g != nil && g.history.Service == s.Served() }
 
-// trace finds the lists that had the instances. Any list from before the history may have had them.
-func (g *Goal) trace(isTarget func(registry.Address) bool) {
-	h := g.history
-	for _, in := range h.Service.Instances() {
+// find notes the clusters of the targets among some instances, and those that are enabled.
+func (g *Goal) find(instances []*registry.Instance, isTarget func(registry.Address) bool) {
+	for _, in := range instances {
 		if isTarget(in.Address) {
 			g.clusters[in.Cluster] = true
 			if consumers.Listed(in) {
@@ -81,6 +83,12 @@ func (g *Goal) trace(isTarget func(registry.Address) bool) {
 			}
 		}
 	}
+}
+
+// trace finds the lists that had the instances. Any list from before the history may have had them.
+func (g *Goal) trace(isTarget func(registry.Address) bool) {
+	h := g.history
+	g.find(h.Service.Instances(), isTarget)
 	since := map[registry.Address]uint64{}
 	for _, change := range slices.Backward(h.Changes) {
 		for _, e := range change.Changes {
@@ -133,7 +141,7 @@ func (g *Goal) emptied() bool {
 
 // lacks is why the goal is not reached for a consumer, or "".
 func (g *Goal) lacks(c *consumers.Consumer, now time.Time) consumers.Reason {
-	if !g.removes && g.Emptied && g.stuck(c) {
+	if !g.removes && g.Emptied && g.stuck(c) && !g.history.NeverListed(c.Clusters) {
 		return consumers.OldList
 	}
 	if !g.removes {

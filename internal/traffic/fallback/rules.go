@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
@@ -85,6 +86,17 @@ func (rs Rules) With(r *Rule) (Rules, error) {
 	}
 	return next, nil
 }
+
+// Changed is the webhook event for a scope whose rule differs.
+func Changed(s Scope, before, after Rules) outbox.Event {
+	return outbox.Event{
+		Kind: outbox.ServiceSwitched, Namespace: s.Namespace, Group: s.Group,
+		From: strings.Join(before.Get(s).Names(), ","), To: strings.Join(after.Get(s).Names(), ","),
+	}
+}
+
+// Lends bounds the borrowers of any one service in a namespace.
+func (rs Rules) Lends(namespace string) int { return len(rs.byLender[namespace]) }
 
 // For is the rule that applies to a service, or nil. That of its group replaces that of its namespace.
 func (rs Rules) For(k registry.ServiceKey) *Rule {

@@ -60,6 +60,6 @@ func (w *world) createAccounts() {
 		user, _ := accounts().User(name)
 		return issuer.Token(user)
 	}
-	create(appUser, "rw", "public:*:*", otherNamespace+":*:*")
+	create(appUser, "rw", "public:*:*", otherNamespace+":*:*", laptopNamespace+":*:*")
 	w.guests = inviteGuests(create)
 }

@@ -21,6 +21,8 @@ const (
 // role is what the applications of one slot have in common.
 type role struct {
 	namespace string
+	// borrowsIn, unless empty, is the namespace that its SDK asks. Its lists are judged as those of namespace.
+	borrowsIn string
 	// provides has a service for each instance. If batches is set, they are of one service and registered in one call.
 	provides []string
 	batches  bool

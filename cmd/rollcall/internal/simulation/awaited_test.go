@@ -20,7 +20,7 @@ const (
 )
 
 func (w *world) judgeWaits(report *judge.Report) {
-	for _, o := range w.quiet.offers() {
+	for _, o := range append(w.quiet.offers(), w.failover.offers()...) {
 		w.judgeWaitsFor(report, o, nil)
 	}
 	for _, a := range w.fleet.apps {

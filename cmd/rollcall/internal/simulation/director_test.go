@@ -83,6 +83,10 @@ func (d *director) plan(f fault, at, end time.Time) {
 		for range changes {
 			d.quiet.change(branch(r), target.other.index)
 		}
+		if d.failover != nil {
+			own := branch(r)
+			d.running.Go(func() { d.failover.step(own, target.other.index) })
+		}
 		d.writers.burst(r) // a leader that has lost its majority still appends these
 		d.publishDuring(r, target, lasts)
 		d.appoint(time.Now().Add(lasts), func() {

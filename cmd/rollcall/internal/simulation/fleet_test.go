@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"net/netip"
@@ -76,6 +77,9 @@ func (f *fleet) launchFirst(r *rand.Rand) []*app {
 		if f.setup.has(withSeveralServices) && slot == 0 {
 			as.consumes = slices.Concat(as.consumes, []string{interfaceService})
 		}
+		if f.setup.has(withFallback) && (as.steady || slot%2 == 0) {
+			as.consumes = slices.Concat(as.consumes, []string{switchingService})
+		}
 		f.launch(r, as, sdk, f.network.newHost(), 0)
 	}
 	if f.setup.has(withNamespaces) { // the same service and address as the first
@@ -90,6 +94,12 @@ func (f *fleet) launchFirst(r *rand.Rand) []*app {
 		one := plain
 		one.consumes = []string{pick(r, plain.consumes...)}
 		f.launch(r, one, watchSDK, f.network.newHost(), 0)
+	}
+	if f.setup.has(withFallback) {
+		laptop := plain
+		laptop.borrowsIn = laptopNamespace
+		f.launch(r, laptop, pick(r, sdks...), f.network.newHost(), 0)
+		plain.consumes = slices.Concat(plain.consumes, []string{switchingService})
 	}
 	if f.setup.has(withOwnClient) {
 		plain.provides = busyServices[:1]
@@ -117,7 +127,7 @@ func (f *fleet) launch(r *rand.Rand, as role, sdk sdkmodel.SDK, host netip.Addr,
 		a.discovery = startOwnClient(a, r)
 	default:
 		o := f.options(r, sdk, host)
-		o.Observer, o.Namespace, o.Cluster = a, as.namespace, as.filter
+		o.Observer, o.Namespace, o.Cluster = a, cmp.Or(as.borrowsIn, as.namespace), as.filter
 		a.discovery = sdkmodel.StartDiscovery(o)
 	}
 	a.watch()

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/netip"
+	"net/url"
 	"slices"
 	"strconv"
 	"time"
@@ -47,6 +48,14 @@ type offer struct {
 func (o *offer) described() sdkmodel.Instance {
 	return sdkmodel.Instance{IP: o.addr.Addr().String(), Port: int(o.addr.Port()), Cluster: o.cluster, Weight: float64(1 + o.version/2%3),
 		Metadata: map[string]string{judge.VersionKey: strconv.Itoa((o.version + 1) / 2)}}
+}
+
+// lasting is the present version as a script registers it, which sends no heartbeats, and the parameters for that.
+func (o *offer) lasting() (in sdkmodel.Instance, params string) {
+	in = o.described()
+	in.Metadata["preserved.heart.beat.timeout"], in.Metadata["preserved.ip.delete.timeout"] = "900000", "900000"
+	metadata, _ := json.Marshal(in.Metadata)
+	return in, fmt.Sprintf("&weight=%g&metadata=%s", in.Weight, url.QueryEscape(string(metadata)))
 }
 
 func registration(in sdkmodel.Instance) judge.Change {
@@ -166,12 +175,17 @@ func (op *operator) carryOutOnHost(all []*offer, what order) {
 // send makes a v1 request about an instance, through each node in turn from a given one.
 func (op *operator) send(o *offer, node int, change judge.Change, method, params string) {
 	op.insist(effects{o: change}, func() error {
-		status, body, err := request(op.ctx, op.hooks, method, op.nodes[node%len(op.nodes)], o.target()+params)
-		if node++; err == nil && status != http.StatusOK {
-			err = errors.New(body)
-		}
-		return err
+		node++
+		return op.sendOnce(o, node-1, method, params)
 	})
+}
+
+func (op *operator) sendOnce(o *offer, node int, method, params string) error {
+	status, body, err := request(op.ctx, op.hooks, method, op.nodes[node%len(op.nodes)], o.target()+params)
+	if err == nil && status != http.StatusOK {
+		err = errors.New(body)
+	}
+	return err
 }
 
 // enable is a deployment hook's v1 PUT. With any other agent than Java's, it would register an instance that is absent.

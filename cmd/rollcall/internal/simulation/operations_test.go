@@ -194,8 +194,10 @@ func (d *director) restore() bool {
 		return judge.Span{From: began, To: time.Now()}
 	}
 	var r restore
+	d.await(d.failover.beforeBackup)
 	d.withoutPublisher(func() { r.save = timed("backup", "save", file, "--yes") })
 	d.await(d.quiet.afterBackup)
+	d.await(d.failover.afterBackup)
 	d.wait(between(d.rand, time.Second, 10*time.Second))
 	d.withoutPublisher(func() {
 		defer d.timeline.begin(trouble{})()
@@ -203,6 +205,7 @@ func (d *director) restore() bool {
 		d.publisher.restored(r)
 	})
 	d.quiet.restored(r.restore)
+	d.failover.restored(r.restore)
 	d.timeline.restores = append(d.timeline.restores, r)
 	return true
 }

@@ -1,12 +1,10 @@
 package simulation
 
 import (
-	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"net/netip"
-	"net/url"
 	"slices"
 	"sync"
 	"time"
@@ -24,7 +22,7 @@ const (
 	portClosed = "a persistent instance closes its port"
 )
 
-var quietEvents = []string{overridden, timedDrain, portClosed, fixtureHeld}
+var quietEvents = []string{overridden, timedDrain, portClosed, fixtureHeld, failsOver, fallbackChanged}
 
 const (
 	drainFor = 20 * time.Second
@@ -121,10 +119,8 @@ func (q *quiet) offers() (all []*offer) {
 
 func (q *quiet) register(f *fixture, node int) {
 	f.version++
-	in := f.described()
-	in.Metadata["preserved.heart.beat.timeout"], in.Metadata["preserved.ip.delete.timeout"] = "900000", "900000"
-	metadata, _ := json.Marshal(in.Metadata)
-	q.send(f.offer, node, registration(in), http.MethodPost, fmt.Sprintf("&ephemeral=%t&weight=%g&metadata=%s", !f.persistent, in.Weight, url.QueryEscape(string(metadata))))
+	in, params := f.lasting()
+	q.send(f.offer, node, registration(in), http.MethodPost, fmt.Sprint(params, "&ephemeral=", !f.persistent))
 }
 
 // change changes the next idle fixture within a second, through a given node.

@@ -32,6 +32,7 @@ type reader struct {
 type readers struct {
 	story     *story
 	namespace string
+	services  []string
 	all       []*reader
 
 	mu     sync.Mutex
@@ -103,7 +104,7 @@ func (r *reader) name() string { return nodeID(r.node) + " since " + judge.Clock
 
 // read returns the first status other than 200, which is 0 without a response.
 func (r *reader) read(ctx context.Context, client *http.Client) int {
-	for _, name := range busyServices {
+	for _, name := range r.lists.readers.services {
 		service := service{r.lists.readers.namespace, name}
 		status, body, err := request(ctx, client, http.MethodGet, r.node, "/nacos/v1/ns/instance/list?"+service.query())
 		if err != nil {

@@ -59,7 +59,7 @@ func (t *tally) rows() (rows []row) {
 		rows = append(rows, r)
 	}
 	occurred := func(kind, name string) { add(kind, name, func(f figures) (int, int) { return f.Occurred[name], 0 }) }
-	for _, traffic := range traffics {
+	for _, traffic := range append(traffics, withFallback) {
 		occurred("traffic", string(traffic))
 	}
 	for _, f := range faults {

@@ -22,6 +22,9 @@ const (
 	withPersistent      traffic = "persistent instances"
 	withWatches         traffic = "watches"
 	withOwnClient       traffic = "rollcall's Go client"
+
+	// withFallback is in the even seeds whose feature level allows it.
+	withFallback traffic = "fallbacks"
 )
 
 var traffics = []traffic{withNamespaces, withAccounts, withDeletions, withGray, withLateListeners, withOwnListener, withRewrites,

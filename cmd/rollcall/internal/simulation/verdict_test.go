@@ -59,6 +59,9 @@ func (w *world) judgeLists(report *judge.Report) {
 // instances joins the histories of the applications that had one address after each other.
 func (w *world) instances() []judge.Instance {
 	all := w.quiet.histories(w.timeline)
+	for _, o := range w.failover.offers() {
+		all = append(all, o.history("a script, under a fallback"))
+	}
 	for _, a := range w.fleet.apps {
 		for _, o := range a.offers {
 			in := w.history(a, o)

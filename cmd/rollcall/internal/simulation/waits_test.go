@@ -159,11 +159,15 @@ func (op *operator) waitAsHook(r *rand.Rand, o *offer, node int) {
 
 // ask goes on with a wait through the route, and at another node after an error.
 func (op *operator) ask(o *offer, w *wait, node int, timeout time.Duration) {
+	op.askAt(o.waitTarget(w.weight == 0), w, node, timeout)
+}
+
+func (o *offer) waitTarget(removes bool) string {
 	target := fmt.Sprintf("/api/v1/subscribers/wait?namespace=%s&service=%s&limit=1000", o.service.namespaceID(), o.service.name)
-	if w.weight == 0 {
+	if removes {
 		target += "&instance=" + o.addr.String()
 	}
-	op.askAt(target, w, node, timeout)
+	return target
 }
 
 func (op *operator) askAt(target string, w *wait, node int, timeout time.Duration) {

@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"context"
 	"math/rand/v2"
 	"net/netip"
@@ -11,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 )
 
@@ -27,6 +29,7 @@ type world struct {
 	writers   *writers
 	fleet     *fleet
 	quiet     *quiet
+	failover  *failover // nil without withFallback
 	publisher *publisher
 	listeners []*listener
 	guests    []*guest
@@ -39,7 +42,10 @@ type world struct {
 func play(t *testing.T, seed uint64, story *story) {
 	r := rand.New(rand.NewPCG(seed, 0))
 	w := &world{t: t, setup: newSetup(r), story: story, readers: &readers{story: story, nodes: map[*reader]*server.Node{}}}
-	w.readers.namespace = w.setup.namespace
+	w.readers.namespace, w.readers.services = w.setup.namespace, busyServices
+	if seed%2 == 0 && cmp.Or(w.setup.heldLevel, command.LevelFallbacks) >= command.LevelFallbacks {
+		w.setup.traffic, w.readers.services = append(w.setup.traffic, withFallback), append(busyServices, switchingService)
+	}
 	story.tell("%v", w.setup)
 	for _, traffic := range w.setup.traffic {
 		story.count(string(traffic))
@@ -95,6 +101,11 @@ func (w *world) startClients(ctx, changes context.Context, r *rand.Rand) {
 		waiting: make(chan struct{}, waitsAtOnce), lastWait: time.Now().Add(active + w.setup.memory() + rest)}
 	w.fleet = &fleet{operator: op, setup: w.setup, readers: w.readers, network: w.network}
 	w.quiet = startQuiet(op, w.setup, branch(r))
+	if w.setup.has(withFallback) {
+		own := branch(r)
+		w.failover = startFailover(op, w.setup)
+		w.running.Go(func() { w.failover.live(own) })
+	}
 	var steadyHosts []netip.Addr
 	for slot, a := range w.fleet.launchFirst(r) {
 		own := branch(r)

@@ -7,7 +7,7 @@ import (
 )
 
 var borrowedDesc = prometheus.NewDesc("rollcall_fsm_borrowed_services",
-	"Services whose consumers get the instances of a fallback, by their namespace and that of the source.", []string{"namespace", "source"}, nil)
+	"Services whose consumers get the instances of a fallback, by their namespace and that of the source. Namespaces that the caller may not read have one series without labels.", []string{"namespace", "source"}, nil)
 
 // borrowedGauge has a series for each source of each rule, so that a failover is a rise from 0.
 type borrowedGauge struct{ r *Reader }

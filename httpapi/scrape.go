@@ -34,7 +34,7 @@ func (s *Server) serveScrape(r *request.Context) {
 	visible := prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
 		families, err := s.metrics.all.Gather()
 		for _, f := range families {
-			if s.opts.Enforce && f.GetName() == "rollcall_service_problems" {
+			if s.opts.Enforce && (f.GetName() == "rollcall_service_problems" || f.GetName() == "rollcall_fsm_borrowed_services") {
 				f.Metric = hideServices(f.Metric, mayRead)
 			}
 		}
@@ -43,7 +43,7 @@ func (s *Server) serveScrape(r *request.Context) {
 	promhttp.HandlerFor(visible, promhttp.HandlerOpts{}).ServeHTTP(r.Gin.Writer, r.Gin.Request)
 }
 
-// hideServices counts the problems of services that the caller may not read by their kind alone. So an account learns no
+// hideServices adds up the series of services that the caller may not read, by their kind if they have one. So an account learns no
 // name from the metrics, and the alerts of a Prometheus without permissions still fire.
 func hideServices(series []*dto.Metric, mayRead func(registry.ServiceKey) bool) (shown []*dto.Metric) {
 	hidden := map[string]float64{}
@@ -61,7 +61,11 @@ func hideServices(series []*dto.Metric, mayRead func(registry.ServiceKey) bool) 
 		}
 	}
 	for _, kind := range slices.Sorted(maps.Keys(hidden)) {
-		shown = append(shown, &dto.Metric{Label: []*dto.LabelPair{{Name: new("kind"), Value: &kind}}, Gauge: &dto.Gauge{Value: new(hidden[kind])}})
+		sum := &dto.Metric{Gauge: &dto.Gauge{Value: new(hidden[kind])}}
+		if kind != "" {
+			sum.Label = []*dto.LabelPair{{Name: new("kind"), Value: &kind}}
+		}
+		shown = append(shown, sum)
 	}
 	return shown
 }

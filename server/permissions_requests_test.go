@@ -235,6 +235,8 @@ func (q *requests) nativeBodies(op *openapi3.Operation, path string, a twogroups
 		}
 		return asJSON, append(bodies, fmt.Sprintf(`{"changes":[{"action":"clone","group":%q,"dataId":"copy","from":{"group":%q,"dataId":%q}}]}`,
 			twogroups.Mine, a.Group, a.DataID))
+	case strings.HasSuffix(path, "/fallback") && op.RequestBody != nil:
+		return asJSON, []string{`{"sources":["elsewhere"]}`}
 	case op.RequestBody == nil || op.RequestBody.Value.Content[asJSON] == nil:
 		return "", []string{""}
 	}

@@ -85,7 +85,7 @@ func (w walk) refuses(user string, route gin.RouteInfo) {
 // serves reports whether one of the same requests shows or changes something for a user who is entitled.
 func (w walk) serves(route gin.RouteInfo) bool {
 	user := twogroups.Owner
-	if route.Method == http.MethodGet {
+	if route.Method == http.MethodGet || route.Path == "/api/v1/fallback" {
 		user = twogroups.Admin
 	}
 	before := w.Protected(user)

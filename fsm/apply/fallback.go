@@ -1,6 +1,8 @@
 package apply
 
 import (
+	"strings"
+
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/registry"
@@ -45,7 +47,8 @@ func deleteBorrower(t *txn.Tx, svc *registry.Service, cleanup bool) command.Resu
 func unlessFallback(t *txn.Tx, namespace string) error {
 	for _, r := range t.State.Fallbacks.All() {
 		if r.Namespace == namespace {
-			return registry.ErrNamespaceNotEmpty.Because(r.String() + " has a fallback: remove it first, with rollcall namespaces set --fallback none")
+			return registry.ErrNamespaceNotEmpty.Because(r.String() + " has a fallback: remove it first, with rollcall namespaces set " +
+				strings.Replace(r.String(), "/", " -g ", 1) + " --fallback none, and let its borrowed services be cleaned up")
 		}
 	}
 	return nil

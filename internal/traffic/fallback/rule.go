@@ -62,9 +62,9 @@ func (s Scope) checked(field string) (Scope, error) {
 	case s.Namespace == "" || len(s.Namespace) > registry.MaxNamespace || !registry.Plain(s.Namespace) || strings.ContainsAny(s.Namespace, "/,*@ "):
 		return s, registry.Invalid(field, s.Namespace, fmt.Sprintf("must be the id of one namespace: at most %d bytes, without a space or / , * @", registry.MaxNamespace))
 	case key.Group() != group || strings.ContainsAny(group, ",*") || registry.ValidateServiceKey(key) != nil:
-		return s, registry.Invalid(field, s.String(), "must name one valid group, or none")
+		return s, registry.Invalid("group", s.Group, "must name one valid group, or none")
 	case reserved(group):
-		return s, registry.Invalid(field, s.String(), "is a group of the AI registry, whose addresses are never borrowed")
+		return s, registry.Invalid("group", s.Group, "is a group of the AI registry, whose addresses are never borrowed")
 	}
 	return Scope{strings.Clone(s.Namespace), strings.Clone(s.Group)}, nil
 }

@@ -89,7 +89,7 @@ func TestFallback_ItsRemovalDoesNotReachAnSDKThatIgnoresEmptyLists(t *testing.T)
 		s.fallBack()
 		s.change("DELETE /instance?service=shop&ip=10.0.0.1&port=80", "")
 		python := s.subscribe(python3, 1, "")
-		s.subscribe(python3, 2, "elsewhere")
+		unserved := s.subscribe(python3, 2, "elsewhere")
 		const route = "/fallback/wait?namespace=public"
 		if set, early := s.rollout(route+"&source=dev"), s.rollout(route); !set.Done || set.Total != 2 || early.Done || early.Failure == "" {
 			t.Errorf("%+v\n%+v", set, early)
@@ -100,6 +100,7 @@ func TestFallback_ItsRemovalDoesNotReachAnSDKThatIgnoresEmptyLists(t *testing.T)
 			if r := s.rollout(route); plan.KeepOldListTotal != 1 || r.Done || !strings.Contains(r.Failure, "empty for 1 of") {
 				t.Errorf("%+v\n%+v", plan, r)
 			}
+			unserved.Close()
 			for range 40 {
 				time.Sleep(5 * time.Second)
 				python.OK("HealthCheckRequest", "{}")

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/freeport"
@@ -25,7 +26,8 @@ func TestDNS_EveryNodeAnswersAlsoAfterARestartAndAlone(t *testing.T) {
 		}}
 		c.Until("the instance in DNS on "+m.ID, func() bool {
 			_, records, _ := resolver.LookupSRV(t.Context(), "orders", "tcp", "default_group.public.rollcall.")
-			if len(records) != 1 || records[0].Port != 8080 {
+			borrowed, _ := resolver.LookupHost(t.Context(), "tax.default_group.public.rollcall.")
+			if !slices.Equal(borrowed, []string{"10.0.0.2"}) || len(records) != 1 || records[0].Port != 8080 {
 				return false
 			}
 			hosts, _ := resolver.LookupHost(t.Context(), records[0].Target)
@@ -34,6 +36,13 @@ func TestDNS_EveryNodeAnswersAlsoAfterARestartAndAlone(t *testing.T) {
 	}
 	first := c.Members()[0]
 	first.MustRegister("Orders", "10.0.0.1", 8080, cluster.Timeouts(5000, 600_000, 900_000))
+	for _, name := range []string{"tax", "ORDERS"} { // the second must not make the own name ambiguous
+		first.MustRegister(name, "10.0.0.2", 80, cluster.Timeouts(5000, 600_000, 900_000), "namespaceId=dev")
+	}
+	c.Until("the fallback", func() bool {
+		_, err := first.Node.Raft().Propose(t.Context(), fallback.Rule{Scope: fallback.Scope{Namespace: "public"}, Sources: []fallback.Scope{{Namespace: "dev"}}})
+		return err == nil
+	})
 	first.Stop()
 	first.Start()
 	for _, m := range c.Members() {

@@ -9,7 +9,6 @@ import { t } from '../i18n';
 import { ApplicationPage } from '../pages/applications/ApplicationPage';
 import { ClientPage } from '../pages/clients/ClientPage';
 import { ConfigPage } from '../pages/config/ConfigPage';
-import { HostPage } from '../pages/HostPage';
 import { InstancesPage } from '../pages/instances/InstancesPage';
 import { ServicePage } from '../pages/service/ServicePage';
 import { Empty, Page } from '../ui/layout';
@@ -65,6 +64,7 @@ export function Shell() {
   );
 }
 
+const HostPage = pageOnDemand('host', async () => (await import('../pages/HostPage')).HostPage);
 const OverridesPage = pageOnDemand(
   'overrides',
   async () => (await import('../pages/instances/OverridesPage')).OverridesPage,

@@ -26,7 +26,6 @@ import { ConfigsPage } from '../pages/configs/ConfigsPage';
 import { NodesPage } from '../pages/nodes/NodesPage';
 import { OverviewPage } from '../pages/overview/OverviewPage';
 import { ServicesPage } from '../pages/services/ServicesPage';
-import { SettingsPage } from '../pages/SettingsPage';
 import { WeakSpotsPage } from '../pages/WeakSpotsPage';
 import { pageOnDemand } from '../ui/OnDemand';
 import { link, useParam } from './location';
@@ -49,6 +48,7 @@ const AIPage = pageOnDemand('ai', async () => (await import('../pages/ai/AIView'
 const AccessPage = pageOnDemand('access', async () => (await import('../pages/access/AccessPage')).AccessPage);
 const AuditPage = pageOnDemand('audit', async () => (await import('../pages/AuditPage')).AuditPage);
 const ExplainPage = pageOnDemand('explain', async () => (await import('../pages/ExplainPage')).ExplainPage);
+const SettingsPage = pageOnDemand('settings', async () => (await import('../pages/SettingsPage')).SettingsPage);
 const NamespacesPage = pageOnDemand(
   'namespaces',
   async () => (await import('../pages/namespaces/NamespacesPage')).NamespacesPage,

@@ -5,7 +5,8 @@ import * as zh from './zh/sentences';
 
 const english = () => language.get() === 'en';
 
-export const eventLabel = (event: Schemas['Event']) => (zh.isOfRule(event) ? t('standing drain') : term(event.kind));
+export const eventLabel = (event: Schemas['Event']) =>
+  zh.isOfRule(event) ? t('standing drain') : term(zh.switchOf(event) ? 'fallback' : event.kind);
 
 export const eventText = (event: Schemas['Event']) => (!english() && zh.event(event)) || event.summary;
 

@@ -40,6 +40,10 @@ function Change(entry: Entry) {
     const [namespace = '', name = ''] = target.split(/\/(.*)/s);
     return <Captioned text={`${what} (${action})`} caption={`${label(namespace)} / ${ruleText(name)}`} />;
   }
+  if (action.startsWith('fallback.')) {
+    const what = t(action.endsWith('.set') ? 'Set fallback' : 'Remove fallback');
+    return <Captioned text={`${what} (${action})`} caption={target.replace(/^[^/]+/, label)} />;
+  }
   const history = historyOf(entry);
   if (!history) return <Captioned text={action} caption={shown} />;
   const { rolledBackTo } = (entry.new ?? {}) as { rolledBackTo?: number };

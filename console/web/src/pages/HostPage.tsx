@@ -14,6 +14,7 @@ import { ErrorNotice, Loaded, Notice, Status } from '../ui/status';
 import { ClientTable } from './clients/ClientTable';
 import { ListenedAt } from './configs/Listened';
 import { InstanceTable } from './instances/InstanceTable';
+import { Switches } from './service/borrowed';
 import { Incomplete, Subscriptions } from './service/consumers';
 import { emptiedBy } from './service/verdicts';
 
@@ -47,7 +48,9 @@ export function HostPage() {
 
 function Verdict({ plan }: { plan: Schemas['DrainPlan'] }) {
   const emptied = emptiedBy(plan);
-  if (!useMayUseServices('r', '*') && emptied.length === 0)
+  const readsAll = useMayUseServices('r', '*');
+  if (plan.switchesTotal && emptied.length === 0 && readsAll) return null;
+  if (!readsAll && emptied.length === 0)
     return (
       <Notice tone="plain">
         {t('No service that you may read loses its last serving instance. Others may run on this host.')}
@@ -98,9 +101,9 @@ const columns: Column<ServicePlan>[] = [
     title: 'Serving instances',
     brief: true,
     sortBy: ({ remaining }) => remaining,
-    cell: ({ serving, remaining }) => (
+    cell: ({ serving, remaining, fallsBackTo }) => (
       <Status
-        tone={remaining > 0 ? 'good' : serving > 0 ? 'bad' : 'plain'}
+        tone={remaining > 0 ? 'good' : fallsBackTo ? 'warn' : serving > 0 ? 'bad' : 'plain'}
       >{`${formatCount(serving)} → ${formatCount(remaining)}`}</Status>
     ),
   },
@@ -120,6 +123,7 @@ function AfterDrain({ ip }: { ip: string }) {
       {(plan) => (
         <>
           {query.error ? <ErrorNotice error={query.error} /> : <Verdict plan={plan} />}
+          <Switches plan={plan} />
           <Incomplete reasons={plan.incomplete} />
           {plan.services.length > 0 && (
             <Panel

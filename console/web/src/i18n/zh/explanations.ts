@@ -78,6 +78,7 @@ function instanceSummary(answer: Answer, instance: Schemas['Instance'], question
       'standing-drain',
       `不会返回，它已按规则下线：${rulesOf(answer.facts.find(({ check }) => check === verdict)?.detail)}`,
     ],
+    ['failed-over', '不会返回：它不健康或权重为 0'],
     ['overridden', `不会返回：已${adjusted}`],
     ['disabled', `不会返回：${edited('enabled') ? '它被编辑为禁用' : '它注册时设置了 enabled=false'}`],
     ['unhealthy', `不会返回：${health}；而调用方只查询健康实例`],
@@ -93,10 +94,29 @@ function instanceSummary(answer: Answer, instance: Schemas['Instance'], question
   return what && `${addressOf(instance)} ${what}。${probe}`;
 }
 
+const sourceOf = ({ facts }: Answer) =>
+  facts.find(({ check }) => check === 'fallback')?.detail.split('borrowed from ')[1];
+
+/** The answer about a borrowed instance has no record of it, so only the outcomes of its checks are known. */
+const isLent = ({ instance, facts }: Answer, { ip }: Question) => ip && !instance && facts[2]?.check === 'fallback';
+
+const lentChecks: Record<string, [failed: string, passed: string]> = {
+  instance: ['未注册', '已在来源处注册'],
+  cluster: ['不在调用方查询的集群中', '在调用方查询的集群中'],
+  enabled: ['已禁用', '已启用'],
+  healthy: ['不健康', '健康'],
+};
+
 function summaryOf(answer: Answer, question: Question) {
   const { verdict, instance, events } = answer;
   const { service, ip } = question;
   if (instance) return instanceSummary(answer, instance, question);
+  if (isLent(answer, question)) {
+    const failed = answer.facts
+      .filter(({ ok }) => !ok)
+      .map(({ check }) => (check === 'standing-drain' ? '下线规则' : fields(check)));
+    return `${addressOf(question)} ${answer.returned ? '会' : '不会'}返回${failed.length > 0 ? `；未通过的检查：${failed.join('、')}` : ''}。`;
+  }
   const removals = ['service-deleted', 'cleaned-up', ...(ip ? ['evicted', 'deregistered', 'disconnected'] : [])];
   const hint = hintOf(answer);
   switch (verdict) {
@@ -129,7 +149,10 @@ function valueOf(instance: Schemas['Instance'], field: 'weight' | 'enabled') {
 function detailOf({ check, ok, detail }: Schemas['Fact'], answer: Answer, question: Question) {
   const { instance, override } = answer;
   const figure = figureOf(answer, check);
+  if (isLent(answer, question) && lentChecks[check]) return lentChecks[check][Number(ok)];
   switch (check) {
+    case 'fallback':
+      return sourceOf(answer) && `没有可用的自有实例，因此实例列表借自 ${sourceOf(answer)}`;
     case 'permission':
       return `调用方${ok ? '可以' : '无权'}读取 ${question.service}`;
     case 'service':
@@ -179,6 +202,7 @@ function detailOf({ check, ok, detail }: Schemas['Fact'], answer: Answer, questi
 }
 
 export const explanationInChinese = (answer: Answer, question: Question) => ({
-  summary: summaryOf(answer, question) || answer.summary,
+  summary:
+    summaryOf(answer, question)?.concat(sourceOf(answer) ? `实例列表借自 ${sourceOf(answer)}。` : '') || answer.summary,
   facts: answer.facts.map((fact) => ({ ...fact, detail: detailOf(fact, answer, question) || fact.detail })),
 });

@@ -2,6 +2,7 @@ import administration from './administration';
 import ai from './ai';
 import common from './common';
 import configs from './configs';
+import fallback from './fallback';
 import nacosimage from './nacosimage';
 import oncall from './oncall';
 import registry from './registry';
@@ -20,5 +21,6 @@ export const zh = {
   ...signin,
   ...nacosimage,
   ...standing,
+  ...fallback,
   ...states,
 };

@@ -1,4 +1,4 @@
-// Chinese for the reasons for which the server refuses a standing drain. They follow a field and its value.
+// Chinese for the reasons for which the server refuses a standing drain or a fallback. They follow a field and its value.
 const reasons: [RegExp, string][] = [
   [/^goes with no other term$/, '不能与其他条件同时使用'],
   [/^needs = or != and a value, as in /, '需要 = 或 != 以及一个值，例如 '],
@@ -20,6 +20,16 @@ const reasons: [RegExp, string][] = [
   [/^has (\d+) standing drains or more.*/, '已有至少 $1 条下线规则，继续添加需要修改其全部服务的权限'],
   [/^the cluster has (\d+) standing drains, which.*/, '集群已达到 $1 条下线规则的上限：请解除不再使用的规则'],
   [/^the cluster has (\d+) standing drains or more.*/, '集群已有至少 $1 条下线规则，只有管理员可以继续添加'],
+  [/^must be NAMESPACE or .*/, '格式须为“命名空间”或“命名空间/分组”'],
+  [/^must be the id of one namespace: at most (\d+).*/, '必须是命名空间 ID：最多 $1 字节，不含空格和 / , * @'],
+  [/^must name one valid group, or none$/, '只能指定一个有效的分组，或不指定'],
+  [/^is a group of the AI registry.*/, 'AI 注册中心的分组不能借用'],
+  [/^a fallback has at most (\d+) sources$/, '最多 $1 个来源'],
+  [/^names a group, so .*/, '来源指定了分组，因此还须填写消费者查询的分组'],
+  [/^is the borrower itself.*/, '不能是借用方自身，自有实例始终优先'],
+  [/^is named twice$/, '重复出现'],
+  [/^the cluster has (\d+) fallbacks.*/, '集群已达到 $1 条回退规则的上限：请移除不再使用的规则'],
+  [/^has (\d+) borrowers.*/, '已达到 $1 个借用方的上限：请移除不再使用的规则'],
 ];
 
 export default reasons;

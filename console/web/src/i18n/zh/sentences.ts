@@ -18,6 +18,7 @@ const fieldNames = table({
   metadata: '元数据',
   minInstances: '最少实例数',
   selector: '选择器',
+  source: '来源',
 });
 
 /** A list of fields, each perhaps with values: "weight 1 -> 5, metadata". */
@@ -76,10 +77,22 @@ export const rule = (label: string) =>
 /** An override's event without an address is that of a standing drain. */
 export const isOfRule = ({ kind, ip }: Pick<Schemas['Event'], 'kind' | 'ip'>) => !ip && kind.startsWith('override-');
 
+const listSwitches: [RegExp, string][] = [
+  [/^borrows from (.+) instead of (.+)/, '借用来源从 $2 切换到 $1'],
+  [/^borrows from (.+)/, '开始从 $1 借用实例'],
+  [/^no longer borrows from (.+)/, '不再从 $1 借用实例'],
+];
+
+/** A switch by a fallback has no kind of its own, so it is known by its wording. */
+export const switchOf = ({ kind, detail = '' }: Pick<Schemas['Event'], 'kind' | 'detail'>) =>
+  kind === 'service-edited' && reworded(detail, listSwitches);
+
 export function event({ kind, ip, cause, silent, origin: by, detail }: Schemas['Event']) {
   const why = silent ? `${duration(silent)}未收到心跳，` : kind === 'cleaned-up' ? '持续没有实例，' : causes.get(cause);
   if (!kinds.has(kind) || why === undefined) return;
   const who = cause === 'connection' || cause === 'node-lost' ? '' : origin(by);
+  const switched = switchOf({ kind, detail });
+  if (switched) return switched + (who && `，因为回退规则已变更${who}`);
   if (isOfRule({ kind, ip }))
     return `${why}${standing[kind === 'override-set' ? 'standing drain set' : 'standing drain ended']}${who}：${rule(detail ?? '')}`;
   const ended = kind === 'override-cleared' ? '不再设为' : '';
@@ -117,7 +130,12 @@ function whereOf(miss: Schemas['NearMiss']) {
   return `；它的实例位于${[...new Set(places)].join('、')}`;
 }
 
-export function problem({
+export function problem(found: Schemas['Problem']) {
+  const text = ownProblem(found);
+  return text && text + (found.borrowedFrom ? `；其实例列表借自 ${found.borrowedFrom}` : '');
+}
+
+function ownProblem({
   kind,
   cause,
   nearMiss,
@@ -191,6 +209,7 @@ export const switches = table({
 /** These have no fields beside them, so they are known by their wording. */
 const patterns: [RegExp, string][] = [
   [/^(\S+) of (.+?) is served again: /, '$2 的 $1 已重新提供服务：'],
+  [/^(\S+) of (.+?) is served: it is borrowed from (.+), so.*/, '$2 的 $1 仍在提供服务：它借自 $3，请在来源处下线'],
   [/^(\S+) of (.+?) is served: .*/, '$2 的 $1 仍在提供服务：它已注册且已启用'],
   [
     /^the list is empty for (\d+) of the consumers.*/,
@@ -272,6 +291,11 @@ const patterns: [RegExp, string][] = [
   ],
   [/.*standing drains need feature level (\d+).*/, '下线规则需要功能级别 $1：所有成员都须在线，且版本高于 1.1.0'],
   [/.*namespace holds (\d+) standing drains$/, '该命名空间还有 $1 条下线规则'],
+  [/.*fallbacks need feature level (\d+).*/, '回退规则需要功能级别 $1：所有成员都须在线，且版本高于 1.1.0'],
+  [/.*?(\S+) has a fallback: remove it first.*/, '$1 还有回退规则：请先移除'],
+  [/.*service is borrowed from (.+) by a fallback.*/, '该服务借自 $1，没有可删除的自有内容'],
+  [/^(\S+) is borrowed from namespace (\S+), group (.+): change it there$/, '$1 借自 $2 / $3：请在来源处修改'],
+  [/^the fallback of (.+) has the sources (.+), not (.+)/, '$1 的回退来源现为 $2，而不是 $3'],
 ];
 
 function reworded(text: string, wordings: typeof patterns) {
@@ -280,6 +304,13 @@ function reworded(text: string, wordings: typeof patterns) {
 }
 
 export function sentence(text: string) {
+  const [, borrowed] = /^borrowed instances match and go on serving: (.*); a standing drain/.exec(text) ?? [];
+  if (borrowed) {
+    const named = borrowed
+      .replace(/(\S+) of (.+?) from ([^,]+)/g, '$2 的 $1（借自 $3）')
+      .replace(/not shown$/, '个未显示');
+    return `匹配的借用实例仍在提供服务：${named}；下线规则只作用于自有实例，请在来源处下线`;
+  }
   const [, field = '', value, reason = ''] = /^(\w+) "(.*)": (.*)$/.exec(text) ?? [];
   const refusal = reworded(reason, refusals);
   return refusal ? `${fields(field)}“${value}”：${refusal}` : reworded(text, patterns);

@@ -7,6 +7,7 @@ import { ProblemStatus } from '../../ui/problems';
 import { ServiceAnchor } from '../../ui/registry';
 import { Status } from '../../ui/status';
 import { Hint, UserText } from '../../ui/text';
+import { SourceOf } from '../service/borrowed';
 
 type Use = Schemas['ServiceUse'];
 
@@ -31,7 +32,17 @@ export function UseTable({ uses, counted, empty }: Props) {
       ),
     },
     { title: counted, brief: 'titled', sortBy: ({ count }) => count, cell: ({ count }) => count },
-    { title: 'Serving', brief: 'titled', sortBy: ({ serving }) => serving, cell: ({ serving }) => serving },
+    {
+      title: 'Serving',
+      brief: 'titled',
+      sortBy: ({ serving }) => serving,
+      cell: (use) => (
+        <span>
+          {use.serving}
+          <SourceOf name={use} />
+        </span>
+      ),
+    },
     {
       title: 'Status',
       brief: true,

@@ -12,6 +12,7 @@ import { NamespaceSelect } from '../../ui/filters';
 import { Place, RuleHint } from '../../ui/registry';
 import { Loading, Notice } from '../../ui/status';
 import { Hint, UserText } from '../../ui/text';
+import { Switches } from '../service/borrowed';
 import { ConsumerProgress } from '../service/ConsumerProgress';
 import { Incomplete } from '../service/consumers';
 import { useExpiry } from '../service/OverrideButtons';
@@ -163,6 +164,7 @@ function PlanView({ plan, error, settled, children }: PlanProps) {
       {services.length > maxServices && (
         <Hint>{t('Only the first {n} of {total} are shown.', { n: maxServices, total })}</Hint>
       )}
+      <Switches plan={plan} />
       <Incomplete reasons={plan.incomplete} />
       {plan.readOnly ? <Warning text={t('You may not change all that this standing drain can cover.')} /> : children}
     </Stack>

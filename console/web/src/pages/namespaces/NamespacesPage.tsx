@@ -15,6 +15,7 @@ import { Page } from '../../ui/layout';
 import { ListPanel } from '../../ui/ListPanel';
 import { HealthStatus } from '../../ui/registry';
 import { Hint, maxName, UserText } from '../../ui/text';
+import { Fallbacks } from './Fallbacks';
 import { QuotaDialog, Usage } from './quotas';
 
 type Namespace = Schemas['Namespace'];
@@ -37,7 +38,10 @@ export function NamespacesPage() {
         return known ? <Usage used={known.used.bytes} limit={known.quota.bytes} format={formatBytes} /> : '–';
       },
     },
-    { title: 'Status', cell: (namespace) => <HealthStatus {...namespace} /> },
+    {
+      title: 'Status',
+      cell: (row) => <HealthStatus {...row} borrows={row.fallbacks?.some(({ borrowing }) => borrowing > 0)} />,
+    },
     {
       title: 'Actions',
       width: 190,
@@ -61,6 +65,7 @@ export function NamespacesPage() {
         columns={columns}
         rowKey={({ id }) => id}
       />
+      {namespaces.data && <Fallbacks namespaces={namespaces.data.items} />}
     </Page>
   );
 }

@@ -15,7 +15,10 @@ import { hasEnded, sumUp } from './verdicts';
 type Subscriber = Schemas['Subscriber'];
 
 /** With a selector, or instances as ip:port, the wait asks whether anybody can still call them; otherwise, who lacks a change. */
-export type Awaited = (ServiceKey & { instance?: string[]; cluster?: string }) | QueryOf<'/standing-drain/wait'>;
+export type Awaited =
+  | (ServiceKey & { instance?: string[]; cluster?: string })
+  | QueryOf<'/standing-drain/wait'>
+  | (QueryOf<'/fallback/wait'> & { source: string[]; service?: never });
 
 const exemptions: Record<NonNullable<Subscriber['leftOutAs']>, Message> = {
   exited: 'has exited',
@@ -53,10 +56,12 @@ function useRollouts(services: Awaited[]) {
         rollouts[i] = await bodyOf(
           'select' in service
             ? api.GET('/standing-drain/wait', { ...withQuery({ ...service, ...query }), signal })
-            : api.GET('/subscribers/wait', {
-                ...withQuery({ ...service, service: [service.service], ...query }),
-                signal,
-              }),
+            : 'source' in service
+              ? api.GET('/fallback/wait', { ...withQuery({ ...service, ...query }), signal })
+              : api.GET('/subscribers/wait', {
+                  ...withQuery({ ...service, service: [service.service], ...query }),
+                  signal,
+                }),
         );
       }
     };

@@ -10,6 +10,7 @@ import { OnDemand } from '../../ui/OnDemand';
 import { problemTone } from '../../ui/problems';
 import { toneIcons } from '../../ui/status';
 import { UserText } from '../../ui/text';
+import { SourceOf } from './borrowed';
 import './graph.css';
 import type { place } from './layout';
 
@@ -92,7 +93,10 @@ function Box({ node, namespace }: { node: Node; namespace: string }) {
     <>
       <Icon size={16} />
       <b>{kind === 'more' ? t('and {n} more', { n }) : <UserText text={shorten(name)} />}</b>
-      <small>{[problem && term(problem), figures[kind]].filter(Boolean).join(' · ')}</small>
+      <small>
+        {[problem && term(problem), figures[kind]].filter(Boolean).join(' · ')}
+        {service && <SourceOf key={serviceTabLink(service)} name={service} />}
+      </small>
     </>
   );
   if (kind === 'more') return <a href={`#${depth < 0 ? listIds.dependencies : listIds.dependents}`}>{content}</a>;

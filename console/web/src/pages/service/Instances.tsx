@@ -15,6 +15,7 @@ import { MetadataChips } from '../../ui/Metadata';
 import { RuleHint } from '../../ui/registry';
 import { Loaded, Status } from '../../ui/status';
 import { Ago, Hint, UserText } from '../../ui/text';
+import { BorrowedInstances } from './borrowed';
 import { instanceKey, remove } from './override';
 import { OverrideButtons } from './OverrideButtons';
 import { CheckerDialog } from './settings';
@@ -30,12 +31,8 @@ export const searchOf = (text: string) =>
 
 /** The instances of a service, one table for each cluster. */
 export function Instances({ service }: { service: Service }) {
-  const query = useApi('/instances', {
-    ...serviceKey(service),
-    ...searchOf(useSearchText('q')),
-    health: useHealth(healthChoices),
-    limit: maxRows,
-  });
+  const filter = { ...serviceKey(service), ...searchOf(useSearchText('q')), health: useHealth(healthChoices) };
+  const query = useApi('/instances', { ...filter, limit: maxRows });
   return (
     <>
       <Group gap="xs">
@@ -43,6 +40,7 @@ export function Instances({ service }: { service: Service }) {
         <SearchFilter name="q" label={t('IP, IP:port or key=value')} />
         <HealthFilter choices={healthChoices} />
       </Group>
+      {service.borrowed && <BorrowedInstances filter={filter} />}
       <Loaded query={query}>
         {(list) => (
           <>
@@ -62,9 +60,9 @@ export function Instances({ service }: { service: Service }) {
   );
 }
 
-function Totals({ instances, unhealthy, disabled, minInstances, protectThreshold = 0 }: Service) {
+function Totals({ instances, unhealthy, disabled, minInstances, borrowed, protectThreshold = 0 }: Service) {
   const figures = [
-    { label: t('Instances'), value: instances },
+    { label: t(borrowed ? 'Own instances' : 'Instances'), value: instances },
     ...(minInstances === undefined ? [] : [{ label: t('Minimum'), value: minInstances }]),
     { label: t('Unhealthy'), value: unhealthy, alarm: unhealthy > 0 },
     { label: t('Disabled'), value: disabled },

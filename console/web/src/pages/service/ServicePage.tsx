@@ -10,8 +10,8 @@ import { Empty, Page, Panel } from '../../ui/layout';
 import { MetadataChips } from '../../ui/Metadata';
 import { PageTabs } from '../../ui/PageTabs';
 import { problemKey, ProblemList } from '../../ui/problems';
-import { CompleteSince, Place, Timeline } from '../../ui/registry';
-import { Loaded } from '../../ui/status';
+import { CompleteSince, Place, ServiceAnchor, Timeline } from '../../ui/registry';
+import { Loaded, Notice } from '../../ui/status';
 import { Absent } from './Absent';
 import { Consumers, CurrentConsumers } from './consumers';
 import { Dependencies } from './Dependencies';
@@ -31,6 +31,8 @@ function ServiceView({ name }: { name: ServiceKey }) {
   const down = problems?.some((problem) => problem.kind === 'down' && serviceLink(problem) === serviceLink(name));
   const mayWrite = useMayUseServices('w', name.namespace);
   const writable = !absent && query.data?.writable;
+  const { borrowed, instances: own, manual, minInstances } = (!absent && query.data) || {};
+  const onlyBorrows = borrowed && !own && !manual && minInstances === undefined;
   const actions = (
     <>
       <Button component={Link} href={link('/explain', { ...name })} size="xs" variant="default">
@@ -46,7 +48,7 @@ function ServiceView({ name }: { name: ServiceKey }) {
           </ChangeButton>
         </>
       )}
-      {(writable || (absent && down && mayWrite)) && <DeleteButton name={name} down={down} />}
+      {((writable && !onlyBorrows) || (absent && down && mayWrite)) && <DeleteButton name={name} down={down} />}
     </>
   );
   const instances = absent ? (
@@ -74,6 +76,12 @@ function ServiceView({ name }: { name: ServiceKey }) {
         </section>
       )}
       {absent && <Absent name={name} down={down} />}
+      {borrowed && (
+        <Notice tone={own ? 'warn' : 'plain'}>
+          {t('No own instance serves, so consumers get the instances of')} <Place of={borrowed.source} /> /{' '}
+          <ServiceAnchor of={borrowed.source} />
+        </Notice>
+      )}
       <PageTabs<ServiceTab>
         label={t('Service')}
         fallback={firstTab(absent)}

@@ -13,6 +13,7 @@ import { formatAddress, formatCount, formatShare } from '../../i18n/format';
 import { sentence } from '../../i18n/sentences';
 import { Loading, Notice, Status } from '../../ui/status';
 import { Hint, maxName, UserText } from '../../ui/text';
+import { Switches } from './borrowed';
 import { ConsumerProgress, type Awaited } from './ConsumerProgress';
 import { Incomplete } from './consumers';
 import { instanceKey, type Outcome } from './override';
@@ -62,6 +63,7 @@ export function TrafficDialog({ instance, host, planned, apply, invalid, childre
         {plan?.services.map((service) => (
           <ServicePlan key={serviceLink(service)} plan={service} alone={plan.services.length === 1} />
         ))}
+        <Switches plan={plan} />
         {!plan && !error && <Loading />}
         {error && (
           <Notice tone="warn">
@@ -104,11 +106,12 @@ export function useConsent(label: string, about: string, description?: ReactNode
 
 export function useEmptyConsent(plan?: Schemas['DrainPlan']) {
   const emptied = emptiedBy(plan);
-  const names = <UserText text={emptied.map(({ service }) => service).join(', ')} max={maxName} />;
+  const names = <UserText text={[...new Set(emptied.map(({ service }) => service))].join(', ')} max={maxName} />;
   return useConsent(t('Leave no serving instance'), emptied.map(serviceLink).join(), names);
 }
 
 interface Plans {
+  '/fallback/plan': Schemas['FallbackPlan'];
   '/drain/plan': Schemas['DrainPlan'];
   '/standing-drain/plan': Schemas['StandingDrainPlan'];
 }
@@ -137,7 +140,7 @@ const maxOthers = 100;
 const fewOthers = 5;
 
 export function ServicePlan({ plan, alone }: { plan: Schemas['ServicePlan']; alone: boolean }) {
-  const { group, service, serving, remaining, consumers, instances } = plan;
+  const { group, service, serving, remaining, consumers, instances, fallsBackTo } = plan;
   const others = instances.filter(({ selected }) => !selected);
   return (
     <Stack className="panel" p="sm" gap={6}>
@@ -145,7 +148,7 @@ export function ServicePlan({ plan, alone }: { plan: Schemas['ServicePlan']; alo
         <UserText text={`${group} / ${service}`} max={maxName} />
       </Box>
       <Group gap="xs">
-        <Status tone={remaining > 0 ? 'good' : 'bad'}>
+        <Status tone={remaining > 0 ? 'good' : fallsBackTo ? 'warn' : 'bad'}>
           {t('Serving instances: {before} → {after}', { before: formatCount(serving), after: formatCount(remaining) })}
         </Status>
         <Status tone="plain">{t('Consumers: {n}', { n: formatCount(consumers) })}</Status>

@@ -1,8 +1,12 @@
 import type { Schemas } from '../../api/client';
 
-/** The services from which a plan takes the last serving instance. */
-export const emptiedBy = (plan?: Schemas['DrainPlan']) =>
-  (plan?.services ?? []).filter(({ serving, remaining }) => serving > 0 && remaining === 0);
+/** The services whose consumers a plan leaves without a serving instance, own or borrowed. */
+export const emptiedBy = (plan?: Schemas['DrainPlan']) => [
+  ...(plan?.services ?? []).filter(
+    ({ serving, remaining, fallsBackTo }) => serving > 0 && remaining === 0 && !fallsBackTo,
+  ),
+  ...(plan?.switches ?? []).filter(({ serving }) => serving === 0),
+];
 
 /** Being behind is ordinary for a while, as between two polls. The server says when it no longer is. */
 export const toneOfConsumer = ({ state, overdue }: Schemas['Subscriber']) =>

@@ -73,7 +73,9 @@ export function ServiceTable({ filter, onSort, problems, otherwise }: Props) {
   const { loaded, details } = useRowsAround(first, filter);
   const { items = [], total = 0, offset = 0, suggestion } = loaded.data ?? {};
   // A problem of some consumers says nothing about a service that serves.
-  const own = problems.filter(({ kind, serving }) => kind === 'degraded' || (kind !== 'behind' && serving === 0));
+  const own = problems.filter(
+    ({ kind, serving, borrowedFrom }) => kind === 'degraded' || (kind !== 'behind' && serving === 0 && !borrowedFrom),
+  );
   const kinds = new Map(own.toReversed().map((problem) => [serviceLink(problem), problem.kind]));
   const columns = useColumns(items.map((service) => ({ ...service, detail: details.get(serviceLink(service)) })));
   const rows = useVirtualizer({

@@ -2,9 +2,10 @@ import type { ReactNode } from 'react';
 import type { Schemas } from '../../api/client';
 import type { QueryOf } from '../../api/queries';
 import { defaultGroup } from '../../app/location';
-import type { Message } from '../../i18n';
+import { t, type Message } from '../../i18n';
 import { ProblemStatus } from '../../ui/problems';
 import { HealthStatus, ServiceAnchor } from '../../ui/registry';
+import { Status } from '../../ui/status';
 import { Ago, UserText } from '../../ui/text';
 
 export type Sort = NonNullable<QueryOf<'/services'>['sort']>;
@@ -40,6 +41,10 @@ export const serviceColumns: ServiceColumn[] = [
     cell: (row) => <ServiceAnchor of={row} />,
   },
   { ...textColumn('Group', '12%', ({ group }) => group, defaultGroup), brief: true },
+  {
+    ...textColumn('Source', '12%', ({ borrowed }) => (borrowed ? t('from {from}', { from: borrowed.from }) : '')),
+    brief: true,
+  },
   textColumn('Versions', '9%', ({ detail }) => detail?.versions.join(', ') ?? ''),
   textColumn('Zones', '14%', ({ detail }) => detail?.zones.join(', ') ?? ''),
   {
@@ -55,14 +60,22 @@ export const serviceColumns: ServiceColumn[] = [
     width: '76px',
     sort: 'instances',
     brief: true,
-    cell: ({ healthy, instances }) => `${healthy} / ${instances}`,
+    cell: ({ healthy, instances, borrowed }) =>
+      borrowed ? t('{n} serving', { n: borrowed.serving }) : `${healthy} / ${instances}`,
   },
   {
     title: 'Status',
     width: '120px',
     sort: 'unhealthy',
     brief: true,
-    cell: (row) => (row.problem ? <ProblemStatus kind={row.problem} /> : <HealthStatus {...row} />),
+    cell: (row) =>
+      row.problem ? (
+        <ProblemStatus kind={row.problem} />
+      ) : row.borrowed ? (
+        <Status tone={row.instances > 0 ? 'warn' : 'good'}>{t('borrows')}</Status>
+      ) : (
+        <HealthStatus {...row} />
+      ),
   },
 ];
 

@@ -1,0 +1,120 @@
+import { Group, SimpleGrid, Stack, TextInput } from '@mantine/core';
+import { api, withQuery, type Schemas } from '../../api/client';
+import { useIsAdmin } from '../../api/session';
+import { useParam } from '../../app/location';
+import { ChangeButton } from '../../change/ChangeButton';
+import { ChangeDialog } from '../../change/ChangeDialog';
+import { useFields } from '../../change/fields';
+import { t } from '../../i18n';
+import { formatCount } from '../../i18n/format';
+import { DataTable, type Column } from '../../ui/DataTable';
+import { NamespaceSelect } from '../../ui/filters';
+import { Panel } from '../../ui/layout';
+import { Place } from '../../ui/registry';
+import { ErrorNotice, Loading } from '../../ui/status';
+import { UserText } from '../../ui/text';
+import { Switches } from '../service/borrowed';
+import { ConsumerProgress } from '../service/ConsumerProgress';
+import { Incomplete } from '../service/consumers';
+import { useConsent, useEmptyConsent, usePlan } from '../service/TrafficDialog';
+
+type Rule = Required<Schemas['Fallback']> & { namespace: string };
+
+const scopeOf = ({ namespace, group }: Partial<Rule>) => [namespace, group].filter(Boolean).join('/');
+
+export function Fallbacks({ namespaces }: { namespaces: Schemas['Namespace'][] }) {
+  const admin = useIsAdmin();
+  const [namespace] = useParam('namespace');
+  const rules = namespaces.flatMap(({ id, fallbacks = [] }) =>
+    fallbacks.map((rule) => ({ namespace: id, group: '', ...rule })),
+  );
+  const columns: Column<Rule>[] = [
+    { title: 'Scope', cell: (rule) => <Place of={rule} /> },
+    { title: 'Sources', cell: ({ sources }) => <UserText text={sources.join(', ')} max={600} /> },
+    { title: 'Services that borrow', cell: ({ borrowing }) => formatCount(borrowing) },
+    {
+      title: 'Actions',
+      width: 190,
+      hidden: !admin,
+      cell: (rule) => (
+        <Group className="one-line" gap={6}>
+          <ChangeButton label={t('Edit')}>
+            <FallbackDialog {...rule} />
+          </ChangeButton>
+          <ChangeButton label={t('Remove')}>
+            <FallbackDialog {...rule} remove />
+          </ChangeButton>
+        </Group>
+      ),
+    },
+  ];
+  const add = (
+    <ChangeButton label={t('Set fallback')}>
+      <FallbackDialog namespace={namespace} />
+    </ChangeButton>
+  );
+  return (
+    <Panel title={t('Fallbacks')} actions={admin && add}>
+      <DataTable rows={rules} columns={columns} rowKey={scopeOf} />
+    </Panel>
+  );
+}
+
+function FallbackDialog({ namespace = '', group = '', sources, remove = false }: Partial<Rule> & { remove?: boolean }) {
+  const [{ typed, ...scope }, bind] = useFields({ namespace, group, typed: sources?.join(', ') ?? '' });
+  const source = remove ? [] : typed.split(/[\s,，、]+/).filter(Boolean);
+  const complete = remove || source.length > 0;
+  const { plan, error, settled } = usePlan('/fallback/plan', { ...scope, source }, complete);
+  const unknown = plan?.unknown?.join(', ') ?? '';
+  const doubted = useConsent(t('Use sources that have no service and may be mistyped'), unknown, unknown);
+  const emptied = useEmptyConsent({ ...plan, services: [] });
+  return (
+    <ChangeDialog
+      action={t(remove ? 'Remove fallback' : 'Set fallback')}
+      subject={scopeOf(scope)}
+      effect={
+        remove
+          ? undefined
+          : t(
+              'While a service has no serving instance, its consumers see and call those of the first source that has one.',
+            )
+      }
+      danger={emptied.needed}
+      invalid={!complete || !settled || !plan || Boolean(error) || doubted.missing || emptied.missing}
+      apply={(reason) => {
+        const query = withQuery({ ...scope, reason });
+        return remove ? api.DELETE('/fallback', query) : api.PUT('/fallback', { ...query, body: { sources: source } });
+      }}
+      report={() => ({ progress: <ConsumerProgress services={[{ ...scope, source }]} /> })}
+    >
+      {!sources && (
+        <SimpleGrid cols={2}>
+          <NamespaceSelect label={t('Namespace')} {...bind('namespace')} />
+          <TextInput label={t('Group')} placeholder={t('All')} {...bind('group')} />
+        </SimpleGrid>
+      )}
+      {!remove && (
+        <TextInput
+          label={t('Sources')}
+          description={t('Namespace IDs in order, with commas. For one group, also ID/GROUP.')}
+          required
+          data-autofocus
+          autoCapitalize="none"
+          {...bind('typed')}
+        />
+      )}
+      {complete && (error ? <ErrorNotice error={error} /> : !plan && <Loading />)}
+      {complete && plan && (
+        <Stack role="group" aria-label={t('Plan')} aria-busy={!settled} gap="xs" opacity={settled ? 1 : 0.6}>
+          {plan.present.length > 0 && (
+            <UserText text={t('Sources now: {names}', { names: plan.present.join(', ') })} max={600} />
+          )}
+          {plan.switchesTotal ? <Switches plan={plan} /> : t('Services that switch their list: {n}', { n: 0 })}
+          <Incomplete reasons={plan.incomplete} />
+          {doubted.field}
+          {emptied.field}
+        </Stack>
+      )}
+    </ChangeDialog>
+  );
+}

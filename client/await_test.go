@@ -189,3 +189,34 @@ func TestAwaitConsumers_SeesAClientWhoseWatchDoesNotOpen(t *testing.T) {
 		}
 	})
 }
+
+func TestAwaitConsumers_ForgetsThePollsBeforeAWatch(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		_, servers := startNodes(t, nil)
+		proxy, shop := new(withoutWatches), client.ServiceName{Name: "shop"}
+		proxy.broken.Store(true)
+		c, err := client.New(client.Options{Servers: servers, Protocol: client.HTTP, Transport: proxy})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close(context.Background())
+		service, err := c.Follow(t.Context(), shop)
+		if err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(100 * time.Millisecond) // one node gets a poll
+		proxy.broken.Store(false)
+		time.Sleep(time.Second)
+		for port := 1; port <= 4; port++ {
+			if port == 4 { // nor do they count after the watch
+				service.Close()
+			}
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			err := errors.Join(c.Register(ctx, steady("shop", port)), c.AwaitConsumers(ctx, shop))
+			cancel()
+			if err != nil {
+				t.Fatalf("change %d: %v", port, err)
+			}
+		}
+	})
+}

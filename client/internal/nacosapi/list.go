@@ -13,6 +13,8 @@ import (
 // know, and tell that by this name alone.
 const pushAgent = "Nacos-Go-Client:v1.1.6"
 
+const subscribedHeader = "X-Rollcall-Subscribed"
+
 // ListQuery asks for a list.
 type ListQuery struct {
 	snapshot.ListKey
@@ -21,7 +23,9 @@ type ListQuery struct {
 	PushIP   string
 	// Subscribed says that the server knows the client by its stream, and need not wait for its next poll.
 	Subscribed bool
-	Once       bool // one round over the servers instead of rounds until the time is over
+	// EndsPolls, with Subscribed, says that its earlier polls no longer count, whichever servers got them.
+	EndsPolls bool
+	Once      bool // one round over the servers instead of rounds until the time is over
 }
 
 // List asks for a list of instances. The index is the answering node's, 0 where that is no
@@ -35,7 +39,10 @@ func (a *API) List(ctx context.Context, q ListQuery) (l snapshot.List, index uin
 		c.query.Set("minIndex", strconv.FormatUint(q.MinIndex, 10))
 	}
 	if q.Subscribed {
-		c.header = map[string]string{"X-Rollcall-Subscribed": "true"}
+		c.header = map[string]string{subscribedHeader: "true"}
+		if q.EndsPolls {
+			c.header[subscribedHeader] = "new"
+		}
 	}
 	if q.PushPort > 0 {
 		c.query.Set("udpPort", strconv.Itoa(q.PushPort))

@@ -17,6 +17,7 @@ func (s *Subscription) fetch(ctx context.Context, minIndex uint64, once bool) er
 	q := nacosapi.ListQuery{ListKey: s.key, MinIndex: minIndex, Once: once}
 	streams := s.streaming.Load() || s.set.streams.expected()
 	q.Subscribed = streams && !s.unwatched.Load()
+	q.EndsPolls = q.Subscribed && s.streaming.Load() && s.polled.Swap(false)
 	if push := s.set.opts.Push; push != nil && !streams {
 		q.PushIP, q.PushPort = push.Address()
 	}
@@ -25,6 +26,9 @@ func (s *Subscription) fetch(ctx context.Context, minIndex uint64, once bool) er
 	number := s.begun
 	s.mu.Unlock()
 	l, index, err := s.set.opts.Servers.List(ctx, q)
+	if !q.Subscribed && q.PushPort == 0 || q.EndsPolls && err != nil {
+		s.polled.Store(true)
+	}
 	var acknowledge func()
 	defer func() {
 		if acknowledge != nil {

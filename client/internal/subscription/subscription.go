@@ -51,6 +51,7 @@ type Subscription struct {
 	wantStamp atomic.Int64                      // what pushes told of
 	streaming atomic.Bool
 	unwatched atomic.Bool   // the last stream did not open, so that only its polls tell a server about this client
+	polled    atomic.Bool   // a server may take this client for a poller, and wait for its next poll
 	told      atomic.Uint64 // events of streams
 
 	mu         sync.Mutex

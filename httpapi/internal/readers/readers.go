@@ -11,8 +11,9 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// subscribedHeader marks a read of a client that is known by its gRPC subscription or its watch.
-const subscribedHeader = "X-Rollcall-Subscribed"
+// subscribedHeader marks a read of a client that is known by its gRPC subscription or its watch. Its value is
+// newlySubscribed in the first such read after polls.
+const subscribedHeader, newlySubscribed = "X-Rollcall-Subscribed", "new"
 
 // Readers is safe for concurrent use. Nil records nothing.
 type Readers struct {
@@ -35,7 +36,9 @@ func (rs *Readers) Note(r *request.Context, id consumers.Identity, service *regi
 	switch {
 	case rs == nil, r.Gin.Request.Method == http.MethodHead:
 	case len(r.Gin.Request.Header[subscribedHeader]) > 0:
-		if err == nil {
+		if err == nil && r.Gin.GetHeader(subscribedHeader) == newlySubscribed {
+			rs.Memory.EndPolls(id, consumers.ListOf(service))
+		} else if err == nil {
 			rs.Memory.Reread(id, consumers.ListOf(service))
 		}
 	case err != nil:

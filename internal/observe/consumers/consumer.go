@@ -116,6 +116,8 @@ type Consumer struct {
 	Closed bool `json:",omitempty"`
 	// Stopped marks a poller that is reported only for Query.Stopped.
 	Stopped bool `json:",omitempty"`
+	// PollsEnded says that a poller's last request at this node announced its subscription.
+	PollsEnded bool `json:",omitempty"`
 	// Merge sets these: a newer connection stands for it; or it is refused, and no node remembers giving it a list.
 	Replaced, OnlyDenied bool `json:"-"`
 	// Sent is the revision of the newest list that a gRPC client was sent.

@@ -101,6 +101,16 @@ func (m *Memory) Reread(id Identity, l List) {
 	}
 }
 
+// EndPolls is Read for a poller that is known by a subscription from now on. Other nodes may have served its polls, so
+// this leaves an entry that outlasts theirs, and by which Merge drops them.
+func (m *Memory) EndPolls(id Identity, l List) {
+	if e, s := m.lock(&id, true); e != nil {
+		defer s.mu.Unlock()
+		e.Polled, e.Holds = e.Holds.At, Sighting{l, e.seen}
+		e.Why, e.PollsEnded = awaited(id.Protocol), true
+	}
+}
+
 // MarkNative records that a poller is rollcall's own client.
 func (m *Memory) MarkNative(id Identity) {
 	if e, s := m.lock(&id, false); e != nil {
@@ -228,7 +238,7 @@ func (e *entry) asked(keep time.Duration) {
 	if time.Duration(e.seen-e.Heard) > keep {
 		e.Requests = Requests{}
 	}
-	e.Heard = e.seen
+	e.Heard, e.PollsEnded = e.seen, false
 	e.Requests.add(e.seen)
 }
 

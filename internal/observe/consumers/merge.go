@@ -26,6 +26,7 @@ func Merge(reports []Consumer, e Evidence) (merged []Consumer) {
 	for _, same := range pollers {
 		merged = append(merged, lastRead(same, e.Forgotten))
 	}
+	merged = slices.DeleteFunc(merged, func(c Consumer) bool { return c.polls() && pollsEnded(pollers[c.Identity]) })
 	for _, alike := range clients {
 		merged = append(merged, markReplaced(alike)...)
 	}
@@ -57,6 +58,11 @@ func lastRead(reports []Consumer, forgotten int64) Consumer {
 		c.Holds = c.Pushed
 	}
 	return c
+}
+
+// pollsEnded reports whether a poller has become a subscriber, and has not polled since.
+func pollsEnded(reports []Consumer) bool {
+	return slices.MaxFunc(reports, func(a, b Consumer) int { return cmp.Compare(a.Requests[0], b.Requests[0]) }).PollsEnded
 }
 
 // markReplaced marks the consumers that have left and come back. Nothing links a client's connections, so each

@@ -179,6 +179,9 @@ func (h standingDrains) end(c *rest.Call, in *apiv1.SelectorQuery) (out apiv1.St
 	if err != nil {
 		return out, err
 	}
+	if err := h.awaitDeregistrations(c, s); err != nil {
+		return out, err
+	}
 	rule := standing.Rule{Selector: *s}
 	if out.Result, err = c.Commit(standing.Change{Rule: rule, End: true}); err != nil {
 		return out, err

@@ -82,7 +82,7 @@ func (op *operator) waitForRule(r *rand.Rand, held rule, o *offer, node int) {
 func (a *app) evacuate(r *rand.Rand, o *offer, node int) *app {
 	held := rule{service{namespace: a.namespace}, []netip.Addr{a.host, a.network.newHost()}}
 	a.setRule(held, judge.Hold, node, a.offers)
-	set := o.calls[len(o.calls)-1]
+	set, matched := o.calls[len(o.calls)-1], a.offers
 	if len(a.offers) == 1 { // the judge knows the deadline of a wait for one service
 		a.waitForRule(r, held, o, node)
 	}
@@ -99,12 +99,13 @@ func (a *app) evacuate(r *rand.Rand, o *offer, node int) *app {
 		a.forAll(a.deregisterOne)
 		a.exit()
 		a = a.launch(r, a.role, pick(r, sdks...), held.hosts[1], 0)
+		matched = slices.Concat(matched, a.offers)
 		for _, next := range a.offers {
 			next.calls = slices.Insert(next.calls, 0, set)
 		}
 	}
 	if clock.Sleep(a.changes, between(r, 0, 30*time.Second)) {
-		a.setRule(held, judge.Release, node, a.offers)
+		a.setRule(held, judge.Release, node, matched)
 	}
 	return a
 }

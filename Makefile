@@ -134,10 +134,10 @@ bench-threads:
 bench-problems:
 	go test ./test/perf -run '^$$' -bench 'Problems$$' -benchtime 1x -timeout 30m
 
-# What a standing drain over 100,000 instances costs other writes, and what the most rules cost a registration.
+# What a standing drain over 100,000 instances costs other writes, and what the most drains and fallbacks cost a registration and a list.
 .PHONY: bench-standing
 bench-standing:
-	go test ./test/perf -run '^$$' -bench StandingDrain -benchtime 1x -timeout 30m
+	go test ./test/perf -run '^$$' -bench 'StandingDrain|Fallback' -benchtime 1x -timeout 30m
 
 bench-elections:
 	go test ./test/perf -bench Elections -benchtime 1x -timeout 30m

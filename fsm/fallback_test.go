@@ -184,7 +184,7 @@ func TestFallback_TellsOfSwitches(t *testing.T) {
 	for _, e := range n.Inspector().Events(timeline.Query{Namespace: "public", Kind: timeline.ServiceEdited}) {
 		got = append(got, e.Summary())
 	}
-	if want := []string{"no longer borrows from shared", "borrows from shared instead of dev", "borrows from dev, after a change of the fallback by ann"}; !slices.Equal(got, want) {
+	if want := []string{"no longer borrows from shared", "borrows from shared instead of dev", "borrows from dev, on a request by ann"}; !slices.Equal(got, want) {
 		t.Errorf("%q", got)
 	}
 }

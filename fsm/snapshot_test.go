@@ -132,6 +132,7 @@ func TestApply_LogsOfLaterLevels(t *testing.T) {
 	replay(t, "log-v16.txt")
 	replay(t, "log-v17.txt")
 	replay(t, "log-v18.txt")
+	replay(t, "log-v19.txt")
 }
 
 func replay(t *testing.T, name string) {

@@ -2,6 +2,7 @@ package txn
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
@@ -12,6 +13,9 @@ import (
 
 // maxRuleDetail bounds the text of a rule in each of its events.
 const maxRuleDetail = 400
+
+// typicalChanges saves most services the regrowth of their event, while other writes wait.
+const typicalChanges = 16
 
 // ReplaceStandingDrain begins, changes or ends the rule of one selector; either rule may be nil. Each service with a
 // matching instance gets one event, since an event for each instance would erase the timeline.
@@ -49,7 +53,10 @@ func (t *Tx) showAgain(svc *registry.Service, rule *standing.Rule, ended bool) (
 			shown = t.State.StandingDrains.Show(svc.Key, standing.Released(in))
 		}
 		if shown.IsWithheld() != in.IsWithheld() {
-			e = t.Services.Edit(svc.Key)
+			if e == nil {
+				e = t.Services.Edit(svc.Key)
+				e.changes = slices.Grow(e.changes, min(svc.Len(), typicalChanges))
+			}
 			t.Services.noteChange(e, e.Draft.Put(shown), shown)
 		}
 	}

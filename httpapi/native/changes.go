@@ -96,7 +96,7 @@ func (h events) changes(c *rest.Call, q *changeQuery) (out apiv1.Changes, err er
 	if err != nil {
 		return out, err
 	}
-	lines := slices.Concat(outages.Lines(since, h.Now().UnixMilli(), h.mayBeEmpty), history.Events(recent, gaps, outages), history.Overrides(overrides, recent))
+	lines := slices.Concat(outages.WithoutFailovers(recent).Lines(since, h.Now().UnixMilli(), h.mayBeEmpty), history.Events(recent, gaps, outages), history.Overrides(overrides, recent))
 	if err := c.Request.Reserve(lineBytes * len(lines)); err != nil {
 		return out, err
 	}

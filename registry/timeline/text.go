@@ -29,7 +29,7 @@ func (e *Event) Summary() string {
 		return standingPhrases[e.Kind] + causePhrases[e.Cause] + By(e.Origin) + ": " + e.Detail
 	}
 	if e.IsSwitch() {
-		return e.Detail + around(", after a change of the fallback", By(e.Origin), "")
+		return e.Detail + around(", on a request", By(e.Origin), "")
 	}
 	switch {
 	case e.SilentMs > 0:

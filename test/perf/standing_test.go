@@ -138,14 +138,7 @@ func BenchmarkStandingDrainRate(b *testing.B) {
 	})
 	rates := map[string]turns.Series{}
 	for _, namespace := range turns.Alternate(9, "plain", "ruled") {
-		began := time.Now()
-		s.each(clients, func(client int) (err error) {
-			for i := 0; i < registrations/clients && err == nil; i++ {
-				err = s.register(client, namespace, i%100)
-			}
-			return err
-		})
-		rates[namespace] = append(rates[namespace], registrations/time.Since(began).Seconds())
+		rates[namespace] = append(rates[namespace], s.rate(registrations, func(client, i int) error { return s.register(client, namespace, i%100) }))
 	}
 	figure("registrations", "%s a second without rules; with them %s of that", rates["plain"].Text(0), rates["ruled"].Over(rates["plain"]).Text(2))
 	b.ReportMetric(0, "ns/op")

@@ -35,6 +35,7 @@ type App struct {
 	Namespace string
 	Name
 
+	guest                               bool // see addBorrowers
 	clients                             int
 	addresses                           set[registry.Address]
 	hosts, sdks, protocols, connections set[string]
@@ -74,6 +75,7 @@ func NewMap(v *View, r *Report, namespace string, troubles Troubles) *Map {
 	for i := range r.Clients {
 		m.addClient(&r.Clients[i], r.Services, wanted)
 	}
+	m.addBorrowers(r, namespace)
 	return m
 }
 
@@ -122,11 +124,18 @@ func (m *Map) addClient(c *Client, services []registry.ServiceKey, wanted []bool
 			at, own = len(own), append(own, m.app(k.Namespace, m.view.Consumer(&c.Peer, k.Namespace)))
 			own[at].addPeer(&c.Peer)
 		}
-		if a := own[at]; a.provides[k] == 0 {
-			if a.subscribes[k]++; a.subscribes[k] == 1 {
-				m.consumers[k] = append(m.consumers[k], a)
-			}
-		}
+		m.subscribe(own[at], k)
+	}
+}
+
+// subscribe counts one client of an application, unless that provides the service itself.
+func (m *Map) subscribe(a *App, k registry.ServiceKey) {
+	if a.provides[k] > 0 {
+		return
+	}
+	a.subscribes[k]++
+	if a.subscribes[k] == 1 {
+		m.consumers[k] = append(m.consumers[k], a)
 	}
 }
 
@@ -141,9 +150,10 @@ func (a *App) addPeer(p *Peer) {
 
 // Apps lists the applications by namespace and name.
 func (m *Map) Apps() []*App {
-	return slices.SortedFunc(maps.Values(m.apps), func(a, b *App) int {
+	all := slices.SortedFunc(maps.Values(m.apps), func(a, b *App) int {
 		return cmp.Or(strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Text, b.Text))
 	})
+	return slices.DeleteFunc(all, func(a *App) bool { return a.guest })
 }
 
 // App is nil if there is none of that name.
@@ -152,7 +162,7 @@ func (m *Map) App(namespace, name string) *App { return m.apps[appKey{namespace,
 // Shares reports whether another application is on one of an application's hosts too.
 func (m *Map) Shares(a *App, host string) bool {
 	for _, other := range m.apps {
-		if _, there := other.hosts[host]; there && other != a {
+		if _, there := other.hosts[host]; there && other != a && !other.guest {
 			return true
 		}
 	}
@@ -215,5 +225,5 @@ func (m *Map) Detail(s *registry.Service) apiv1.ServiceDetail {
 			zones.add(Zone(in))
 		}
 	}
-	return apiv1.ServiceDetail{Serving: Serving(s), Dependents: m.Dependents(s.Key), Versions: sorted(versions), Zones: sorted(zones), Problem: m.troubles.Of(s.Key)}
+	return apiv1.ServiceDetail{Serving: Serving(s.Served()), Dependents: m.Dependents(s.Key), Versions: sorted(versions), Zones: sorted(zones), Problem: m.troubles.Of(s.Key)}
 }

@@ -126,6 +126,11 @@ func TestFallback_OnlyAServiceThatNobodyServesIsDown(t *testing.T) {
 		s.poll("poller", 0, "")
 		s.toggle()
 		problems("")
+		outages := native[apiv1.Changes](t, s.via, http.MethodGet, "/changes?kind=outage", "").Items
+		needs := native[apiv1.Graph](t, s.via, http.MethodGet, "/graph?namespace=dev&service=shop", "").Dependents
+		if len(outages) > 0 || len(needs) != 1 || !strings.HasSuffix(needs[0].Name, " (public)") {
+			t.Errorf("outages %+v, dependents of the source %+v", outages, needs)
+		}
 		s.change("PUT /service/minimum?service=shop", `{"minInstances":1}`)
 		problems("degraded public below_minimum 1\n")
 		if metric := `rollcall_fsm_borrowed_services{namespace="public",source="dev"} 1`; !strings.Contains(s.via.Metrics(t), metric) {

@@ -106,6 +106,7 @@ const outages = table({
   unhealthy: '最后一个实例不健康',
   disabled: '最后一个实例被下线或禁用',
   standing_drain: '没有可用实例',
+  source_down: '自身没有可用实例，借用来源也失去了最后一个实例',
   restored: '恢复备份时移除了它的实例',
 });
 

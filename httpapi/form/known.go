@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -28,6 +29,12 @@ func UnlessGroupExists(r *request.Context, refusal error) error {
 // UnlessNamespaceExists waives the refusal of the request's namespaceId.
 func UnlessNamespaceExists(r *request.Context, refusal error) error {
 	return unless(r, refusal, func() bool { return slices.Contains(r.Catalog.NamespaceIDs(), Namespace(r)) })
+}
+
+// UnlessBorrowed refuses the update of an instance that its service only borrows.
+func UnlessBorrowed(r *request.Context, key registry.InstanceKey) error {
+	refusal := func() error { return fallback.UnlessBorrowed(r.Catalog.Service(key.Service), key.Address()) }
+	return unless(r, refusal(), func() bool { return refusal() == nil })
 }
 
 func unless(r *request.Context, refusal error, exists func() bool) error {

@@ -1,10 +1,12 @@
 package native
 
 import (
+	"errors"
 	"fmt"
 	"iter"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
@@ -52,11 +54,16 @@ func (a *API) borrowedIn(c *rest.Call, f *InstanceFilter) iter.Seq[lent] {
 	}
 }
 
-func (a *API) unlessBorrowed(key registry.InstanceKey) error {
-	if err := fallback.UnlessBorrowed(a.State.Service(key.Service), key.Address()); err != nil {
+func unlessBorrowed(c *rest.Call, key registry.InstanceKey) error {
+	return asConflict(form.UnlessBorrowed(c.Request, key))
+}
+
+// asConflict is for a refusal that Nacos' routes give as bad input, although the request is well-formed.
+func asConflict(err error) error {
+	if errors.Is(err, registry.ErrInvalid) {
 		return rest.Errorf(apiv1.CodeConflict, "%s", rest.Translate(err).Message)
 	}
-	return nil
+	return err
 }
 
 // borrowedMatches names the borrowed instances that a standing drain matches but does not hold, or is "". A drain of

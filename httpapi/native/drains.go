@@ -47,7 +47,7 @@ type putDrain struct {
 }
 
 func (h drains) begin(c *rest.Call, in *putDrain) (apiv1.DrainResult, error) {
-	if err := h.unlessBorrowed(in.Key()); err != nil {
+	if err := unlessBorrowed(c, in.Key()); err != nil {
 		return apiv1.DrainResult{}, err
 	}
 	if h.Inspector.Override(in.Key()) == nil {

@@ -43,6 +43,7 @@ type putFallback struct {
 type fallbackWaitQuery struct {
 	apiv1.SourcesQuery
 	apiv1.WaitQuery
+	Since uint64 `query:"since" doc:"The index of the change. Services that stopped borrowing before it are left out."`
 }
 
 // ruleFrom parses the rule of a request.
@@ -111,7 +112,7 @@ func (h fallbacks) wait(c *rest.Call, q *fallbackWaitQuery) (out apiv1.Rollout, 
 	}
 	holds, err := h.inForce(c, rule)
 	out = apiv1.Rollout{Done: true, Behind: []apiv1.Subscriber{}, Warnings: []string{"No service borrows here, or is known to have done so."}}
-	r.Services, r.Switched = h.switched(rule.Scope), true
+	r.Services, r.Switched = h.switched(rule.Scope, q.Since), true
 	if holds && len(r.Services) > 0 {
 		result, failed := h.await(c, r)
 		if failed != nil {
@@ -136,15 +137,15 @@ func (h fallbacks) inForce(c *rest.Call, rule *fallback.Rule) (bool, error) {
 	return h.fallbacks().Has(rule), nil
 }
 
-// switched lists the services of a scope that borrow, or have done so. Only the timeline knows those that were cleaned up since.
-func (h fallbacks) switched(scope fallback.Scope) (keys []registry.ServiceKey) {
+// switched lists the services of a scope that borrow, or have done so since an index. Only the timeline knows those that were cleaned up.
+func (h fallbacks) switched(scope fallback.Scope, since uint64) (keys []registry.ServiceKey) {
 	for _, s := range h.State.Services(scope.Namespace) {
-		if scope.Covers(s.Key) && (s.Served() != s || usage.Unowned(s)) {
+		if scope.Covers(s.Key) && (s.Served() != s || usage.Unowned(s) && s.Revision >= since) {
 			keys = append(keys, s.Key)
 		}
 	}
 	for _, e := range h.Inspector.Events(timeline.Query{Namespace: scope.Namespace, Kind: timeline.ServiceEdited}) {
-		if e.IsSwitch() && scope.Covers(e.Service) {
+		if e.IsSwitch() && e.Index >= since && scope.Covers(e.Service) {
 			keys = append(keys, e.Service)
 		}
 	}

@@ -22,10 +22,12 @@ type forecast struct {
 	api     *API
 	rules   fallback.Rules
 	changed map[registry.ServiceKey]*registry.Service
+	// only, unless empty, is the one namespace whose switches count.
+	only string
 }
 
 func (a *API) forecast() *forecast {
-	return &forecast{a, a.fallbacks(), map[registry.ServiceKey]*registry.Service{}}
+	return &forecast{api: a, rules: a.fallbacks(), changed: map[registry.ServiceKey]*registry.Service{}}
 }
 
 // Service implements fallback.Finder.
@@ -61,6 +63,10 @@ func (a *API) audienceOf(c *rest.Call, keys []registry.ServiceKey) (out audience
 // complete adds the consumers and the switches to the plan of a drain. Those who borrow a service count as its consumers.
 func (f *forecast) complete(c *rest.Call, plan *apiv1.DrainPlan) error {
 	keys := f.rules.WithBorrowers(slices.Collect(maps.Keys(f.changed)))
+	keys = slices.DeleteFunc(keys, func(k registry.ServiceKey) bool {
+		source, _ := f.api.State.Service(k).Source()
+		return !fits(f.only, k.Namespace) && source.Namespace != f.only
+	})
 	audience, err := f.api.audienceOf(c, keys)
 	if err != nil {
 		return err
@@ -80,18 +86,20 @@ func (f *forecast) complete(c *rest.Call, plan *apiv1.DrainPlan) error {
 	return nil
 }
 
-// switches finds those of some services whose source would change.
+// switches finds those of some services whose source would change, and the consumers that their fallback would leave with nothing.
 func (f *forecast) switches(c *rest.Call, keys []registry.ServiceKey, audience audience) (out apiv1.ListSwitches) {
 	names := f.api.view(c)
 	for _, k := range keys {
 		present := f.api.State.Service(k)
 		from := fallback.From(present)
 		to, list := f.served(k)
-		if from == to {
+		if from == "" && f.rules.For(k) == nil || !fits(f.only, k.Namespace) {
 			continue
 		}
-		out.SwitchesTotal++
-		if c.MayRead(k) {
+		if from != to {
+			out.SwitchesTotal++
+		}
+		if from != to && c.MayRead(k) {
 			out.Switches = append(out.Switches,
 				apiv1.ListSwitch{ServiceKey: view.ServiceKey(k), From: from, To: to, Serving: topology.Serving(list), Consumers: len(audience.of[k])})
 		}

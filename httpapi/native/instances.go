@@ -91,7 +91,7 @@ func (h instances) newValues(key registry.InstanceKey, m registry.Metadata, keys
 }
 
 func (h instances) deregister(c *rest.Call, in *InstanceChange) (apiv1.Result, error) {
-	if err := h.unlessBorrowed(in.Key()); err != nil {
+	if err := unlessBorrowed(c, in.Key()); err != nil {
 		return apiv1.Result{}, err
 	}
 	return in.Commit(c, command.Deregister{Key: in.Key(), Kind: registry.AnyKind})

@@ -59,7 +59,7 @@ type putOverride struct {
 }
 
 func (h overrides) put(c *rest.Call, in *putOverride) (apiv1.Result, error) {
-	if err := h.unlessBorrowed(in.Key()); err != nil {
+	if err := unlessBorrowed(c, in.Key()); err != nil {
 		return apiv1.Result{}, err
 	}
 	if h.Inspector.Override(in.Key()) == nil {

@@ -187,7 +187,11 @@ type deleteService struct {
 }
 
 func (h services) delete(c *rest.Call, in *deleteService) (apiv1.Result, error) {
-	return in.Commit(c, command.ServiceDelete{Key: in.ServiceKey()})
+	result, err := in.Commit(c, command.ServiceDelete{Key: in.ServiceKey()})
+	if h.State.Service(in.ServiceKey()).OnlyBorrows() {
+		err = asConflict(err)
+	}
+	return result, err
 }
 
 type putMinimum struct {

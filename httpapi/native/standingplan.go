@@ -16,7 +16,8 @@ const maxShares = 1000
 
 type standingPlanQuery struct {
 	apiv1.SelectorQuery
-	End bool `query:"end" doc:"Plan the end of the drain."`
+	End        bool `query:"end" doc:"Plan the end of the drain."`
+	Everywhere bool `query:"everywhere" doc:"The other namespaces get the same change. The switches are then those of this namespace."`
 }
 
 // plan is for those who may read or change all that the selector covers. It fails where the change would be refused.
@@ -59,11 +60,36 @@ func (h standingDrains) plan(c *rest.Call, q *standingPlanQuery) (out apiv1.Stan
 		p.Instances = append([]apiv1.InstanceShare{}, p.Instances[:min(len(p.Instances), room)]...)
 		out.Services, room = append(out.Services, p), room-len(p.Instances)
 	}
+	if q.Everywhere {
+		h.changeSources(c, f, *s, q.End)
+	}
 	if !q.End {
 		out.Escapes = h.escapes(c, s, f)
 	}
 	err = f.complete(c, &out.DrainPlan)
 	return out, err
+}
+
+// changeSources sets or ends a rule in the forecast of the other namespaces that its own borrows from.
+func (h standingDrains) changeSources(c *rest.Call, f *forecast, s standing.Selector, end bool) {
+	f.only = s.Namespace
+	for _, r := range f.rules.All() {
+		if r.Namespace != f.only {
+			continue
+		}
+		for _, lender := range r.Lenders() {
+			s.Namespace = lender.Namespace
+			after := standing.Rules{{Selector: s}}
+			if end {
+				after = h.standingDrains().In(s.Namespace).Without(&s)
+			}
+			for _, svc := range h.covered(c, &s) {
+				if f.changed[svc.Key] == nil && lender.Covers(svc.Key) && slices.ContainsFunc(svc.Instances(), s.Matches) {
+					f.planService(svc, s.Matches, func(in *registry.Instance) *registry.Instance { return after.Show(svc.Key, standing.Released(in)) })
+				}
+			}
+		}
+	}
 }
 
 // escapes says why a provider gets calls although the selector matches it, or is "".

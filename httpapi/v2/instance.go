@@ -11,7 +11,6 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/internal/readers"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/liveness"
@@ -99,7 +98,7 @@ func (h *Instances) update(r *request.Context) error {
 		return err
 	}
 	spec.Address = form.AsRegistered(r, key, spec.Address)
-	if err := fallback.UnlessBorrowed(h.Reader.Service(key), spec.Address); err != nil {
+	if err := form.UnlessBorrowed(r, spec.In(key)); err != nil {
 		return err
 	}
 	err = envelope.Commit(r, h.Writer, form.Nacos2Update(r, key, spec))

@@ -10,7 +10,6 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
-	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -66,7 +65,7 @@ func (h *Instances) setFields(r *request.Context, service registry.ServiceKey, f
 		return spec, err
 	}
 	key := form.AsRegistered(r, service, spec.Address).In(service)
-	if err := fallback.UnlessBorrowed(h.V2.Reader.Service(service), key.Address()); err != nil {
+	if err := form.UnlessBorrowed(r, key); err != nil {
 		return spec, err
 	}
 	set := func(o *registry.Override, weight *float64, enabled *bool, metadata registry.Metadata) {

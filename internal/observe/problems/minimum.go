@@ -31,7 +31,7 @@ func (f *finder) shortage(s *registry.Service) *problem {
 		return f.down(s.Key)
 	case serving == 0:
 		p := f.problem(key{apiv1.ProblemDown, s.Key, causeMinimum, ""}, f.lastSetback(s.Key))
-		p.NearMiss = f.moved(s.Key)
+		p.NearMiss, f.downs[s.Key] = f.moved(s.Key), p
 		return p
 	}
 	p := f.problem(key{apiv1.ProblemDegraded, s.Key, causeMinimum, ""}, f.lastSetback(s.Key))

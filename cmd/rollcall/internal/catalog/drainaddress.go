@@ -54,6 +54,9 @@ func (d addressDrain) run(ctx context.Context, undoing bool) error {
 	if d.edit.dryRun && len(instances) == 0 {
 		return d.nothingThere(ctx)
 	} else if d.edit.dryRun {
+		if !undoing {
+			d.warnIfBorrowed(ctx)
+		}
 		return printPlan(ctx, d.Session, plan)
 	}
 	results, err := step(ctx, instances)
@@ -77,10 +80,20 @@ func (d addressDrain) run(ctx context.Context, undoing bool) error {
 	if undoing {
 		return await(ctx, d.Session, undrain{host: true}, keys...)
 	}
-	if err := unlessBorrowed(ctx, d.Session, d.scope); err != nil {
+	borrowed := d.warnIfBorrowed(ctx)
+	err = await(ctx, d.Session, removal{}, keys...)
+	if _, waits := newWait(d.Session); err == nil && borrowed && waits {
+		return cli.Exitf(cli.ExitDiffers, "the namespace's own instances are drained, but not those that it borrows: drain them at their source, or use -A")
+	}
+	return err
+}
+
+func (d addressDrain) warnIfBorrowed(ctx context.Context) bool {
+	err := unlessBorrowed(ctx, d.Session, d.scope)
+	if err != nil {
 		d.Note("Warning: the address may still get calls from this namespace: %v", err)
 	}
-	return await(ctx, d.Session, removal{}, keys...)
+	return err != nil
 }
 
 func (d addressDrain) nothingThere(ctx context.Context) error {

@@ -93,7 +93,7 @@ func (c *fallbackChange) planLines(limit int) []string {
 	return lines
 }
 
-// commit asks, and then writes. The name goes first: the plan has checked the rule, so a refusal of either changes nothing.
+// commit asks, and then writes. The name goes first, because the plan has checked the rule for everything but the memory budget.
 func (c *fallbackChange) commit(ctx context.Context, s *cli.Session) error {
 	n, err := findNamespace(ctx, s, c.Namespace)
 	inForce := slices.Equal(c.Present, c.Sources)
@@ -106,7 +106,7 @@ func (c *fallbackChange) commit(ctx context.Context, s *cli.Session) error {
 		if err := s.Confirm("Go on?"); err != nil {
 			return err
 		}
-	case len(c.Sources) == 0 && len(n.Fallbacks) > 0: // its services go on borrowing
+	case len(c.Sources) == 0 && len(n.Fallbacks) > 0 && (c.Group == "" || n.Fallbacks[0].Group == ""): // its services go on borrowing
 		return cli.Exitf(cli.ExitNotFound, "%s has no fallback of its own, so nothing was changed. These stay, and --group selects among them:\n  %s", c.subject(), fallbacksOf(n))
 	}
 	if f := s.Cmd.Flags(); f.Changed("name") || f.Changed("description") || s.Cmd.CalledAs() == "create" {
@@ -115,11 +115,6 @@ func (c *fallbackChange) commit(ctx context.Context, s *cli.Session) error {
 			return err
 		}
 		s.Note("Set namespace %s%s", n.ID, unchanged(c.Result))
-	}
-	if inForce && len(c.Sources) == 0 {
-		return s.Done(c, "There is no fallback of %s (no change)", c.subject())
-	} else if inForce {
-		return s.Done(c, "The fallback of %s is %s already (no change)", c.subject(), sourceList(c.Sources))
 	}
 	return c.send(ctx, s)
 }
@@ -132,10 +127,15 @@ func (c *fallbackChange) send(ctx context.Context, s *cli.Session) (err error) {
 		done = "Set the fallback of " + c.subject() + " to " + sourceList(c.Sources)
 	}
 	c.Result, err = s.Write(ctx, r)
-	if err != nil {
+	switch {
+	case err != nil:
 		return err
+	case c.Changed:
+		return s.Done(c, "%s", done)
+	case len(c.Sources) == 0:
+		return s.Done(c, "There is no fallback of %s (no change)", c.subject())
 	}
-	return s.Done(c, "%s%s", done, unchanged(c.Result))
+	return s.Done(c, "The fallback of %s is %s already (no change)", c.subject(), sourceList(c.Sources))
 }
 
 // await does what --wait asks for.
@@ -146,6 +146,9 @@ func (c *fallbackChange) await(ctx context.Context, s *cli.Session, query url.Va
 	}
 	rollouts := []apiv1.Rollout{{ServiceKey: apiv1.ServiceKey{Namespace: c.Namespace}, Revision: c.Index, Behind: []apiv1.Subscriber{}}}
 	c.Wait, query["ignore"] = &rollouts[0], ignored(s)
-	err := w.follow(ctx, c.Wait, func() (apiv1.Rollout, error) { return w.ask(ctx, "fallback", cmp.Or(c.Index, c.Wait.Revision), query) })
+	if c.Changed {
+		query.Set("since", fmt.Sprint(c.Index))
+	}
+	err := w.follow(ctx, c.Wait, func() (apiv1.Rollout, error) { return w.ask(ctx, "fallback", c.Index, query) })
 	return w.finish(ctx, rollouts, err)
 }

@@ -67,7 +67,7 @@ func TestFallback_Drains(t *testing.T) {
 		s.Must("undrain -m zone=a -A")
 		s.Must("register pay 10.0.0.3:80" + lasting)
 		s.Must("register web 10.0.0.1:82" + lasting)
-		s.Run("drain --ip 10.0.0.1 -y", "drain pay 10.0.0.3", "drain --ip 10.0.0.3", "drain --all", "drain --all -A", "drain pay 10.0.0.3 -y --wait",
+		s.Run("drain --ip 10.0.0.1 -y --wait", "drain --outside 10.0.0.2 -A", "drain pay 10.0.0.3", "drain --ip 10.0.0.3", "drain --all", "drain --all -A", "drain pay 10.0.0.3 -y --wait",
 			"instances pay", "undrain pay 10.0.0.3 --dry-run")
 		s.Golden("failover")
 	})

@@ -28,21 +28,20 @@ type standingPlan struct {
 func (d standingDrain) plan(ctx context.Context, namespaces []string) (all standingPlan, err error) {
 	plans := make([]apiv1.StandingDrainPlan, len(namespaces))
 	err = api.Each(ctx, namespaces, func(ctx context.Context, i int, namespace string) error {
-		return d.API.DoStanding(ctx, api.Request{Path: api.Path("standing-drain", "plan"), Query: d.readQuery(namespace)}, &plans[i])
+		query := d.readQuery(namespace)
+		if len(namespaces) > 1 {
+			query.Set("everywhere", "true")
+		}
+		return d.API.DoStanding(ctx, api.Request{Path: api.Path("standing-drain", "plan"), Query: query}, &plans[i])
 	})
 	all.Services, all.Unmatched = []apiv1.ServicePlan{}, plans[0].Unmatched
-	sourcesDrainedToo := len(plans) > 1 && d.selector.Group == "" && slices.ContainsFunc(plans, func(p apiv1.StandingDrainPlan) bool { return p.Matched > 0 })
 	for i, p := range plans {
 		if p.ReadOnly && !d.edit.dryRun {
 			return all, cli.Exitf(cli.ExitDenied, "you may not change all that this standing drain can cover in namespace %s, so nothing was changed: "+
 				"narrow it to a namespace, a group or a service, or ask an administrator", namespaces[i])
 		}
-		if sourcesDrainedToo && strings.HasSuffix(p.Escapes, apiv1.BorrowedEscapes) { // the wait checks that they are
-			p.Escapes = ""
-		}
 		all.add(p)
 	}
-	discountEmptied(&all.DrainPlan)
 	return all, err
 }
 

@@ -2,7 +2,6 @@ package catalog
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
@@ -37,27 +36,6 @@ func switchText(v apiv1.ListSwitch) string {
 		return "end its failover to " + v.From + " and use its own list"
 	}
 	return "no longer borrow from " + v.From
-}
-
-// discountEmptied corrects plans that were made for one namespace each: a source that another of them empties lends nothing.
-func discountEmptied(plan *apiv1.DrainPlan) {
-	emptied := map[apiv1.ServiceKey]bool{}
-	for _, p := range plan.Services {
-		emptied[p.ServiceKey] = p.Remaining == 0
-	}
-	for i, p := range plan.Services {
-		if emptied[serviceAt(p.FallsBackTo, p.ServiceKey)] {
-			plan.Services[i].FallsBackTo = ""
-		}
-	}
-	for i, v := range plan.Switches {
-		if emptied[serviceAt(v.To, v.ServiceKey)] {
-			plan.Switches[i].To, plan.Switches[i].Serving = "", 0
-		}
-	}
-	unnamed := plan.SwitchesTotal - len(plan.Switches)
-	plan.Switches = slices.DeleteFunc(plan.Switches, func(v apiv1.ListSwitch) bool { return v.From == v.To })
-	plan.SwitchesTotal = unnamed + len(plan.Switches)
 }
 
 func noteLines(s *cli.Session, lines []string) {

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -133,9 +134,10 @@ func (f *failover) toggleDrain(l *lender, node int) {
 }
 
 func (f *failover) command(node int, args []string) {
+	first := node
 	f.try(node, func(node int) error {
 		ran := rollcall(append(args, "--yes", f.through(node))...)
-		if ran.Code == cli.ExitNotFound && slices.Contains(args, "--undo=true") { // an attempt of unknown outcome has ended it
+		if ran.Code == cli.ExitNotFound && node != first && slices.Contains(args, "--undo=true") { // an attempt of unknown outcome has ended it
 			return nil
 		}
 		return outcome(ran)
@@ -233,4 +235,19 @@ func (f *failover) offers() (all []*offer) {
 		all = append(all, f.lenders[i].seen)
 	}
 	return all
+}
+
+// judgeStamps checks that each new list of the switching service at a node has a higher stamp, since SDKs discard it otherwise.
+func (w *world) judgeStamps(report *judge.Report) {
+	for _, r := range w.readers.all {
+		var last list
+		for _, d := range r.lists.of[service{w.setup.namespace, switchingService}] {
+			if d.stamp == 0 { // the service has been cleaned up
+				continue
+			}
+			grows := d.stamp > last.stamp || d.stamp == last.stamp && reflect.DeepEqual(d.usable, last.usable)
+			report.Check(judge.Forward, grows, "at %s, the reader of %s got %v after %v", judge.Clock(d.held[0]), r.name(), d.list, last)
+			last = d.list
+		}
+	}
 }

@@ -11,6 +11,7 @@ func (w *world) judge() {
 	var report judge.Report
 	w.undoProtection()
 	w.judgeLists(&report)
+	w.judgeStamps(&report)
 	w.judgeSeats(&report)
 	w.judgeDeaths(&report)
 	w.judgeWaits(&report)

@@ -56,5 +56,6 @@ func (a *API) List(ctx context.Context, q ListQuery) (l snapshot.List, index uin
 	if l, err = snapshot.ParseList(r.body); err != nil {
 		return l, 0, unreadable("list", r, err)
 	}
+	l.Leaderless = r.header.Get("X-Rollcall-Node") != "" && r.header.Get("X-Rollcall-Leader") == ""
 	return l, r.index, nil
 }

@@ -23,6 +23,8 @@ type List struct {
 	LastRefTime int64  `json:"lastRefTime"`
 	Index       uint64 `json:"index,omitempty"` // on disk only
 	Hosts       []Host `json:"hosts"`
+	// Leaderless says that the list is from a node of rollcall that knows no leader.
+	Leaderless bool `json:"-"`
 }
 
 // Host is an instance in a List.

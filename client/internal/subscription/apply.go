@@ -12,6 +12,9 @@ import (
 func (s *Subscription) put(l snapshot.List, index, number uint64) (outcome string) {
 	old := s.live
 	if !s.newer(old, l, index, number) {
+		if l.Leaderless { // it may be cut off, so it does not show that the cluster has lost the newer list
+			return "older"
+		}
 		if s.olderSince.IsZero() {
 			s.olderSince = time.Now()
 		}

@@ -34,11 +34,13 @@ type Evidence struct {
 	Deregistrations []Sign `json:",omitempty"`
 	// Forgotten is the time up to which nodes forget pollers.
 	Forgotten int64 `json:",omitempty"`
+	// Lapsed are the requests of the pollers that nodes have just forgotten.
+	Lapsed []Polls `json:",omitempty"`
 }
 
 // Add takes over the evidence of a node.
 func (e *Evidence) Add(node string, more Evidence) {
-	e.Forgotten = max(e.Forgotten, more.Forgotten)
+	e.Forgotten, e.Lapsed = max(e.Forgotten, more.Forgotten), append(e.Lapsed, more.Lapsed...)
 	e.Closed, e.Denied = append(e.Closed, At(node, more.Closed)...), append(e.Denied, At(node, more.Denied)...)
 	e.Connections, e.Deregistrations = append(e.Connections, more.Connections...), append(e.Deregistrations, more.Deregistrations...)
 }

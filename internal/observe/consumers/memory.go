@@ -362,7 +362,7 @@ func (s *shard) sweep(oldest int64) (freed int64) {
 	for k, entries := range s.services {
 		before := len(entries)
 		for key, e := range entries {
-			if e.forgotten(oldest) {
+			if e.forgotten(oldest) && !e.lapsed(oldest) {
 				freed += e.size()
 				delete(entries, key)
 			}

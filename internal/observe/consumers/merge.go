@@ -23,8 +23,12 @@ func Merge(reports []Consumer, e Evidence) (merged []Consumer) {
 			merged = append(merged, c)
 		}
 	}
-	for _, same := range pollers {
-		merged = append(merged, lastRead(same, e.Forgotten))
+	lapsed := map[Identity][]int64{}
+	for _, p := range e.Lapsed {
+		lapsed[p.Identity] = append(lapsed[p.Identity], p.Requests.times()...)
+	}
+	for id, same := range pollers {
+		merged = append(merged, lastRead(same, lapsed[id], e.Forgotten))
 	}
 	merged = slices.DeleteFunc(merged, func(c Consumer) bool { return c.polls() && pollsEnded(pollers[c.Identity]) })
 	for _, alike := range clients {
@@ -35,7 +39,7 @@ func Merge(reports []Consumer, e Evidence) (merged []Consumer) {
 
 // lastRead is a poller with the list that it took last. Java 1.x and Node.js discard the response to a poll if a
 // push has come since the poll before.
-func lastRead(reports []Consumer, forgotten int64) Consumer {
+func lastRead(reports []Consumer, lapsed []int64, forgotten int64) Consumer {
 	c := slices.MaxFunc(reports, func(a, b Consumer) int { return cmp.Compare(a.Holds.At, b.Holds.At) })
 	for _, other := range reports {
 		if other.Holds.At < c.Holds.At {
@@ -50,7 +54,7 @@ func lastRead(reports []Consumer, forgotten int64) Consumer {
 		c.Heard, c.Native = max(c.Heard, other.Heard), c.Native || other.Native
 		c.Stopped = c.Stopped && other.Stopped
 	}
-	c.Requests = joinRequests(reports, forgotten)
+	c.Requests = joinRequests(reports, lapsed, forgotten)
 	if c.Requests[0] == 0 {
 		c.Heard = 0
 	}

@@ -3,7 +3,6 @@ package consumers
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
@@ -44,8 +43,8 @@ func (r *Requests) times() []int64 {
 //
 // Up to the time forgotten, requests can be missing, which would look like long pauses. An SDK polls evenly, so its
 // requests from back then count only if the later ones show no pause at all. A script's long pause may be real.
-func joinRequests(reports []Consumer, forgotten int64) (joined Requests) {
-	var all []int64
+func joinRequests(reports []Consumer, lapsed []int64, forgotten int64) (joined Requests) {
+	all := slices.Clone(lapsed)
 	for _, c := range reports {
 		if c.Requests[0] == 0 {
 			return joined
@@ -53,7 +52,7 @@ func joinRequests(reports []Consumer, forgotten int64) (joined Requests) {
 		all = append(all, c.Requests.times()...)
 	}
 	slices.Sort(all)
-	if !strings.HasPrefix(reports[0].Agent, "Nacos-") {
+	if !reports[0].pollsEvenly() {
 		forgotten = 0
 	}
 	reliable, _ := slices.BinarySearch(all, forgotten+1)

@@ -18,6 +18,9 @@ import (
 // maxEvidence bounds the closed subscriptions, and the connections, in one node's response.
 const maxEvidence = 5000
 
+// maxLapsed bounds the forgotten pollers in it. One that is left out can only make a wait longer.
+const maxLapsed = 500
+
 // watchDelivery is the time that a watch's client gets to act on an event. A watch acknowledges nothing, and rollcall's
 // client then still has to fetch the list.
 const watchDelivery = 100 * time.Millisecond
@@ -153,6 +156,7 @@ func (r *Reach) addEvidence(out *response, q *question, subscribed map[string]bo
 		out.Deregistrations = r.opts.Memory.Deregistrations(q.Since)
 	}
 	out.Forgotten = time.Now().Add(-r.opts.ComeBack).UnixNano()
+	out.Lapsed = r.opts.Memory.Lapsed(&q.Query, maxLapsed)
 	out.Denied, out.AllEvidence = r.opts.Memory.Denied(&q.Query), kept && !cut
 }
 

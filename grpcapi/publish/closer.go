@@ -3,7 +3,9 @@ package publish
 import (
 	"context"
 	"errors"
+	"maps"
 	"math"
+	"slices"
 	"sync"
 
 	"github.com/rollcall-io/rollcall/internal/system/clock"
@@ -45,16 +47,21 @@ func (c *closer) has(id string) bool {
 	return waits
 }
 
-// batch is what the next command closes.
+// batch is what the next command closes. A session that hides its client's old claims stays until the
+// verdict on them: its instances are listed until then anyway, and would go back to older values.
 func (c *closer) batch() []registry.SessionRef {
 	c.mu.Lock()
-	defer c.mu.Unlock()
-	items := make([]registry.SessionRef, 0, min(len(c.waiting), registry.MaxSessionClose))
-	for id := range c.waiting {
+	ids := slices.Collect(maps.Keys(c.waiting))
+	c.mu.Unlock()
+	claims, _ := c.m.opts.State.(interface{ HidesOldClaims(session string) bool })
+	items := make([]registry.SessionRef, 0, min(len(ids), registry.MaxSessionClose))
+	for _, id := range ids {
 		if len(items) == registry.MaxSessionClose {
 			break
 		}
-		items = append(items, registry.SessionRef{ID: id, Published: anyPublish})
+		if claims == nil || !claims.HidesOldClaims(id) {
+			items = append(items, registry.SessionRef{ID: id, Published: anyPublish})
+		}
 	}
 	return items
 }
@@ -99,6 +106,9 @@ func (c *closer) run(ctx context.Context) error {
 // closeBatch closes as many as fit in one command; false when that failed for now.
 func (c *closer) closeBatch(ctx context.Context) bool {
 	items := c.batch()
+	if len(items) == 0 {
+		return true
+	}
 	limited, cancel := context.WithTimeout(ctx, c.m.opts.CommandTimeout)
 	defer cancel()
 	_, err := c.m.opts.Writer.Propose(limited, command.SessionClose{Items: items})

@@ -1,0 +1,27 @@
+package fsm
+
+import "github.com/rollcall-io/rollcall/registry"
+
+// HidesOldClaims reports whether the end of a session would remove no instance, but would show other values
+// of a claim that waits for the leader's verdict.
+func (r *Reader) HidesOldClaims(session string) (hides bool) {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	s := r.state.Sessions.Peek(session)
+	if s == nil {
+		return false
+	}
+	for _, p := range s.Services {
+		for _, a := range p.Addresses {
+			key := a.In(p.Service)
+			waiting := r.state.Covered[key]
+			if len(waiting) == 0 {
+				return false
+			}
+			shown := r.state.Reg.Instance(key).Registered()
+			_, challenged := r.state.Challenges[registry.Claim{Key: key, Session: waiting[0].Session}]
+			hides = hides || challenged && shown != nil && shown.Session == session && !shown.Spec.Equal(waiting[0].Spec)
+		}
+	}
+	return hides
+}

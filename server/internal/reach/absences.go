@@ -20,6 +20,8 @@ type absent struct {
 	Silent map[string]time.Duration `json:",omitempty"`
 	// Restarted is how long ago it started itself, or another member came back with an empty disk.
 	Restarted map[string]time.Duration `json:",omitempty"`
+	// Serving is how long ago it began to serve, or 0.
+	Serving time.Duration `json:",omitempty"`
 }
 
 // absences follows the members. It is safe for concurrent use.
@@ -30,6 +32,7 @@ type absences struct {
 	heard, restarted map[string]time.Time
 	incarnations     map[string]string
 	looked, served   bool
+	began            time.Time // to serve; the last look until then
 }
 
 func newAbsences(o Options) *absences {
@@ -57,10 +60,13 @@ func (a *absences) look() absent {
 		}
 		a.incarnations[m.ID] = m.Incarnation
 	}
+	if !a.served {
+		a.began = now
+	}
 	a.looked, a.served = true, a.served || serves
 	maps.DeleteFunc(a.restarted, func(_ string, at time.Time) bool { return now.Sub(at) >= a.opts.ComeBack })
 	maps.DeleteFunc(a.heard, func(id string, at time.Time) bool { return now.Sub(at) >= a.opts.ComeBack && !isMember(members, id) })
-	return absent{Silent: ages(a.heard, now), Restarted: ages(a.restarted, now)}
+	return absent{Silent: ages(a.heard, now), Restarted: ages(a.restarted, now), Serving: now.Sub(a.began)}
 }
 
 func isMember(members []report.Member, id string) bool {
@@ -88,6 +94,13 @@ func doubts(responses map[string]response, members []report.Member, records rost
 	}
 	doubt := func(format string, args ...any) { c.Incomplete = append(c.Incomplete, fmt.Sprintf(format, args...)) }
 	for id, ago := range restarted {
+		// A node that was cut off learns late of a new disk, so the member's own time counts.
+		if r := responses[id]; r.Incarnation == records.Get(id).Incarnation && r.Serving > ago {
+			ago = r.Serving
+		}
+		if ago >= comeBack {
+			continue
+		}
 		doubt("%s restarted %v ago, and its consumers may need another %v to come back", id, seconds(ago), seconds(comeBack-ago))
 	}
 	for _, m := range members {

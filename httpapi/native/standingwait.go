@@ -63,8 +63,13 @@ func (h standingDrains) latestRule(c *rest.Call, s *standing.Selector) (*standin
 
 // awaitSelected waits for the services that have, or have lately had, a matching instance. One that registers later is in no list.
 func (h standingDrains) awaitSelected(c *rest.Call, r waits.Request, s *standing.Selector, q *standingWaitQuery) (apiv1.Rollout, error) {
+	r.Matched = map[string]bool{}
 	for _, svc := range h.allCovered(s) {
-		if h.concerns(s, svc) {
+		matched, unknown := h.concerns(s, svc)
+		if matched {
+			r.Matched[svc.Key.FullName()] = true
+		}
+		if matched || unknown {
 			r.Services = append(r.Services, svc.Key)
 		}
 	}
@@ -81,19 +86,19 @@ func (h standingDrains) awaitSelected(c *rest.Call, r waits.Request, s *standing
 	return waitReport{api: h.API, call: c, request: &r, selected: true, Result: &result}.rollout(q.Limit), nil
 }
 
-// concerns also takes a service that has lately lost an instance whose values this node no longer knows, as after its restart.
-// That instance may still run, and be in the list of a consumer that is behind.
-func (h standingDrains) concerns(s *standing.Selector, svc *registry.Service) bool {
+// concerns reports whether a service has or had a matching instance, or has lately lost one whose values this node no longer knows,
+// as after its restart. That instance may still run, and be in the list of a consumer that is behind.
+func (h standingDrains) concerns(s *standing.Selector, svc *registry.Service) (matched, unknown bool) {
 	const lately = 10 * time.Minute
 	if slices.ContainsFunc(svc.Instances(), s.Matches) {
-		return true
+		return true, false
 	}
 	history := h.Waits.History(svc.Key)
 	events := h.Inspector.Events(timeline.Query{Namespace: s.Namespace, Grouped: svc.Key.Grouped, Since: h.Now().Add(-lately).UnixMilli()})
 	forgotten := func(e *timeline.Event) bool {
 		return e.Kind.Removal() && e.Index <= history.Oldest() && svc.Instance(e.Address) == nil
 	}
-	return len(waits.Selected(s, history)) > 0 || slices.ContainsFunc(events, forgotten)
+	return len(waits.Selected(s, history)) > 0, slices.ContainsFunc(events, forgotten)
 }
 
 // undone says why the change that a wait is for is not in force, or is "". It takes the rule before and after the wait.

@@ -44,6 +44,20 @@ func (r *Request) names(k registry.ServiceKey) bool {
 	return found || r.Named == nil
 }
 
+// mayHaveEmptied reports whether the wait's instances can have been the last in a service's list. A borrower's
+// empty list is no concern of a rule that matches nothing in its sources.
+func (r *Request) mayHaveEmptied(k registry.ServiceKey) bool {
+	return r.Selector == nil || r.names(k) || r.Matched[k.FullName()]
+}
+
+// GoalFor is NewGoal for one of the Services, which need not exist.
+func (r *Request) GoalFor(k registry.ServiceKey, h *consumers.History) *Goal {
+	if h.Service == nil && !r.mayHaveEmptied(k) {
+		return &Goal{Bar: Bar{Want: consumers.ListOf(nil)}, history: h}
+	}
+	return NewGoal(r, h)
+}
+
 // targetsIn returns the test of whether the wait is about an address in the lists of a service that exists. It is nil if the
 // wait is about none of those that the history knows.
 func (r *Request) targetsIn(h *consumers.History) func(registry.Address) bool {
@@ -62,7 +76,7 @@ func (r *Request) targetsIn(h *consumers.History) func(registry.Address) bool {
 		maps.DeleteFunc(found, func(a registry.Address, _ bool) bool { return consumers.Listed(h.Service.Instance(a)) })
 	}
 	// A borrower's list may have become empty before the history, and some SDKs then still have the instances.
-	if len(found) == 0 && (named || slices.ContainsFunc(h.Service.Instances(), consumers.Listed)) {
+	if len(found) == 0 && (named || !r.mayHaveEmptied(h.Service.Key) || slices.ContainsFunc(h.Service.Instances(), consumers.Listed)) {
 		return nil
 	}
 	return func(a registry.Address) bool { return found[a] }

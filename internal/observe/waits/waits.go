@@ -21,6 +21,8 @@ type Request struct {
 	Instances Targets
 	// Selector, unless nil, names the instances in place of Instances.
 	Selector *standing.Selector
+	// Matched has the FullName of each named service in which the Selector is known to match, now or earlier.
+	Matched map[string]bool
 	// Switched says that a fallback has changed the lists. A consumer that ignores an empty one then lacks the change.
 	Switched bool
 	// Revision 0 stands for every write that was acknowledged before the wait.

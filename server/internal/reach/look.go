@@ -41,7 +41,7 @@ func (w *wait) bars() (bars []waits.Bar) {
 	for _, key := range request.Services {
 		if s := w.opts.State.Service(key); !goals[key].IsOf(s) {
 			request.Revision = cmp.Or(request.Revision, consumers.ListOf(s).Revision) // of a service that has come since
-			goals[key] = waits.NewGoal(request, w.opts.Changes.History(s))
+			goals[key] = request.GoalFor(key, w.opts.Changes.History(s))
 		}
 		bars = append(bars, goals[key].Bar)
 	}

@@ -167,7 +167,7 @@ func (p *Pusher) acknowledged(b []byte, from netip.AddrPort) {
 			p.metrics.sentToAcked.Observe(now.Sub(w.at).Seconds())
 			p.metrics.acked.Inc()
 			p.opts.Consumers.Acknowledged(consumers.Subscribed(sub.Subscriber), w.list)
-			sub.waits = waiting{}
+			sub.waits, sub.acked, sub.lost = waiting{}, true, false
 			p.named.Heard(from.Addr())
 			return
 		}

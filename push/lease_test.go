@@ -197,3 +197,28 @@ func TestPusher_BurstIsMergedAndEndsOnTheFinalState(t *testing.T) {
 		}
 	}
 }
+
+// Java 1.x discards the first response after a push, and may ask only once a minute.
+func TestPusher_ALostPushIsRepeatedAfterTheNextQuery(t *testing.T) {
+	w := newWorld(t, nil)
+	c := newClient(t, "127.0.0.1")
+	c.subscribe(w, key("orders"), nil)
+	w.put(key("orders"), "10.0.0.1", 80)
+	c.ack(c.receive(), `%d`)
+	w.untilAcked(1)
+	w.put(key("orders"), "10.0.0.2", 80)
+	loseAndAsk := func() string {
+		lost := c.receive()
+		w.acksAreOverdue()
+		c.receive()
+		w.acksAreOverdue()
+		c.subscribe(w, key("orders"), nil)
+		return lost.Data
+	}
+	if lost, repeated := loseAndAsk(), loseAndAsk(); lost != repeated {
+		t.Errorf("sent %s, then %s", lost, repeated)
+	}
+	if r, came := c.receiveWithin(100 * time.Millisecond); came {
+		t.Errorf("a client that no push reaches gets one for each query: %+v", r)
+	}
+}

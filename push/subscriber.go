@@ -46,6 +46,9 @@ type subscriber struct {
 	response int64
 	// again asks for the present state to be sent whatever was told.
 	again bool
+	// acked says that it has acknowledged a push, and so may discard a response. lost says that a later push
+	// was given up. Its next query then gets one more, which uses up both.
+	acked, lost bool
 	// waits is the last packet while its acknowledgement is awaited.
 	waits waiting
 	// packet is the last one that was made for it.
@@ -108,6 +111,8 @@ func (sub *subscriber) answered(told *registry.Service, renews bool) {
 	stamp, empty := stampOf(told)
 	sub.response = stamp
 	switch {
+	case sub.lost:
+		sub.again, sub.acked, sub.lost = true, false, false
 	case told == nil && !sub.empty, told != nil && stamp < sub.told:
 		sub.again = true
 	case told != nil && !renews:
@@ -228,6 +233,7 @@ func (p *Pusher) sweep(now time.Time) {
 			continue
 		}
 		if w.retried {
+			sub.lost = sub.acked
 			p.failed.Add(1)
 			sub.stopWaiting(p.metrics.unacked)
 			continue

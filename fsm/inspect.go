@@ -89,6 +89,7 @@ func (i Inspector) Explain(q explain.Question) explain.Answer {
 	i.r.mu.RLock()
 	s := i.r.state
 	v, rules := i.viewOf(q.Service), s.StandingDrains
+	v.Sources = s.Fallbacks.For(q.Service).Names()
 	source, borrows := v.Service.Source()
 	if borrows {
 		v.Source = i.viewOf(source)

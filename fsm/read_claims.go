@@ -1,6 +1,9 @@
 package fsm
 
-import "github.com/rollcall-io/rollcall/registry"
+import (
+	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
+	"github.com/rollcall-io/rollcall/registry"
+)
 
 // HidesOldClaims reports whether the end of a session would remove no instance, but would show other values
 // of a claim that waits for the leader's verdict.
@@ -19,6 +22,9 @@ func (r *Reader) HidesOldClaims(session string) (hides bool) {
 				return false
 			}
 			shown := r.state.Reg.Instance(key).Registered()
+			if outbox.Usable(shown) && !outbox.Usable(&registry.Instance{Spec: waiting[0].Spec}) { // the end takes it out of traffic
+				return false
+			}
 			_, challenged := r.state.Challenges[registry.Claim{Key: key, Session: waiting[0].Session}]
 			hides = hides || challenged && shown != nil && shown.Session == session && !shown.Spec.Equal(waiting[0].Spec)
 		}

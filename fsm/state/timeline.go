@@ -17,6 +17,8 @@ type Timeline struct {
 	rings          map[registry.ServiceKey]*eventRing
 	oldest, newest *eventNode
 	bytes          int
+	// counts end the search for a rare kind early. Every wait looks for switches.
+	counts [timeline.KindEnd]int
 }
 
 // eventRing is the events of one service, the oldest first.
@@ -86,6 +88,7 @@ func (t *Timeline) Append(e *timeline.Event, hash Sum) (dropped Sum) {
 	}
 	t.newest, ring.nodes = n, append(ring.nodes, n)
 	t.bytes += n.Size()
+	t.counts[n.Kind]++
 	for t.bytes > timeline.MaxBytes && t.oldest != n {
 		dropped.Add(t.drop(t.oldest))
 	}
@@ -136,6 +139,7 @@ func (t *Timeline) drop(n *eventNode) Sum {
 		delete(t.rings, n.Service)
 	}
 	t.bytes -= n.Size()
+	t.counts[n.Kind]--
 	n.ring, n.older, n.newer = nil, nil, nil // a reader that keeps the event keeps nothing else
 	return n.hash
 }
@@ -145,6 +149,9 @@ func (t *Timeline) Find(q timeline.Query) (found []*timeline.Event) {
 	take := func(n *eventNode) (more bool) {
 		if q.Matches(&n.Event) {
 			found = append(found, &n.Event)
+		}
+		if q.Kind != 0 && q.Kind < timeline.KindEnd && len(found) == t.counts[q.Kind] {
+			return false
 		}
 		return n.Seq > q.After && n.Time >= q.Since && (q.Limit <= 0 || len(found) < q.Limit)
 	}

@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -72,7 +73,7 @@ func (w Webhooks) endEntry(e *Edit) {
 	case change.gained > 0 && s.Outbox.IsDown(e.Key) && outbox.Serves(w.tx.Services.Get(e.Key)):
 		s.EndOutage(e.Key, w.Stamp(), "")
 	case change.gained < 0 && !outbox.Serves(w.tx.Services.Get(e.Key)):
-		s.Outbox.Down(s.OutboxDigest(), e.Key, w.Stamp(), change.cause, s.RecordsOutages())
+		s.Outbox.FailOver(s.OutboxDigest(), e.Key, w.Stamp(), change.cause, fallback.From(w.tx.Services.Get(e.Key)), s.RecordsOutages())
 	}
 }
 

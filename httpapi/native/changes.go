@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/observe/history"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/roster"
@@ -96,7 +97,7 @@ func (h events) changes(c *rest.Call, q *changeQuery) (out apiv1.Changes, err er
 	if err != nil {
 		return out, err
 	}
-	lines := slices.Concat(outages.WithoutFailovers(recent).Lines(since, h.Now().UnixMilli(), h.mayBeEmpty), history.Events(recent, gaps, outages), history.Overrides(overrides, recent))
+	lines := slices.Concat(outages.Lines(since, h.Now().UnixMilli(), h.mayBeEmpty), history.Events(recent, gaps, outages), history.Overrides(overrides, recent))
 	if err := c.Request.Reserve(lineBytes * len(lines)); err != nil {
 		return out, err
 	}
@@ -134,6 +135,7 @@ func (h events) outagesSince(c *rest.Call, scope Scope, since int64) (history.Ou
 	if err := c.Request.Reserve(outageBytes * (len(open) + len(ended))); err != nil {
 		return history.Outages{}, err
 	}
+	open, _, ended = fallback.SwitchesSince(h.Inspector, 0).Unserved(open, ended)
 	return history.NewOutages(open, ended, since, scope.visible(c)), nil
 }
 

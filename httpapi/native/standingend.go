@@ -26,15 +26,15 @@ func (h standingDrains) awaitDeregistrations(c *rest.Call, s *standing.Selector)
 	if err := c.Request.CatchUp(c); err != nil {
 		return err
 	}
-	awaited := map[registry.Challenge]bool{}
+	awaited := map[registry.Claim]bool{}
 	for _, open := range state.Challenges() {
 		if in := h.State.Instance(open.Key); open.Withdrawn && in != nil && s.Covers(open.Key.Service) && s.Matches(in) {
-			awaited[open] = true
+			awaited[open.Claim] = true
 		}
 	}
 	ctx, cancel := context.WithTimeout(c, verdictTimeout)
 	defer cancel()
-	for slices.ContainsFunc(state.Challenges(), func(open registry.Challenge) bool { return awaited[open] }) {
+	for slices.ContainsFunc(state.Challenges(), func(open registry.Challenge) bool { return open.Withdrawn && awaited[open.Claim] }) {
 		select {
 		case <-time.After(verdictPoll):
 		case <-ctx.Done():

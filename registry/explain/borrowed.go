@@ -3,6 +3,7 @@ package explain
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -52,4 +53,13 @@ func atSource(v View, q Question, source registry.ServiceKey) Answer {
 		n.Facts = slices.DeleteFunc(n.Facts, func(f Fact) bool { return f.Check == "instance" || f.Check == "threshold" })
 	}
 	return n.Answer
+}
+
+// unusedFallback says why a service with a fallback borrows nothing.
+func unusedFallback(v View) Fact {
+	sources, serves := strings.Join(v.Sources, ", "), func(in *registry.Instance) bool { return in.Healthy && in.Enabled && in.Weight > 0 }
+	if v.Service != nil && slices.ContainsFunc(v.Service.Instances(), serves) {
+		return Fact{Check: "fallback", OK: true, Detail: "an own instance serves, which hides those of " + sources}
+	}
+	return Fact{Check: "fallback", Detail: "no instance serves in " + sources}
 }

@@ -43,6 +43,8 @@ type View struct {
 	HeldBy func(*registry.Instance) string
 	// Source, unless nil, is the view of the service that it borrows from.
 	Source *View
+	// Sources are those that its fallback names, if it has one.
+	Sources []string
 	// All returns all services. It is called only to look for near misses.
 	All func() *registry.State
 }
@@ -107,6 +109,9 @@ func Explain(v View, q Question) Answer {
 	own := explainOwn(v, q)
 	if source, borrows := v.Service.Source(); borrows && own.Verdict != Forbidden {
 		return borrowed(own, v, q, source)
+	}
+	if len(v.Sources) > 0 && own.Verdict != Forbidden {
+		own.Facts = append(own.Facts, unusedFallback(v))
 	}
 	return own
 }

@@ -121,19 +121,28 @@ func ServiceDetail(before, after *registry.ServiceSpec) string {
 	return strings.Join(parts, ", ")
 }
 
-const borrows, borrowsNoLonger = "borrows from ", "no longer borrows from "
+const borrows, insteadOf, borrowsNoLonger = "borrows from ", " instead of ", "no longer borrows from "
 
 // SwitchDetail names the sources of a service before and after a switch; "" stands for its own instances.
 func SwitchDetail(from, to string) string {
 	if to == "" {
 		return borrowsNoLonger + from
 	}
-	return borrows + to + around(" instead of ", from, "")
+	return borrows + to + around(insteadOf, from, "")
 }
 
 // IsSwitch reports whether a fallback has switched the list of a service.
 func (e *Event) IsSwitch() bool {
 	return e.Kind == ServiceEdited && (strings.HasPrefix(e.Detail, borrows) || strings.HasPrefix(e.Detail, borrowsNoLonger))
+}
+
+// Sources is the inverse of SwitchDetail, for an event that IsSwitch.
+func (e *Event) Sources() (from, to string) {
+	if from, ended := strings.CutPrefix(e.Detail, borrowsNoLonger); ended {
+		return from, ""
+	}
+	to, from, _ = strings.Cut(strings.TrimPrefix(e.Detail, borrows), insteadOf)
+	return from, to
 }
 
 // OverrideDetail names what an override sets, and why.

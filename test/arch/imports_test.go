@@ -42,7 +42,7 @@ var allowed = map[string][]string{
 	"internal/observe/waits":          {"internal/traffic/standing", "registry", "internal/observe/consumers", "internal/security/wildcard"},
 	"internal/observe/topology":       {"registry", "internal/observe/consumers", "internal/protocol/apiv1", "internal/webhook/outbox"},
 	"internal/observe/problems":       {"internal/traffic/...", "registry", "internal/config", "internal/observe/consumers", "internal/observe/topology", "internal/protocol/apiv1", "internal/webhook/outbox", "internal/text/servicename"},
-	"internal/observe/history":        {"registry", "internal/config", "internal/observe/topology", "internal/protocol/apiv1", "internal/webhook/outbox"},
+	"internal/observe/history":        {"internal/traffic/fallback", "registry", "internal/config", "internal/observe/topology", "internal/protocol/apiv1", "internal/webhook/outbox"},
 	"server/internal/reach":           {"internal/traffic/...", "internal/protocol/sdk", "registry", "internal/observe/problems", "internal/observe/topology", "internal/protocol/apiv1", "internal/webhook/outbox", "internal/observe/consumers", "internal/system/clock", "server/gather", "internal/observe/waits"},
 	"internal/observe/note":           {"registry"},
 	"internal/observe/tracing":        {"registry"},

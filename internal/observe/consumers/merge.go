@@ -66,7 +66,8 @@ func lastRead(reports []Consumer, lapsed []int64, forgotten int64) Consumer {
 
 // pollsEnded reports whether a poller has become a subscriber, and has not polled since.
 func pollsEnded(reports []Consumer) bool {
-	return slices.MaxFunc(reports, func(a, b Consumer) int { return cmp.Compare(a.Requests[0], b.Requests[0]) }).PollsEnded
+	asked := func(c Consumer) int64 { return cmp.Or(c.Requests[0], c.Holds.At) } // a member of 1.1.0 reports no requests
+	return slices.MaxFunc(reports, func(a, b Consumer) int { return cmp.Compare(asked(a), asked(b)) }).PollsEnded
 }
 
 // markReplaced marks the consumers that have left and come back. Nothing links a client's connections, so each

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 // Outages are the times in which services had no serving instance. Until is 0 in an outage that still lasts.
@@ -45,22 +45,6 @@ func (o Outages) touch(k registry.ServiceKey, from, to int64) bool {
 	return slices.ContainsFunc(o.byService[k], func(gap outbox.Gap) bool { return gap.Since <= to && (gap.Until == 0 || gap.Until >= from) })
 }
 
-// WithoutFailovers leaves out of Lines the outages that began or ended with a switch, since consumers had a borrowed list meanwhile.
-func (o Outages) WithoutFailovers(events []*timeline.Event) Outages {
-	switches := map[registry.ServiceKey][]int64{}
-	for _, e := range events {
-		if e.IsSwitch() {
-			switches[e.Service] = append(switches[e.Service], e.Time)
-		}
-	}
-	o.all = slices.DeleteFunc(slices.Clone(o.all), func(gap outbox.Gap) bool {
-		during := slices.DeleteFunc(slices.Clone(switches[gap.Service]), func(at int64) bool { return at < gap.Since || gap.Until != 0 && at > gap.Until })
-		// A switch in between may have begun or ended a time in which nobody served.
-		return len(during) > 0 && !slices.ContainsFunc(during, func(at int64) bool { return at != gap.Since && at != gap.Until })
-	})
-	return o
-}
-
 // Lines has a line for each outage that began or ended from since on; a service that was retired last month is no change of today.
 // The line stands at the outage's start, between what caused it and what ended it.
 func (o Outages) Lines(since, now int64, mayBeEmpty func(registry.ServiceKey) bool) (lines []*Line) {
@@ -90,6 +74,7 @@ var outageCauses = map[string]string{
 	outbox.ByHealth:         ": its last instance became unhealthy",
 	outbox.ByDisabling:      ": its last instance was drained or disabled",
 	outbox.ByRestore:        ": a restore removed its instances",
+	fallback.BorrowingEnded: ": it lost its borrowed list",
 }
 
 func outageSummary(o *apiv1.Outage) string {

@@ -14,16 +14,6 @@ func (f *Facts) borrows(k registry.ServiceKey) bool {
 	return borrows
 }
 
-// covered reports whether a source serves in place of k, or would. The gaps between the runs of a local copy are then no outage.
-func (f *Facts) covered(k registry.ServiceKey) bool {
-	for source := range f.Fallbacks.Sources(k) {
-		if outbox.Serves(f.View.Service(source)) {
-			return true
-		}
-	}
-	return f.borrows(k)
-}
-
 // provider is the service on which the consumers of k depend: its source, or if nobody serves them, the one that failed last.
 // The caller may not be allowed to read it.
 func (f *finder) provider(k registry.ServiceKey) registry.ServiceKey {
@@ -35,7 +25,7 @@ func (f *finder) provider(k registry.ServiceKey) registry.ServiceKey {
 	}
 	last := k
 	for source := range f.Fallbacks.Sources(k) {
-		if f.failedAt(source) > f.failedAt(last) {
+		if at := f.failedAt(source); at != 0 && at >= f.failedAt(last) {
 			last = source
 		}
 	}

@@ -26,7 +26,7 @@ func (f *Facts) mayBeEmpty(k registry.ServiceKey) bool {
 func (f *finder) shortage(s *registry.Service) *problem {
 	outage, serving := f.outages[s.Key], topology.Serving(s)
 	switch {
-	case f.covered(s.Key):
+	case f.borrows(s.Key):
 	case f.looping[s.Key] != nil, f.held[s.Key] != nil, outage != nil && outage.Cause != outbox.Dismissed:
 		return f.down(s.Key)
 	case serving == 0:

@@ -152,7 +152,7 @@ func (f *finder) judge(c *topology.Client, k registry.ServiceKey, use topology.U
 		return f.problem(key{apiv1.ProblemMisdirected, k, string(use.Why), ""}, 0)
 	case provider == k && f.isDown(k) && !f.own.has(&c.Peer, k):
 		return f.down(k)
-	case provider != k && !f.covered(k) && !f.mayBeEmpty(k) && f.fails(provider):
+	case provider != k && !f.borrows(k) && !f.mayBeEmpty(k) && f.fails(provider):
 		return f.starved(c, k, provider)
 	case use.Why != "":
 		return f.problem(key{apiv1.ProblemBehind, k, string(use.Why), ""}, use.Since)
@@ -172,7 +172,7 @@ func (f *finder) judge(c *topology.Client, k registry.ServiceKey, use topology.U
 	return nil
 }
 
-func (f *finder) isDown(k registry.ServiceKey) bool { return f.fails(k) && !f.covered(k) }
+func (f *finder) isDown(k registry.ServiceKey) bool { return f.fails(k) && !f.borrows(k) }
 
 // fails looks at a service's own instances.
 func (f *finder) fails(k registry.ServiceKey) bool {

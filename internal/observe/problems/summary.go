@@ -8,6 +8,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 )
 
@@ -18,6 +19,7 @@ var outageTexts = map[string]string{
 	outbox.ByHealth:         "its last instance is unhealthy",
 	outbox.ByDisabling:      "its last instance was drained or disabled",
 	outbox.ByRestore:        "a restore removed its instances",
+	fallback.BorrowingEnded: "it has no serving instance, and no longer borrows any",
 	causeSourceDown:         "it has no serving instance, and the source of its fallback has lost its last one",
 }
 

@@ -19,7 +19,7 @@ func ProblemKinds() []string {
 type Problem struct {
 	Kind string `json:"kind" enum:"down,misdirected,degraded,behind"`
 	ServiceKey
-	Cause    string    `json:"cause" doc:"down: unhealthy, expired, disconnected, deregistered, disabled, standing_drain, source_down, restored or below_minimum. misdirected: near_miss, denied or refused. degraded: failed or below_minimum. behind: as a subscriber's reason."`
+	Cause    string    `json:"cause" doc:"down: unhealthy, expired, disconnected, deregistered, disabled, standing_drain, source_down, borrowing_ended, restored or below_minimum. misdirected: near_miss, denied or refused. degraded: failed or below_minimum. behind: as a subscriber's reason."`
 	Since    time.Time `json:"since,omitzero" doc:"Absent if it is not known."`
 	Clusters string    `json:"clusters,omitempty" doc:"The clusters that misdirected consumers ask for."`
 	NearMiss *NearMiss `json:"nearMiss,omitempty" doc:"Where a service of that name, or of a similar one, has instances. It has no address."`

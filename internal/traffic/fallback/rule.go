@@ -1,5 +1,5 @@
-// Package fallback decides whose instances the consumers of a service get while none of its own serves. It is pure, and all
-// of it, bounds and texts included, is a rule of Apply. docs/fallback.md describes it for users.
+// Package fallback decides whose instances the consumers of a service get while none of its own serves. It is pure, and its
+// rules, with their bounds and texts, are rules of Apply. docs/fallback.md describes it for users.
 package fallback
 
 import (

@@ -40,6 +40,11 @@ func Drains(o *registry.Override) bool {
 
 // Down records that a service has lost its last usable instance: always, or only for a webhook and without the cause.
 func (o *Outbox) Down(d Digest, k registry.ServiceKey, at Stamp, cause string, always bool) {
+	o.FailOver(d, k, at, cause, "", always)
+}
+
+// FailOver is Down with the source that serves in its place, so that a receiver need not raise an alarm.
+func (o *Outbox) FailOver(d Digest, k registry.ServiceKey, at Stamp, cause, source string, always bool) {
 	outage := Outage{Service: k, Since: at.Time}
 	if always {
 		outage.Cause = cause
@@ -51,7 +56,7 @@ func (o *Outbox) Down(d Digest, k registry.ServiceKey, at Stamp, cause string, a
 		d.Drop(o.outages.remove(o.outages.order.Front()))
 	}
 	d.Add(o.outages.add(outage))
-	o.Append(d, Event{Stamp: at, Kind: ServiceDown, Namespace: k.Namespace, Group: k.Group(), Name: k.FullName(), Cause: cause})
+	o.Append(d, Event{Stamp: at, Kind: ServiceDown, Namespace: k.Namespace, Group: k.Group(), Name: k.FullName(), Cause: cause, To: source})
 }
 
 // IsDown reports whether a service has an outage.

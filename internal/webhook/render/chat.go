@@ -88,6 +88,8 @@ func sentence(e *outbox.Event) string {
 	text := fmt.Sprintf(predicate, subject(e))
 	if e.Kind == outbox.ServiceSwitched {
 		text = switchSentence(e)
+	} else if e.To != "" {
+		text += " of its own, and borrows from " + plain(e.To, maxName)
 	}
 	if who := cmp.Or(e.User, e.Addr); who != "" {
 		text += " by " + plain(who, maxName)

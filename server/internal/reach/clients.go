@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/observe/problems"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -56,6 +57,8 @@ func (r *Reach) facts(view *topology.View, clients *topology.Report) problems.Fa
 	f := problems.Facts{Now: r.opts.Now(), View: view, Timeline: r.opts.Timeline, Failures: r.opts.State.Failures(), Clients: clients, Fallbacks: r.fallbacks()}
 	f.StandingDrains = r.opts.Standing.StandingDrains()
 	r.opts.State.ReadOutbox(func(o *outbox.Outbox) { f.Outages, f.Gaps = o.Outages(), o.Gaps() })
+	open, covered, ended := fallback.SwitchesSince(f.Timeline, 0).Unserved(f.Outages, f.Gaps)
+	f.Outages, f.Gaps = append(covered, open...), ended // a source that borrows lends nothing, so its outage still counts
 	return f
 }
 

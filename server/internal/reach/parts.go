@@ -4,11 +4,14 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/observe/waits"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 // A wait for many services is cut into parts, because a member's response lists at most maxListed pollers. The parts ask
@@ -24,8 +27,7 @@ type parts struct {
 // newParts fixes the services and the revision that a request waits for. The node must have caught up.
 func (r *Reach) newParts(request waits.Request) (p parts) {
 	if !request.Switched {
-		// Not only the present borrowers: draining the last instance has ended the borrowing.
-		request.Named, request.Services = request.Services, r.fallbacks().WithBorrowers(request.Services)
+		request.Named, request.Services = request.Services, r.withBorrowers(request.Services)
 	}
 	var newest uint64
 	for _, key := range request.Services {
@@ -37,6 +39,18 @@ func (r *Reach) newParts(request waits.Request) (p parts) {
 		p.waits, p.results = append(p.waits, r.newWait(request)), append(p.results, nil)
 	}
 	return p
+}
+
+// formerFor is how long a wait at a source includes those whose fallback no longer names it. A consumer may lack that change, and
+// an SDK that ignores an empty list goes on calling the source.
+const formerFor = time.Hour
+
+// withBorrowers has more than the present ones: draining the last instance has ended the borrowing.
+func (r *Reach) withBorrowers(named []registry.ServiceKey) []registry.ServiceKey {
+	former := fallback.SwitchesSince(r.opts.Timeline, r.opts.Now().Add(-formerFor).UnixMilli()).Former(named)
+	all := append(r.fallbacks().WithBorrowers(named), former...)
+	slices.SortFunc(all, registry.ServiceKey.Compare)
+	return slices.Compact(all)
 }
 
 func (p parts) look(ctx context.Context) (all waits.Result, err error) {

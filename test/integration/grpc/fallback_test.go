@@ -96,9 +96,13 @@ func TestFallback_ItsRemovalDoesNotReachAnSDKThatIgnoresEmptyLists(t *testing.T)
 		}
 		plan := native[apiv1.FallbackPlan](t, s.via, http.MethodGet, "/fallback/plan?namespace=public", "")
 		s.change("DELETE /fallback?namespace=public", "")
+		s.change("PUT /drain?namespace=dev&service=shop&ip=10.0.1.1&port=80", "")
 		for range 2 { // also when the empty service has been cleaned up
 			if r := s.rollout(route); plan.KeepOldListTotal != 1 || r.Done || !strings.Contains(r.Failure, "empty for 1 of") {
 				t.Errorf("%+v\n%+v", plan, r)
+			}
+			if r := s.rollout("/subscribers/wait?service=shop" + atDev); r.Done {
+				t.Errorf("at the former source: %+v", r)
 			}
 			unserved.Close()
 			for range 40 {
@@ -139,5 +143,8 @@ func TestFallback_OnlyAServiceThatNobodyServesIsDown(t *testing.T) {
 		s.change("DELETE /service/minimum?service=shop", "")
 		s.change("PUT /drain?namespace=dev&service=shop&ip=10.0.1.1&port=80", "")
 		problems("down dev disabled 1\ndown public source_down 1\n")
+		s.change("DELETE /drain?namespace=dev&service=shop&ip=10.0.1.1&port=80", "")
+		s.change("DELETE /fallback?namespace=public", "")
+		problems("down public borrowing_ended 1\n")
 	})
 }

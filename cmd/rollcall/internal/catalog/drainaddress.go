@@ -55,7 +55,7 @@ func (d addressDrain) run(ctx context.Context, undoing bool) error {
 		return d.nothingThere(ctx)
 	} else if d.edit.dryRun {
 		if !undoing {
-			d.warnIfBorrowed(ctx)
+			_ = d.warnIfBorrowed(ctx) // a plan only warns
 		}
 		return printPlan(ctx, d.Session, plan)
 	}
@@ -82,18 +82,18 @@ func (d addressDrain) run(ctx context.Context, undoing bool) error {
 	}
 	borrowed := d.warnIfBorrowed(ctx)
 	err = await(ctx, d.Session, removal{}, keys...)
-	if _, waits := newWait(d.Session); err == nil && borrowed && waits {
-		return cli.Exitf(cli.ExitDiffers, "the namespace's own instances are drained, but not those that it borrows: drain them at their source, or use -A")
+	if _, waits := newWait(d.Session); err == nil && borrowed != nil && waits {
+		return cli.Exitf(cli.ExitDiffers, "the namespace's own instances are drained, but its consumers may still call the address: %v", borrowed)
 	}
 	return err
 }
 
-func (d addressDrain) warnIfBorrowed(ctx context.Context) bool {
+func (d addressDrain) warnIfBorrowed(ctx context.Context) error {
 	err := unlessBorrowed(ctx, d.Session, d.scope)
 	if err != nil {
 		d.Note("Warning: the address may still get calls from this namespace: %v", err)
 	}
-	return err != nil
+	return err
 }
 
 func (d addressDrain) nothingThere(ctx context.Context) error {

@@ -97,6 +97,7 @@ func (c *fallbackChange) planLines(limit int) []string {
 func (c *fallbackChange) commit(ctx context.Context, s *cli.Session) error {
 	n, err := findNamespace(ctx, s, c.Namespace)
 	inForce := slices.Equal(c.Present, c.Sources)
+	_, waits := newWait(s)
 	switch {
 	case err != nil:
 		return err
@@ -106,6 +107,8 @@ func (c *fallbackChange) commit(ctx context.Context, s *cli.Session) error {
 		if err := s.Confirm("Go on?"); err != nil {
 			return err
 		}
+	case len(c.Sources) == 0 && len(n.Fallbacks) > 0 && c.Group == "" && waits: // the command is repeated for its wait
+		s.Note("These fallbacks stay: %s", fallbacksOf(n))
 	case len(c.Sources) == 0 && len(n.Fallbacks) > 0 && (c.Group == "" || n.Fallbacks[0].Group == ""): // its services go on borrowing
 		return cli.Exitf(cli.ExitNotFound, "%s has no fallback of its own, so nothing was changed. These stay, and --group selects among them:\n  %s", c.subject(), fallbacksOf(n))
 	}
@@ -146,7 +149,9 @@ func (c *fallbackChange) await(ctx context.Context, s *cli.Session, query url.Va
 	}
 	rollouts := []apiv1.Rollout{{ServiceKey: apiv1.ServiceKey{Namespace: c.Namespace}, Revision: c.Index, Behind: []apiv1.Subscriber{}}}
 	c.Wait, query["ignore"] = &rollouts[0], ignored(s)
-	if c.Changed {
+	// A consumer that has kept the list of a source since an earlier switch matters only if that source goes.
+	dropsSource := c.Group != "" && len(c.Present) == 0 || slices.ContainsFunc(c.Present, func(old string) bool { return !slices.Contains(c.Sources, old) })
+	if c.Changed && !dropsSource {
 		query.Set("since", fmt.Sprint(c.Index))
 	}
 	err := w.follow(ctx, c.Wait, func() (apiv1.Rollout, error) { return w.ask(ctx, "fallback", c.Index, query) })

@@ -98,7 +98,8 @@ const sourceOf = ({ facts }: Answer) =>
   facts.find(({ check }) => check === 'fallback')?.detail.split('borrowed from ')[1];
 
 /** The answer about a borrowed instance has no record of it, so only the outcomes of its checks are known. */
-const isLent = ({ instance, facts }: Answer, { ip }: Question) => ip && !instance && facts[2]?.check === 'fallback';
+const isLent = (answer: Answer, { ip }: Question) =>
+  ip && !answer.instance && sourceOf(answer) && answer.facts[2]?.check === 'fallback';
 
 const lentChecks: Record<string, [failed: string, passed: string]> = {
   instance: ['未注册', '已在来源处注册'],
@@ -152,7 +153,8 @@ function detailOf({ check, ok, detail }: Schemas['Fact'], answer: Answer, questi
   if (isLent(answer, question) && lentChecks[check]) return lentChecks[check][Number(ok)];
   switch (check) {
     case 'fallback':
-      return sourceOf(answer) && `没有可用的自有实例，因此实例列表借自 ${sourceOf(answer)}`;
+      if (!sourceOf(answer)) return ok ? '自有实例可用，因此不借用实例' : '借用来源中也没有可用实例';
+      return `没有可用的自有实例，因此实例列表借自 ${sourceOf(answer)}`;
     case 'permission':
       return `调用方${ok ? '可以' : '无权'}读取 ${question.service}`;
     case 'service':

@@ -107,6 +107,7 @@ const outages = table({
   disabled: '最后一个实例被下线或禁用',
   standing_drain: '没有可用实例',
   source_down: '自身没有可用实例，借用来源也失去了最后一个实例',
+  borrowing_ended: '自身没有可用实例，且不再借用实例',
   restored: '恢复备份时移除了它的实例',
 });
 

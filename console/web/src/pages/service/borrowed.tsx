@@ -60,7 +60,7 @@ const maxSwitches = 50;
 /** What fallbacks make of a planned change. Services that get nothing come first. */
 export function Switches({ plan = {} }: { plan?: Omit<Schemas['DrainPlan'], 'services'> }) {
   const { switches = [], switchesTotal = 0, keepOldList = [], keepOldListTotal = 0 } = plan;
-  if (switchesTotal === 0) return null;
+  if (switchesTotal + keepOldListTotal === 0) return null;
   const shown = switches.toSorted((a, b) => Math.sign(a.serving) - Math.sign(b.serving)).slice(0, maxSwitches);
   return (
     <>

@@ -187,6 +187,10 @@ func TestFallback_TellsOfSwitches(t *testing.T) {
 	if want := []string{"no longer borrows from shared", "borrows from shared instead of dev", "borrows from dev, on a request by ann"}; !slices.Equal(got, want) {
 		t.Errorf("%q", got)
 	}
+	n.wantAnnounced("service.switched pay; service.down pay deregistered", stopsIn("public", "own"))
+	if events := backlog(n.FSM, "all").Events; events[len(events)-1].To != "shared" {
+		t.Errorf("%+v", events[len(events)-1])
+	}
 }
 
 func TestFallback_IsRefusedBelowItsLevelAndBeyondItsLimits(t *testing.T) {

@@ -191,6 +191,7 @@ func TestFallback_TellsOfSwitches(t *testing.T) {
 	if events := backlog(n.FSM, "all").Events; events[len(events)-1].To != "shared" {
 		t.Errorf("%+v", events[len(events)-1])
 	}
+	n.wantAnnounced("service.switched pay; service.down pay borrowing_ended; service.down pay deregistered", stopsIn("shared", "shared"))
 }
 
 func TestFallback_IsRefusedBelowItsLevelAndBeyondItsLimits(t *testing.T) {

@@ -2,6 +2,7 @@ package state
 
 import (
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -53,7 +54,7 @@ func (s *State) adoptOutbox(live *State) {
 	for _, namespace := range live.Reg.Namespaces() {
 		for _, svc := range live.Reg.Services(namespace) {
 			if outbox.Serves(svc) && !outbox.Serves(s.Reg.Service(svc.Key)) {
-				s.Outbox.Down(d, svc.Key, at, outbox.ByRestore, s.RecordsOutages())
+				s.Outbox.FailOver(d, svc.Key, at, outbox.ByRestore, fallback.From(s.Reg.Service(svc.Key)), s.RecordsOutages())
 			}
 		}
 	}

@@ -150,6 +150,12 @@ func (b *borrowing) reportSwitch(e *Edit, was registry.ServiceKey, byRule bool) 
 	if !byRule || !bare {
 		b.tx.Webhooks.Append(outbox.Switched(e.Key, from, to))
 	}
+	// Its outage was announced with the source that served in its place, which receivers may have ignored.
+	if to == "" && !outbox.Serves(own) && b.tx.State.Outbox.IsDown(e.Key) {
+		down := outbox.Switched(e.Key, from, "")
+		down.Kind, down.Cause = outbox.ServiceDown, fallback.BorrowingEnded
+		b.tx.Webhooks.Append(down)
+	}
 }
 
 // withDiff returns a copy, since the changes also belong to another event.

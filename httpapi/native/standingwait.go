@@ -98,7 +98,10 @@ func (h standingDrains) concerns(s *standing.Selector, svc *registry.Service) (m
 	forgotten := func(e *timeline.Event) bool {
 		return e.Kind.Removal() && e.Index <= history.Oldest() && svc.Instance(e.Address) == nil
 	}
-	return len(waits.Selected(s, history)) > 0, slices.ContainsFunc(events, forgotten)
+	byAddress := func(e *timeline.Event) bool {
+		return forgotten(e) && s.Matches(&registry.Instance{Spec: registry.Spec{Address: e.Address}})
+	}
+	return len(waits.Selected(s, history)) > 0 || slices.ContainsFunc(events, byAddress), slices.ContainsFunc(events, forgotten)
 }
 
 // undone says why the change that a wait is for is not in force, or is "". It takes the rule before and after the wait.

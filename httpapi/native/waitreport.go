@@ -76,7 +76,7 @@ func (r waitReport) failure() string {
 		return "consumers get an instance that the selector matches"
 	case len(r.Served) > 0:
 		return r.served(r.Served[0])
-	case r.Stuck > 0:
+	case r.Failed():
 		return fmt.Sprintf("the list is empty for %d of the consumers, whose SDK (Go, Python or Node.js) by default ignores an empty list "+
 			"and keeps calling the old instances: start another instance first, or leave them out", r.Stuck)
 	}

@@ -50,6 +50,10 @@ func (j *Judge) Look(reports []consumers.Consumer, evidence consumers.Evidence, 
 
 func (j *Judge) add(r *Result, g *Goal, c consumers.Consumer, absences *consumers.Absences, now time.Time) {
 	c.Unconfirmed = c.Unconfirmed && !j.isNewcomer(&c, now)
+	switched, former := j.Request.Former[c.Service]
+	if former && c.Opened > time.UnixMilli(switched).UnixNano() { // so that restarting it ends the failures at its former source
+		return
+	}
 	why := g.lacks(&c, now)
 	if why == "" {
 		r.countCurrent(&c)
@@ -75,6 +79,9 @@ func (j *Judge) add(r *Result, g *Goal, c consumers.Consumer, absences *consumer
 	r.Consumers = append(r.Consumers, c)
 	if why == consumers.OldList && g.stuck(&c) {
 		r.Stuck++
+		if former {
+			r.stuckFormer++
+		}
 	}
 }
 

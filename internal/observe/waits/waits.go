@@ -17,6 +17,8 @@ type Request struct {
 	Services []registry.ServiceKey
 	// Named, unless nil, are those that the caller has named. The other Services may borrow from them.
 	Named []registry.ServiceKey
+	// Former has those whose fallback no longer connects them, with the time of their switch in milliseconds since 1970.
+	Former map[registry.ServiceKey]int64
 	// Instances, unless empty, ask that nobody can call these. Otherwise all consumers must have the changes up to Revision.
 	Instances Targets
 	// Selector, unless nil, names the instances in place of Instances.
@@ -88,6 +90,8 @@ type Result struct {
 	Unknown []registry.ServiceKey
 	// Stuck counts the consumers whose list is empty now, and whose SDK keeps the old one.
 	Stuck int
+	// stuckFormer are those of them in Request.Former. They fail a wait only at its end, since the source's owner cannot help them.
+	stuckFormer int
 	// Idle counts the clients that subscribe to none of the services, and whose SDK may use lists from its disk.
 	Idle int
 	// Forgetful are the members that could not keep or report all evidence.
@@ -102,12 +106,14 @@ func (r *Result) Add(o *Result) {
 	r.Consumers, r.LeftOut, r.Shared = append(r.Consumers, o.Consumers...), append(r.LeftOut, o.LeftOut...), append(r.Shared, o.Shared...)
 	r.Served, r.Unknown = append(r.Served, o.Served...), append(r.Unknown, o.Unknown...)
 	r.Incomplete, r.Lost, r.Forgetful = union(r.Incomplete, o.Incomplete), union(r.Lost, o.Lost), union(r.Forgetful, o.Forgetful)
-	r.Current, r.Stuck = r.Current+o.Current, r.Stuck+o.Stuck
+	r.Current, r.Stuck, r.stuckFormer = r.Current+o.Current, r.Stuck+o.Stuck, r.stuckFormer+o.stuckFormer
 	r.Want.Revision, r.Idle = max(r.Want.Revision, o.Want.Revision), max(r.Idle, o.Idle)
 }
 
 // Failed reports whether waiting longer is of no use.
-func (r *Result) Failed() bool { return len(r.Served) > 0 || r.Stuck > 0 }
+func (r *Result) Failed() bool {
+	return len(r.Served) > 0 || r.Stuck > r.stuckFormer || r.Stuck > 0 && r.Stuck == len(r.Consumers) && len(r.Incomplete) == 0
+}
 
 // Done reports whether the wait has succeeded.
 func (r *Result) Done() bool { return !r.Failed() && r.Progress.Done() }

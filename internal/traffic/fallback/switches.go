@@ -30,17 +30,16 @@ func SwitchesSince(t Timeline, since int64) Switches {
 	return all
 }
 
-// Former are the services that have stopped borrowing from one of some sorted ones, in no order. Their rule may be gone.
-func (s Switches) Former(sources []registry.ServiceKey) (borrowers []registry.ServiceKey) {
-	left := func(e *timeline.Event) bool {
-		from, _ := e.Sources()
-		scope, err := ParseScope(from)
-		_, found := slices.BinarySearchFunc(sources, scope.namesake(e.Service), registry.ServiceKey.Compare)
-		return err == nil && found
-	}
-	for k, events := range s { // order-free: the caller sorts
-		if slices.ContainsFunc(events, left) {
-			borrowers = append(borrowers, k)
+// Former has the services that have stopped borrowing from one of some sorted ones, with the time at which they last did. Their rule may be gone.
+func (s Switches) Former(sources []registry.ServiceKey) map[registry.ServiceKey]int64 {
+	borrowers := map[registry.ServiceKey]int64{}
+	for k, events := range s { // order-free: each sets its own key
+		for _, e := range events {
+			from, _ := e.Sources()
+			scope, err := ParseScope(from)
+			if _, found := slices.BinarySearchFunc(sources, scope.namesake(k), registry.ServiceKey.Compare); found && err == nil {
+				borrowers[k] = e.Time
+			}
 		}
 	}
 	return borrowers

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -16,6 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/timeline"
 	"github.com/rollcall-io/rollcall/server/gather"
 )
 
@@ -57,8 +59,13 @@ func (r *Reach) facts(view *topology.View, clients *topology.Report) problems.Fa
 	f := problems.Facts{Now: r.opts.Now(), View: view, Timeline: r.opts.Timeline, Failures: r.opts.State.Failures(), Clients: clients, Fallbacks: r.fallbacks()}
 	f.StandingDrains = r.opts.Standing.StandingDrains()
 	r.opts.State.ReadOutbox(func(o *outbox.Outbox) { f.Outages, f.Gaps = o.Outages(), o.Gaps() })
-	open, covered, ended := fallback.SwitchesSince(f.Timeline, 0).Unserved(f.Outages, f.Gaps)
-	f.Outages, f.Gaps = append(covered, open...), ended // a source that borrows lends nothing, so its outage still counts
+	switches := fallback.SwitchesSince(f.Timeline, 0)
+	// A source lends only its own instances, so their outages count even while it borrows.
+	maps.DeleteFunc(switches, func(k registry.ServiceKey, _ []*timeline.Event) bool {
+		return len(slices.Collect(f.Fallbacks.Borrowers(k))) > 0
+	})
+	open, covered, ended := switches.Unserved(f.Outages, f.Gaps)
+	f.Outages, f.Gaps = append(covered, open...), ended
 	return f
 }
 

@@ -3,6 +3,7 @@ package reach
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -27,7 +28,7 @@ type parts struct {
 // newParts fixes the services and the revision that a request waits for. The node must have caught up.
 func (r *Reach) newParts(request waits.Request) (p parts) {
 	if !request.Switched {
-		request.Named, request.Services = request.Services, r.withBorrowers(request.Services)
+		r.addBorrowers(&request)
 	}
 	var newest uint64
 	for _, key := range request.Services {
@@ -45,12 +46,15 @@ func (r *Reach) newParts(request waits.Request) (p parts) {
 // an SDK that ignores an empty list goes on calling the source.
 const formerFor = time.Hour
 
-// withBorrowers has more than the present ones: draining the last instance has ended the borrowing.
-func (r *Reach) withBorrowers(named []registry.ServiceKey) []registry.ServiceKey {
-	former := fallback.SwitchesSince(r.opts.Timeline, r.opts.Now().Add(-formerFor).UnixMilli()).Former(named)
-	all := append(r.fallbacks().WithBorrowers(named), former...)
-	slices.SortFunc(all, registry.ServiceKey.Compare)
-	return slices.Compact(all)
+// addBorrowers adds more than the present ones: draining the last instance has ended the borrowing.
+func (r *Reach) addBorrowers(request *waits.Request) {
+	request.Named, request.Services = request.Services, r.fallbacks().WithBorrowers(request.Services)
+	request.Former = fallback.SwitchesSince(r.opts.Timeline, r.opts.Now().Add(-formerFor).UnixMilli()).Former(request.Named)
+	for _, k := range request.Services {
+		delete(request.Former, k)
+	}
+	request.Services = slices.AppendSeq(request.Services, maps.Keys(request.Former))
+	slices.SortFunc(request.Services, registry.ServiceKey.Compare)
 }
 
 func (p parts) look(ctx context.Context) (all waits.Result, err error) {

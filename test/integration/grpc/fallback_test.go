@@ -148,3 +148,20 @@ func TestFallback_OnlyAServiceThatNobodyServesIsDown(t *testing.T) {
 		problems("down public borrowing_ended 1\n")
 	})
 }
+
+func TestFallback_AFormerBorrowerFailsAWaitOnlyAtItsEndAndUntilItRestarts(t *testing.T) {
+	inShop(t, 1, func(t *testing.T, s *shop) {
+		s.fallBack()
+		s.toggle()
+		python := s.subscribe(python3, 0, "")
+		s.poll("poller", 0, "&namespaceId=dev")
+		s.change("DELETE /fallback?namespace=public", "")
+		s.change("PUT /drain?namespace=dev&service=shop&ip=10.0.1.1&port=80", "")
+		s.wait("2s", atDev, "waiting 0/2 poll_due keeps_old_list")
+		s.poll("poller", 0, "&namespaceId=dev")
+		s.wait("2s", atDev, "failed 1/2 keeps_old_list")
+		python.Close()
+		s.subscribe(python3, 0, "")
+		s.wait("5s", atDev, "done 1/1 -replaced")
+	})
+}

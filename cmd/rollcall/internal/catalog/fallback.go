@@ -97,7 +97,6 @@ func (c *fallbackChange) planLines(limit int) []string {
 func (c *fallbackChange) commit(ctx context.Context, s *cli.Session) error {
 	n, err := findNamespace(ctx, s, c.Namespace)
 	inForce := slices.Equal(c.Present, c.Sources)
-	_, waits := newWait(s)
 	switch {
 	case err != nil:
 		return err
@@ -107,9 +106,10 @@ func (c *fallbackChange) commit(ctx context.Context, s *cli.Session) error {
 		if err := s.Confirm("Go on?"); err != nil {
 			return err
 		}
-	case len(c.Sources) == 0 && len(n.Fallbacks) > 0 && c.Group == "" && waits: // the command is repeated for its wait
-		s.Note("These fallbacks stay: %s", fallbacksOf(n))
 	case len(c.Sources) == 0 && len(n.Fallbacks) > 0 && (c.Group == "" || n.Fallbacks[0].Group == ""): // its services go on borrowing
+		if err := c.await(ctx, s, api.SourcesQuery(c.Namespace, c.Group, nil)); err != nil { // a removal may be repeated for its wait
+			return err
+		}
 		return cli.Exitf(cli.ExitNotFound, "%s has no fallback of its own, so nothing was changed. These stay, and --group selects among them:\n  %s", c.subject(), fallbacksOf(n))
 	}
 	if f := s.Cmd.Flags(); f.Changed("name") || f.Changed("description") || s.Cmd.CalledAs() == "create" {
@@ -154,6 +154,6 @@ func (c *fallbackChange) await(ctx context.Context, s *cli.Session, query url.Va
 	if c.Changed && !dropsSource {
 		query.Set("since", fmt.Sprint(c.Index))
 	}
-	err := w.follow(ctx, c.Wait, func() (apiv1.Rollout, error) { return w.ask(ctx, "fallback", c.Index, query) })
+	err := w.follow(ctx, c.Wait, func() (apiv1.Rollout, error) { return w.ask(ctx, "fallback", cmp.Or(c.Index, c.Wait.Revision), query) })
 	return w.finish(ctx, rollouts, err)
 }

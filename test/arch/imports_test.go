@@ -39,7 +39,7 @@ var allowed = map[string][]string{
 	"internal/limits/memlimit":        {},
 	"server/internal/budgets":         {"registry", "internal/limits/admission"},
 	"internal/observe/consumers":      {"internal/protocol/sdk", "registry"},
-	"internal/observe/waits":          {"internal/traffic/standing", "registry", "internal/observe/consumers", "internal/security/wildcard"},
+	"internal/observe/waits":          {"internal/protocol/sdk", "internal/traffic/standing", "registry", "internal/observe/consumers", "internal/security/wildcard"},
 	"internal/observe/topology":       {"registry", "internal/observe/consumers", "internal/protocol/apiv1", "internal/webhook/outbox"},
 	"internal/observe/problems":       {"internal/traffic/...", "registry", "internal/config", "internal/observe/consumers", "internal/observe/topology", "internal/protocol/apiv1", "internal/webhook/outbox", "internal/text/servicename"},
 	"internal/observe/history":        {"internal/traffic/fallback", "registry", "internal/config", "internal/observe/topology", "internal/protocol/apiv1", "internal/webhook/outbox"},

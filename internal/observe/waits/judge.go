@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -67,7 +68,9 @@ func (j *Judge) add(r *Result, g *Goal, c consumers.Consumer, absences *consumer
 		c.Why, why = consumers.Resubscribing, consumers.Resubscribing
 	}
 	var as Exclusion
-	inTransit := back == consumers.Returning || g.removes && c.MayReconnect(now)
+	// A reset looks like an exit. Only a wait that removes nothing and has no time for a reconnect takes it for one at once.
+	patient := g.removes || j.Request.Switched || j.Request.Timeout > sdk.Of(c.Agent).Reconnect
+	inTransit := back == consumers.Returning || patient && c.MayReconnect(now)
 	if !inTransit {
 		as = j.absent(&c, back, absences, now)
 	}

@@ -354,3 +354,17 @@ func TestWait_LeavesOutSilentConsumersOnlyOnRequest(t *testing.T) {
 		s.wait("0s", toggled, "waiting 1/3 poll_due disconnected")
 	})
 }
+
+func TestWait_ForAnyChangeGivesAResetConnectionTimeToReturn(t *testing.T) {
+	inShop(t, 1, func(t *testing.T, s *shop) {
+		s.subscribe(java2, 0, "").Close()
+		s.toggle()
+		var back sync.WaitGroup
+		defer back.Wait()
+		back.Go(func() {
+			time.Sleep(500 * time.Millisecond)
+			s.subscribe(java2, 0, "")
+		})
+		s.wait("5s", "", "done 1/1 -replaced")
+	})
+}

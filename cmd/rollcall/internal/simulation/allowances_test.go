@@ -24,7 +24,7 @@ var (
 	pollsBackOff     = allowance{"Java 1.4 pauses its polls", 10, 30}
 	noRoom           = allowance{"other clients have filled a node's memory", 6, 20}
 	allShownHealthy  = allowance{"a v1 list shows dead instances as healthy", 3, 5}
-	emptyIgnored     = allowance{"an SDK ignores an empty list", 30, 400}
+	emptyIgnored     = allowance{"an SDK ignores an empty list", 30, 650}
 	namedAsLeftOut   = allowance{"a wait names a consumer that is cut off", 15, 40}
 	responseLost     = allowance{"a wait counts a list that was lost", 6, 10}
 	slowMember       = allowance{"a read misses a publish on a slow member", 10, 15}

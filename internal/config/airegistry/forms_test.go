@@ -3,12 +3,23 @@ package airegistry
 import (
 	"fmt"
 	"runtime"
+	"runtime/metrics"
 	"strings"
 	"testing"
 )
 
+// liveHeap leaves out what earlier tests have dropped. Their caches stay until the cleanups of all entries have run, and
+// their pools for one more collection.
 func liveHeap() int {
-	runtime.GC()
+	cleanups := []metrics.Sample{{Name: "/gc/cleanups/queued:cleanups"}, {Name: "/gc/cleanups/executed:cleanups"}}
+	for settled := false; !settled; {
+		metrics.Read(cleanups)
+		executed := cleanups[1].Value.Uint64()
+		runtime.GC()
+		runtime.GC()
+		metrics.Read(cleanups)
+		settled = cleanups[0].Value.Uint64() == executed
+	}
 	var stats runtime.MemStats
 	runtime.ReadMemStats(&stats)
 	return int(stats.HeapAlloc)

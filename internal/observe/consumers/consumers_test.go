@@ -21,6 +21,7 @@ func poller(n int) Identity {
 func heap() int64 {
 	var stats runtime.MemStats
 	runtime.GC()
+	runtime.GC() // what a sync.Pool holds survives one collection
 	runtime.ReadMemStats(&stats)
 	return int64(stats.HeapAlloc)
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/explain"
@@ -45,6 +46,20 @@ func (i Inspector) Fallbacks() fallback.Rules {
 	i.r.mu.RLock()
 	defer i.r.mu.RUnlock()
 	return i.r.state.Fallbacks
+}
+
+// Mirrors are the namespaces that links write.
+func (i Inspector) Mirrors() mirror.Mirrors {
+	i.r.mu.RLock()
+	defer i.r.mu.RUnlock()
+	return i.r.state.Mirrors
+}
+
+// Loans are the namespaces that other clusters may mirror.
+func (i Inspector) Loans() mirror.Loans {
+	i.r.mu.RLock()
+	defer i.r.mu.RUnlock()
+	return i.r.state.Loans
 }
 
 // OverrideDue tells whether an override or a standing drain ends at or before now, in milliseconds since 1970.

@@ -157,7 +157,7 @@ func (r *Reader) Unchanged(c command.Register) (ref registry.LeaseRef, same bool
 	if c.Spec.Weight > 0 {
 		c.Spec.Weight = registry.ClampWeight(c.Spec.Weight)
 	}
-	if !in.Spec.Equal(c.Spec) {
+	if !in.Spec.Equal(c.Spec) || !in.Ephemeral && (Inspector{r}).Mirrors().Has(c.Service.Namespace) {
 		return registry.LeaseRef{}, false
 	}
 	return in.LeaseRef(), true

@@ -3,6 +3,7 @@ package push
 import (
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // maxHistory bounds the changes in a History.
@@ -26,3 +27,18 @@ func (w *Watches) History(s *registry.Service) *consumers.History {
 	}
 	return h
 }
+
+// ChangesIn is the events after an index that changed a namespace's own instances, and the index up to which they were looked for.
+// complete is false if the ring does not reach back so far.
+func (w *Watches) ChangesIn(namespace string, after uint64) (events []notify.ServiceEvent, upTo uint64, complete bool) {
+	all, upTo, complete := w.ring.After(notify.Watch{Namespace: namespace, Group: registry.AnyGroup, Prefix: true, After: after})
+	for _, e := range all {
+		if len(e.Changes) > 0 {
+			events = append(events, e.ServiceEvent)
+		}
+	}
+	return events, upTo, complete
+}
+
+// LastChangeIn is an index after which no instance of a namespace has changed.
+func (w *Watches) LastChangeIn(namespace string) uint64 { return w.ring.LastChangeIn(namespace) }

@@ -70,7 +70,7 @@ func (n *Node) nativeEndpoints() []rest.Endpoint {
 // registryEndpoints serve what the registry stores.
 func (n *Node) registryEndpoints() []rest.Endpoint {
 	resources := &native.API{
-		State: n.state, Inspector: n.inspector(), Roster: n.clientRoster(), Reach: n.reach, Waits: n.reach, Beat: n.monitor.Beat,
+		State: n.state, Inspector: n.inspector(), Roster: n.clientRoster(), Reach: n.reach, Waits: n.reach, Links: n.links, Beat: n.monitor.Beat,
 		LastBeats: n.lastBeats().Of, Now: n.opts.wallClock, V1Compat2: n.opts.v1Compat2(), Standing: n.state.Inspector(), Fallbacks: n.state.Inspector(),
 		Configs:  func(r *request.Context) (configservice.Access, bool) { return n.api.BindConfigs(r) },
 		Statuses: func(ctx context.Context) []apiv1.Status { return n.statusTopic().All(ctx, struct{}{}) },

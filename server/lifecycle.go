@@ -56,6 +56,7 @@ func (n *Node) Start(ctx context.Context) error {
 	n.group.Go(func() error { return n.reach.Run(n.base) })
 	n.group.Go(func() error { return n.reach.CountProblems(n.base) })
 	n.group.Go(func() error { return n.balancer.Run(n.base) })
+	n.group.Go(func() error { return n.links.Run(n.base) })
 	return n.startGRPC()
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/health/session"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
+	"github.com/rollcall-io/rollcall/internal/link"
 	"github.com/rollcall-io/rollcall/internal/observe/tracing"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/protocol/contextpath"
@@ -150,6 +151,9 @@ type Options struct {
 	Backup schedule.Settings
 	// BackupRecipients are the keys to which scheduled backups are encrypted; without any they are plain.
 	BackupRecipients []age.Recipient
+
+	// Links connect this cluster with others.
+	Links link.Settings
 
 	// Webhooks are off unless there are any.
 	Webhooks webhook.Settings

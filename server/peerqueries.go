@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/server/gather"
 	"github.com/rollcall-io/rollcall/server/internal/budgets"
 	"github.com/rollcall-io/rollcall/server/internal/checks"
+	"github.com/rollcall-io/rollcall/server/internal/linker"
 	"github.com/rollcall-io/rollcall/server/internal/reach"
 	"github.com/rollcall-io/rollcall/server/internal/rebalance"
 	"github.com/rollcall-io/rollcall/server/lastbeats"
@@ -45,6 +46,7 @@ func (n *Node) queryHandlers() map[string]raftnode.QueryHandler {
 			return n.sessions.HandleRenewal(r)
 		}),
 		rebalance.Topic:       func(ctx context.Context, q []byte) ([]byte, error) { return n.balancer.Answer(ctx, q) },
+		linker.Topic:          func(ctx context.Context, q []byte) ([]byte, error) { return n.links.Answer(ctx, q) },
 		roster.Topic:          func(_ context.Context, q []byte) ([]byte, error) { return n.clientRoster().Answer(q) },
 		reach.Topic:           func(_ context.Context, q []byte) ([]byte, error) { return n.reach.Answer(q) },
 		reach.ClientsTopic:    func(_ context.Context, q []byte) ([]byte, error) { return n.reach.AnswerClients(q) },

@@ -39,6 +39,7 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 		n.expireOverrides,
 		n.leadUpgrade,
 		n.deliverWebhooks,
+		func(ctx context.Context, term uint64) { n.links.Lead(ctx, term) },
 	}
 	if len(n.opts.Webhooks.Hooks) > 0 && n.opts.featureLevel() >= command.LevelWebhooks {
 		o.BeforeWrite = n.storeWebhooks

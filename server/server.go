@@ -38,6 +38,7 @@ import (
 	"github.com/rollcall-io/rollcall/server/connlimit"
 	"github.com/rollcall-io/rollcall/server/internal/budgets"
 	"github.com/rollcall-io/rollcall/server/internal/catchup"
+	"github.com/rollcall-io/rollcall/server/internal/linker"
 	"github.com/rollcall-io/rollcall/server/internal/reach"
 	"github.com/rollcall-io/rollcall/server/internal/rebalance"
 )
@@ -76,6 +77,7 @@ type Node struct {
 	backups   *backup.Service
 	schedule  *schedule.Scheduler
 	webhooks  webhooks
+	links     *linker.Linker
 
 	// epoch is that of this start: milliseconds since 1970.
 	epoch    uint64
@@ -167,6 +169,9 @@ func (n *Node) assemble() (err error) {
 		return err
 	}
 	if err = n.newWebhooks(metrics); err != nil {
+		return err
+	}
+	if err = n.newLinks(raftOpts.Gate, metrics); err != nil {
 		return err
 	}
 	n.balancer, n.reach = n.newBalancer(), n.newReach()

@@ -39,7 +39,7 @@ func (o Options) Validate() error {
 	}
 	o.validateAddresses(add)
 	bad = append(bad, o.DNS.Validate(), o.HTTPS.Validate(), o.Audit.Validate(), o.Backup.Validate(), o.Trace.Validate(), o.Webhooks.Validate())
-	bad = append(bad, o.LDAP.Validate(), o.OIDC.Validate())
+	bad = append(bad, o.LDAP.Validate(), o.OIDC.Validate(), o.Links.Validate())
 	o.validateSignIn(add)
 	o.validateCluster(add)
 	o.validateNumbers(add)

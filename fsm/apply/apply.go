@@ -62,6 +62,8 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 	command.KindOverrideExpire: on(overrideExpire),
 	command.KindStandingDrain:  on(standingDrain),
 	command.KindFallback:       on(fallbackSet),
+	command.KindMirror:         on(mirrorUpdate),
+	command.KindLend:           on(lend),
 
 	command.KindSessionPublish:     on(instances.SessionPublish),
 	command.KindSessionClose:       on(instances.SessionClose),
@@ -171,7 +173,7 @@ func apply(t *txn.Tx, logged command.Kind, e *command.Envelope) command.Result {
 		// The decoder makes no other types: going on would let replicas drift apart.
 		panic(fmt.Sprintf("apply entry %d: command of type %T has no function", t.Index, c))
 	}
-	if err := cmp.Or(checkNameLevel(t, c), checkAddressLevel(t, c)); err != nil {
+	if err := cmp.Or(checkNameLevel(t, c), checkAddressLevel(t, c), checkMirror(t, c)); err != nil {
 		return t.Refuse(err)
 	}
 	if e.IfRevision != nil {

@@ -84,6 +84,12 @@ func Switch(t *txn.Tx, e *command.Entry, results []command.Result) (*state.State
 		err = fmt.Errorf("it needs feature level %d", next.Globals.Level)
 	}
 	if err != nil {
+		// Without the cause: its wording may differ between versions, and results must not.
+		err = registry.ErrInvalid.Because("the backup holds no valid state")
+	} else {
+		err = next.FitsMirrors(t.State.Mirrors)
+	}
+	if err != nil {
 		next = nil
 	} else {
 		next.SucceedBy(t.State, accepted.RestoreSwitch)
@@ -92,8 +98,7 @@ func Switch(t *txn.Tx, e *command.Entry, results []command.Result) (*state.State
 		switch c, is := c.(command.RestoreSwitch); {
 		case !is || c.ID != accepted.ID || results[i].Err != nil:
 		case err != nil:
-			// Without the cause: its wording may differ between versions, and results must not.
-			results[i] = t.Refuse(registry.ErrInvalid.Because("the backup holds no valid state"))
+			results[i] = t.Refuse(err)
 		default:
 			results[i].Index = next.Index
 		}

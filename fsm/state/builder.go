@@ -121,6 +121,10 @@ func (b *builder) record(text string) error {
 		return b.standingDrain(r.Standing)
 	case codec.RecordFallback:
 		return b.fallback(r.Fallback)
+	case codec.RecordMirror:
+		return linkRecord(&b.state.Mirrors, *r.Mirror)
+	case codec.RecordLoan:
+		return linkRecord(&b.state.Loans, *r.Loan)
 	case codec.RecordQuota:
 		return b.quota(r.Quota)
 	case codec.RecordConfigVersion:

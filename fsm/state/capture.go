@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
@@ -42,6 +43,8 @@ type Capture struct {
 	outbox     []outbox.Record
 	standing   standing.Rules
 	fallbacks  fallback.Rules
+	mirrors    mirror.Mirrors
+	loans      mirror.Loans
 	digest     registry.Digest
 }
 
@@ -73,6 +76,8 @@ func (s *State) Capture() *Capture {
 		outbox:     s.Outbox.Records(),
 		standing:   s.StandingDrains,
 		fallbacks:  s.Fallbacks,
+		mirrors:    s.Mirrors,
+		loans:      s.Loans,
 		digest:     s.Sum.Digest(),
 	}
 }
@@ -131,6 +136,12 @@ func (s *Capture) Write(to io.Writer) error {
 	}
 	for _, r := range s.fallbacks.All() {
 		w.Record(codec.AppendFallback(w.Scratch(), r))
+	}
+	for i := range s.mirrors {
+		w.Record(codec.AppendMirror(w.Scratch(), &s.mirrors[i]))
+	}
+	for i := range s.loans {
+		w.Record(codec.AppendLoan(w.Scratch(), &s.loans[i]))
 	}
 	return w.Finish(s.digest)
 }

@@ -25,7 +25,7 @@ func (s *State) SetFallbacks(next fallback.Rules) {
 			s.ledger.Borrowing += r.Bytes()
 		}
 	}
-	s.Fallbacks = next
+	s.Fallbacks = next.WithStale(s.Mirrors.Stale())
 }
 
 // fallback takes a rule from a snapshot.
@@ -46,7 +46,7 @@ func (b *builder) fallback(stored *fallback.Rule) error {
 // linkBorrowers derives the lists of those services that borrow. Their sources must be shown as consumers see them.
 func (b *builder) linkBorrowers() error {
 	s := b.state
-	s.Fallbacks = fallback.NewRules(b.fallbacks)
+	s.Fallbacks = fallback.NewRules(b.fallbacks).WithStale(s.Mirrors.Stale())
 	for _, read := range b.services {
 		source, borrows := read.Source()
 		if !borrows {

@@ -53,7 +53,7 @@ func (s *State) adoptOutbox(live *State) {
 	s.Outbox.Append(d, outbox.Event{Stamp: at, Kind: outbox.BackupRestored})
 	for _, namespace := range live.Reg.Namespaces() {
 		for _, svc := range live.Reg.Services(namespace) {
-			if outbox.Serves(svc) && !outbox.Serves(s.Reg.Service(svc.Key)) {
+			if outbox.Serves(svc) && !outbox.Serves(s.Reg.Service(svc.Key)) && !s.Mirrors.Has(namespace) {
 				s.Outbox.FailOver(d, svc.Key, at, outbox.ByRestore, fallback.From(s.Reg.Service(svc.Key)), s.RecordsOutages())
 			}
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
@@ -45,6 +46,9 @@ type State struct {
 	StandingDrains standing.Rules
 	// Fallbacks are immutable; see SetFallbacks.
 	Fallbacks fallback.Rules
+	// Mirrors and Loans are immutable; see SetMirrors and SetLoans.
+	Mirrors mirror.Mirrors
+	Loans   mirror.Loans
 	// Empty holds the services without instances that were not made by hand; it follows
 	// from Reg.
 	Empty map[registry.ServiceKey]struct{}

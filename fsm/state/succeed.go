@@ -27,7 +27,7 @@ const (
 func (s *State) LogIndex() uint64 { return s.Index - s.Globals.IndexOffset }
 
 // Succeed turns the state of a backup into the successor of live, at the same entry of the log. It
-// takes over the cluster's id, members, webhooks, feature level and time, and with keepAccounts its accounts.
+// takes over the cluster's id, members, webhooks, mirrors, feature level and time, and with keepAccounts its accounts.
 // A backup from before configurations or fallbacks says nothing about them, so the cluster keeps its own.
 func (s *State) Succeed(live *State, restoreID string, keepAccounts bool) {
 	s.SucceedBy(live, command.RestoreSwitch{ID: restoreID, KeepAccounts: keepAccounts})
@@ -39,6 +39,7 @@ func (s *State) SucceedBy(live *State, c command.RestoreSwitch) {
 	foreign, hasConfigs := s.Globals.ClusterID != live.Globals.ClusterID, s.Globals.Level >= command.LevelConfigs
 	s.Unstage()
 	s.SetMembers(live.Members)
+	s.adoptLinks(live)
 	if c.KeepLive {
 		keepClients(s, live, foreign)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/notify"
@@ -30,12 +31,14 @@ type borrowing struct {
 type changedScope struct {
 	fallback.Scope
 	by *registry.Origin
+	// reranked says that the rule is the same, and one of its sources has become stale or live.
+	reranked bool
 }
 
 func (b *borrowing) Service(k registry.ServiceKey) *registry.Service { return b.tx.Services.Get(k) }
 
 func (b *borrowing) Services(namespace string) []*registry.Service {
-	return b.tx.Services.in(namespace)
+	return b.tx.Services.In(namespace)
 }
 
 // SetFallback replaces or removes the rule of a scope. Its services switch at the end of the entry.
@@ -50,8 +53,23 @@ func (t *Tx) SetFallback(r *fallback.Rule) error {
 	}
 	t.Webhooks.Append(event)
 	t.State.SetFallbacks(rules)
-	t.borrowing.changed = append(t.borrowing.changed, changedScope{r.Scope, t.Timeline.origin})
+	t.borrowing.changed = append(t.borrowing.changed, changedScope{Scope: r.Scope, by: t.Timeline.origin})
 	return nil
+}
+
+// SetMirrors replaces the records. Where a source becomes stale or live, its borrowers choose again at the end of the entry.
+func (t *Tx) SetMirrors(next mirror.Mirrors) {
+	before, sameRanks := t.State.Fallbacks, slices.Equal(t.State.Mirrors.Stale(), next.Stale())
+	t.State.SetMirrors(next)
+	if sameRanks {
+		return
+	}
+	reranked := func(s fallback.Scope) bool { return before.Stale(s.Namespace) != t.State.Fallbacks.Stale(s.Namespace) }
+	for _, r := range before.All() {
+		if len(r.Sources) > 1 && slices.ContainsFunc(r.Sources, reranked) {
+			t.borrowing.changed = append(t.borrowing.changed, changedScope{Scope: r.Scope, reranked: true})
+		}
+	}
 }
 
 func (b *borrowing) endEntry() {
@@ -66,7 +84,7 @@ func (b *borrowing) endEntry() {
 	for _, scope := range b.changed {
 		t.Timeline.origin = scope.by
 		for _, k := range rules.Candidates(scope.Scope, b) {
-			b.choose(k, true)
+			b.choose(k, !scope.reranked)
 		}
 	}
 	b.changed, t.Timeline.origin = nil, nil

@@ -62,9 +62,9 @@ func (s *Services) Get(k registry.ServiceKey) *registry.Service {
 	}
 }
 
-// in lists the services of a namespace as they stand after the commands so far, by key. It does not Publish: a service
+// In lists the services of a namespace as they stand after the commands so far, by key. It does not Publish: a service
 // would then have two events at one index, and a wait for consumers would find only one of them.
-func (s *Services) in(namespace string) []*registry.Service {
+func (s *Services) In(namespace string) []*registry.Service {
 	all := slices.DeleteFunc(s.tx.State.Reg.Services(namespace), func(svc *registry.Service) bool { return s.edits[svc.Key] != nil })
 	for _, e := range s.order {
 		if e.Key.Namespace == namespace && e.Draft != nil {
@@ -85,7 +85,7 @@ func (s *Services) Size(namespace string) int {
 			s.tx.State.Remove(e.Key)
 		}
 	}
-	return len(s.in(namespace))
+	return len(s.In(namespace))
 }
 
 // Edit begins or continues the edit of a service, which it creates when it is not there.

@@ -30,7 +30,7 @@ func (t *Tx) ReplaceStandingDrain(before, after *standing.Rule) {
 	}
 	label := rule.Label()
 	label = strings.ToValidUTF8(label[:min(len(label), maxRuleDetail)], "")
-	for _, svc := range t.Services.in(rule.Namespace) {
+	for _, svc := range t.Services.In(rule.Namespace) {
 		if rule.Covers(svc.Key) && t.showAgain(svc, rule, after == nil) {
 			t.Timeline.Service(svc.Key, kind, label)
 		}

@@ -16,6 +16,8 @@ import (
 type Timeline struct {
 	// Cause is that of the changes that follow. Each command starts with timeline.ByRequest.
 	Cause timeline.Cause
+	// Bulk leaves out the events of instances, while a command records one for their service.
+	Bulk bool
 
 	tx       *Tx
 	origin   *registry.Origin
@@ -66,7 +68,7 @@ var kindOfReason = [...]timeline.Kind{
 
 // instanceChanged records a change of what a client registered; before or after may be nil.
 func (l *Timeline) instanceChanged(k registry.ServiceKey, before, after *registry.Instance) {
-	if !l.enabled() {
+	if !l.enabled() || l.Bulk {
 		return
 	}
 	disconnected := l.Cause == timeline.ByConnection || l.Cause == timeline.ByNodeLost

@@ -38,6 +38,7 @@ func (w Webhooks) Append(e outbox.Event) {
 // webhook, since a later command of the entry may add one.
 func (w Webhooks) instanceChanged(e *Edit, before, after *registry.Instance) {
 	switch was, is := outbox.Usable(before), outbox.Usable(after); {
+	case w.tx.State.Mirrors.Has(e.Key.Namespace): // its outages are reported by its source
 	case is && !was:
 		e.usable.gained++
 	case was && !is:

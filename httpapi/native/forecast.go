@@ -41,6 +41,11 @@ func (f *forecast) served(k registry.ServiceKey) (source string, list *registry.
 	return fallback.SourceName(k, chosen), f.Service(cmp.Or(chosen, k))
 }
 
+// stale reports whether a service borrows from a stale mirror afterwards.
+func (f *forecast) stale(k registry.ServiceKey) bool {
+	return f.rules.Stale(f.rules.Choose(k, f).Namespace)
+}
+
 // audience is the consumers of some services.
 type audience struct {
 	of         map[registry.ServiceKey][]*consumers.Consumer
@@ -76,6 +81,7 @@ func (f *forecast) complete(c *rest.Call, plan *apiv1.DrainPlan) error {
 		key := keyOf(p.ServiceKey)
 		p.Consumers = len(audience.of[key])
 		p.FallsBackTo, _ = f.served(key)
+		p.Stale = f.stale(key)
 		for borrower := range f.rules.Borrowers(key) {
 			if source, _ := f.api.State.Service(borrower).Source(); source == key {
 				p.Consumers += len(audience.of[borrower])
@@ -101,7 +107,7 @@ func (f *forecast) switches(c *rest.Call, keys []registry.ServiceKey, audience a
 		}
 		if from != to && c.MayRead(k) {
 			out.Switches = append(out.Switches,
-				apiv1.ListSwitch{ServiceKey: view.ServiceKey(k), From: from, To: to, Serving: topology.Serving(list), Consumers: len(audience.of[k])})
+				apiv1.ListSwitch{ServiceKey: view.ServiceKey(k), From: from, To: to, Stale: f.stale(k), Serving: topology.Serving(list), Consumers: len(audience.of[k])})
 		}
 		for _, one := range audience.of[k] {
 			if !one.KeepsOldList() || listsAny(list, one.Clusters) || !listsAny(present.Served(), one.Clusters) {

@@ -60,6 +60,12 @@ func (h namespaces) list(c *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.Na
 			n.Fallbacks = append(n.Fallbacks, apiv1.Fallback{Group: r.Group, FallbackSpec: apiv1.FallbackSpec{Sources: r.Names()}, Borrowing: borrowing[r]})
 		}
 	}
+	for _, m := range h.mirrors() {
+		if !mayReadAll(c, m.Namespace) {
+			m.Instances, m.Problem = 0, ""
+		}
+		entry(m.Namespace).Mirror = &m
+	}
 	configs := h.configCounts(c)
 	for id, count := range configs {
 		entry(id).Configs = count

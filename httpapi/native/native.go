@@ -52,7 +52,7 @@ type Roster interface {
 	Connections(context.Context, report.ConnectionQuery) []report.Connection
 }
 
-// API serves the registry's resources. All fields but Reach, Waits, Standing, Fallbacks and Configs are required and safe for concurrent use; those
+// API serves the registry's resources. All fields but Reach, Waits, Standing, Fallbacks, Links and Configs are required and safe for concurrent use; those
 // that take a context may wait for other nodes, and bound that wait.
 type API struct {
 	State     State
@@ -66,6 +66,8 @@ type API struct {
 	Standing standing.Source
 	// Fallbacks may be nil. They are then refused.
 	Fallbacks fallback.Reader
+	// Links may be nil. Their routes are then absent.
+	Links linker
 	// Configs, unless nil, binds the configuration service to the caller of a request, if the node serves that.
 	Configs func(*request.Context) (access configservice.Access, serves bool)
 	// Beat renews a lease.
@@ -84,7 +86,7 @@ type API struct {
 func (a *API) Endpoints() []rest.Endpoint {
 	return slices.Concat(described(), overview{a}.endpoints(), namespaces{a}.endpoints(), services{a}.endpoints(),
 		instances{a}.endpoints(), overrides{a}.endpoints(), drains{a}.endpoints(), events{a}.endpoints(), clients{a}.endpoints(),
-		standingDrains{a}.endpoints(), fallbacks{a}.endpoints(), subscribers{a}.endpoints(), troubles{a}.endpoints(), applications{a}.endpoints())
+		standingDrains{a}.endpoints(), fallbacks{a}.endpoints(), links{a}.endpoints(), subscribers{a}.endpoints(), troubles{a}.endpoints(), applications{a}.endpoints())
 }
 
 func metadataOf(m map[string]string) registry.Metadata {

@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/timeline"
@@ -36,7 +37,7 @@ func (h standingDrains) wait(c *rest.Call, q *standingWaitQuery) (out apiv1.Roll
 	}
 	after := before
 	if (before == nil) == q.End {
-		if out, err = h.awaitSelected(c, r, s, q); err != nil {
+		if out, err = h.awaitEverywhere(c, r, s, q); err != nil {
 			return out, err
 		}
 		// Services finish one after the other, and the first ones may have got their instances back meanwhile.
@@ -59,6 +60,21 @@ func (h standingDrains) latestRule(c *rest.Call, s *standing.Selector) (*standin
 		return nil, request.LateRead(err, noMajority)
 	}
 	return h.standingDrains().Get(s), nil
+}
+
+// awaitEverywhere is awaitSelected in this cluster and in those that mirror the namespace.
+func (h standingDrains) awaitEverywhere(c *rest.Call, r waits.Request, s *standing.Selector, q *standingWaitQuery) (out apiv1.Rollout, err error) {
+	selector := &apiv1.DrainSelector{Namespace: s.Namespace, Group: s.Group, Service: s.Service, Select: s.Terms}
+	others, err := h.cross(c, &r, apiv1.LinkWait{Namespace: s.Namespace, Selector: selector, End: q.End, Limit: q.Limit})
+	if err != nil {
+		return out, err
+	}
+	defer others.stop()
+	out, err = h.awaitSelected(c, r, s, q)
+	if err == nil {
+		others.join(&out)
+	}
+	return out, err
 }
 
 // awaitSelected waits for the services that have, or have lately had, a matching instance. One that registers later is in no list.
@@ -96,10 +112,10 @@ func (h standingDrains) concerns(s *standing.Selector, svc *registry.Service) (m
 	history := h.Waits.History(svc.Key)
 	events := h.Inspector.Events(timeline.Query{Namespace: s.Namespace, Grouped: svc.Key.Grouped, Since: h.Now().Add(-lately).UnixMilli()})
 	forgotten := func(e *timeline.Event) bool {
-		return e.Kind.Removal() && e.Index <= history.Oldest() && svc.Instance(e.Address) == nil
+		return (e.Kind.Removal() || e.Detail == mirror.Copied) && e.Index <= history.Oldest() && svc.Instance(e.Address) == nil
 	}
 	byAddress := func(e *timeline.Event) bool {
-		return forgotten(e) && s.Matches(&registry.Instance{Spec: registry.Spec{Address: e.Address}})
+		return forgotten(e) && e.Kind.Removal() && s.Matches(&registry.Instance{Spec: registry.Spec{Address: e.Address}})
 	}
 	return len(waits.Selected(s, history)) > 0 || slices.ContainsFunc(events, byAddress), slices.ContainsFunc(events, forgotten)
 }

@@ -94,19 +94,45 @@ func (h subscribers) wait(c *rest.Call, q *waitQuery) (apiv1.Rollout, error) {
 			return apiv1.Rollout{}, rest.Errorf(apiv1.CodeForbidden, "%s may neither read nor change %s: ask an administrator", c.Request.Caller.Name, key)
 		}
 	}
+	return h.awaitEverywhere(c, r, q)
+}
+
+// awaitEverywhere waits in this cluster and in those that mirror the services.
+func (h subscribers) awaitEverywhere(c *rest.Call, r waits.Request, q *waitQuery) (out apiv1.Rollout, err error) {
+	w := apiv1.LinkWait{Namespace: r.Services[0].Namespace, Instances: q.Instances, InCluster: q.Cluster, Limit: q.Limit}
+	for _, key := range r.Services {
+		w.Services = append(w.Services, key.Grouped)
+	}
+	others, err := h.cross(c, &r, w)
+	if err != nil {
+		return out, err
+	}
+	defer others.stop()
 	result, err := h.await(c, r)
 	if err != nil {
-		return apiv1.Rollout{}, err
+		return out, err
 	}
-	return waitReport{api: h.API, call: c, request: &r, Result: &result}.rollout(q.Limit), nil
+	report := waitReport{api: h.API, call: c, request: &r, Result: &result}
+	out = report.rollout(q.Limit)
+	others.join(&out)
+	if out.Done && r.Removes() && len(others.parts) > 0 {
+		out.Failure, err = report.servedAgain()
+		out.Done = out.Failure == ""
+	}
+	return out, err
+}
+
+// extendDeadlines lets the response to a wait come after its timeout.
+func extendDeadlines(c *rest.Call, timeout time.Duration) {
+	rc := http.NewResponseController(c.Request.Gin.Writer)
+	_, _ = rc.SetReadDeadline(time.Time{}), rc.SetWriteDeadline(time.Now().Add(timeout+waitMargin)) // a writer without deadlines has none to move
 }
 
 func (a *API) await(c *rest.Call, r waits.Request) (waits.Result, error) {
 	if err := c.Request.Reserve(serviceBytes * (len(a.fallbacks().WithBorrowers(r.Services)) - 1)); err != nil {
 		return waits.Result{}, err
 	}
-	rc := http.NewResponseController(c.Request.Gin.Writer)
-	_, _ = rc.SetReadDeadline(time.Time{}), rc.SetWriteDeadline(time.Now().Add(r.Timeout+waitMargin)) // a writer without deadlines has none to move
+	extendDeadlines(c, r.Timeout)
 	result, err := a.Waits.Await(c, r)
 	if err != nil {
 		return result, request.LateRead(err, noMajority)

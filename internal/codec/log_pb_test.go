@@ -165,6 +165,8 @@ type Command struct {
 	//	*Command_Attempt
 	//	*Command_StandingDrain
 	//	*Command_Fallback
+	//	*Command_Mirror
+	//	*Command_Lend
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -750,6 +752,24 @@ func (x *Command) GetFallback() *Fallback {
 	return nil
 }
 
+func (x *Command) GetMirror() *MirrorUpdate {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_Mirror); ok {
+			return x.Mirror
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetLend() *Lend {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_Lend); ok {
+			return x.Lend
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -986,6 +1006,14 @@ type Command_Fallback struct {
 	Fallback *Fallback `protobuf:"bytes,61,opt,name=fallback,proto3,oneof"`
 }
 
+type Command_Mirror struct {
+	Mirror *MirrorUpdate `protobuf:"bytes,62,opt,name=mirror,proto3,oneof"`
+}
+
+type Command_Lend struct {
+	Lend *Lend `protobuf:"bytes,63,opt,name=lend,proto3,oneof"`
+}
+
 func (*Command_Register) isCommand_Kind() {}
 
 func (*Command_Deregister) isCommand_Kind() {}
@@ -1101,6 +1129,10 @@ func (*Command_Attempt) isCommand_Kind() {}
 func (*Command_StandingDrain) isCommand_Kind() {}
 
 func (*Command_Fallback) isCommand_Kind() {}
+
+func (*Command_Mirror) isCommand_Kind() {}
+
+func (*Command_Lend) isCommand_Kind() {}
 
 type MembersSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -6077,6 +6109,418 @@ func (x *Scope) GetGroup() string {
 	return ""
 }
 
+type MirrorUpdate struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"`
+	Mirrors       []*Mirror              `protobuf:"bytes,2,rep,name=mirrors,proto3" json:"mirrors,omitempty"` // of one namespace the last counts
+	Services      []*MirrorChange        `protobuf:"bytes,3,rep,name=services,proto3" json:"services,omitempty"`
+	Bulk          bool                   `protobuf:"varint,4,opt,name=bulk,proto3" json:"bulk,omitempty"`
+	Drop          string                 `protobuf:"bytes,5,opt,name=drop,proto3" json:"drop,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MirrorUpdate) Reset() {
+	*x = MirrorUpdate{}
+	mi := &file_log_proto_msgTypes[73]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MirrorUpdate) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MirrorUpdate) ProtoMessage() {}
+
+func (x *MirrorUpdate) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[73]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MirrorUpdate.ProtoReflect.Descriptor instead.
+func (*MirrorUpdate) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{73}
+}
+
+func (x *MirrorUpdate) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+func (x *MirrorUpdate) GetMirrors() []*Mirror {
+	if x != nil {
+		return x.Mirrors
+	}
+	return nil
+}
+
+func (x *MirrorUpdate) GetServices() []*MirrorChange {
+	if x != nil {
+		return x.Services
+	}
+	return nil
+}
+
+func (x *MirrorUpdate) GetBulk() bool {
+	if x != nil {
+		return x.Bulk
+	}
+	return false
+}
+
+func (x *MirrorUpdate) GetDrop() string {
+	if x != nil {
+		return x.Drop
+	}
+	return ""
+}
+
+type MirrorChange struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Service       string                 `protobuf:"bytes,2,opt,name=service,proto3" json:"service,omitempty"`
+	Put           []*Spec                `protobuf:"bytes,3,rep,name=put,proto3" json:"put,omitempty"`
+	Remove        []*Address             `protobuf:"bytes,4,rep,name=remove,proto3" json:"remove,omitempty"` // applied first
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *MirrorChange) Reset() {
+	*x = MirrorChange{}
+	mi := &file_log_proto_msgTypes[74]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *MirrorChange) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*MirrorChange) ProtoMessage() {}
+
+func (x *MirrorChange) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[74]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use MirrorChange.ProtoReflect.Descriptor instead.
+func (*MirrorChange) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{74}
+}
+
+func (x *MirrorChange) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *MirrorChange) GetService() string {
+	if x != nil {
+		return x.Service
+	}
+	return ""
+}
+
+func (x *MirrorChange) GetPut() []*Spec {
+	if x != nil {
+		return x.Put
+	}
+	return nil
+}
+
+func (x *MirrorChange) GetRemove() []*Address {
+	if x != nil {
+		return x.Remove
+	}
+	return nil
+}
+
+type Mirror struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Link          string                 `protobuf:"bytes,2,opt,name=link,proto3" json:"link,omitempty"`
+	Source        string                 `protobuf:"bytes,3,opt,name=source,proto3" json:"source,omitempty"`
+	Cluster       string                 `protobuf:"bytes,4,opt,name=cluster,proto3" json:"cluster,omitempty"`
+	Index         uint64                 `protobuf:"varint,5,opt,name=index,proto3" json:"index,omitempty"`
+	Contact       int64                  `protobuf:"varint,6,opt,name=contact,proto3" json:"contact,omitempty"`
+	TtlMs         int64                  `protobuf:"varint,7,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
+	Stale         bool                   `protobuf:"varint,8,opt,name=stale,proto3" json:"stale,omitempty"`
+	HoldUntil     int64                  `protobuf:"varint,9,opt,name=hold_until,json=holdUntil,proto3" json:"hold_until,omitempty"`
+	Missing       uint32                 `protobuf:"varint,10,opt,name=missing,proto3" json:"missing,omitempty"`
+	Outdated      uint32                 `protobuf:"varint,11,opt,name=outdated,proto3" json:"outdated,omitempty"`
+	Held          uint32                 `protobuf:"varint,12,opt,name=held,proto3" json:"held,omitempty"`
+	Problem       string                 `protobuf:"bytes,13,opt,name=problem,proto3" json:"problem,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Mirror) Reset() {
+	*x = Mirror{}
+	mi := &file_log_proto_msgTypes[75]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Mirror) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Mirror) ProtoMessage() {}
+
+func (x *Mirror) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[75]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Mirror.ProtoReflect.Descriptor instead.
+func (*Mirror) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{75}
+}
+
+func (x *Mirror) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *Mirror) GetLink() string {
+	if x != nil {
+		return x.Link
+	}
+	return ""
+}
+
+func (x *Mirror) GetSource() string {
+	if x != nil {
+		return x.Source
+	}
+	return ""
+}
+
+func (x *Mirror) GetCluster() string {
+	if x != nil {
+		return x.Cluster
+	}
+	return ""
+}
+
+func (x *Mirror) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+func (x *Mirror) GetContact() int64 {
+	if x != nil {
+		return x.Contact
+	}
+	return 0
+}
+
+func (x *Mirror) GetTtlMs() int64 {
+	if x != nil {
+		return x.TtlMs
+	}
+	return 0
+}
+
+func (x *Mirror) GetStale() bool {
+	if x != nil {
+		return x.Stale
+	}
+	return false
+}
+
+func (x *Mirror) GetHoldUntil() int64 {
+	if x != nil {
+		return x.HoldUntil
+	}
+	return 0
+}
+
+func (x *Mirror) GetMissing() uint32 {
+	if x != nil {
+		return x.Missing
+	}
+	return 0
+}
+
+func (x *Mirror) GetOutdated() uint32 {
+	if x != nil {
+		return x.Outdated
+	}
+	return 0
+}
+
+func (x *Mirror) GetHeld() uint32 {
+	if x != nil {
+		return x.Held
+	}
+	return 0
+}
+
+func (x *Mirror) GetProblem() string {
+	if x != nil {
+		return x.Problem
+	}
+	return ""
+}
+
+type Lend struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Loans         []*Loan                `protobuf:"bytes,1,rep,name=loans,proto3" json:"loans,omitempty"`
+	Forget        bool                   `protobuf:"varint,2,opt,name=forget,proto3" json:"forget,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Lend) Reset() {
+	*x = Lend{}
+	mi := &file_log_proto_msgTypes[76]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Lend) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Lend) ProtoMessage() {}
+
+func (x *Lend) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[76]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Lend.ProtoReflect.Descriptor instead.
+func (*Lend) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{76}
+}
+
+func (x *Lend) GetLoans() []*Loan {
+	if x != nil {
+		return x.Loans
+	}
+	return nil
+}
+
+func (x *Lend) GetForget() bool {
+	if x != nil {
+		return x.Forget
+	}
+	return false
+}
+
+type Loan struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Link          string                 `protobuf:"bytes,1,opt,name=link,proto3" json:"link,omitempty"`
+	Namespace     string                 `protobuf:"bytes,2,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	DurationMs    int64                  `protobuf:"varint,3,opt,name=duration_ms,json=durationMs,proto3" json:"duration_ms,omitempty"`
+	Renewed       uint64                 `protobuf:"varint,4,opt,name=renewed,proto3" json:"renewed,omitempty"`
+	Expired       bool                   `protobuf:"varint,5,opt,name=expired,proto3" json:"expired,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Loan) Reset() {
+	*x = Loan{}
+	mi := &file_log_proto_msgTypes[77]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Loan) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Loan) ProtoMessage() {}
+
+func (x *Loan) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[77]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Loan.ProtoReflect.Descriptor instead.
+func (*Loan) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{77}
+}
+
+func (x *Loan) GetLink() string {
+	if x != nil {
+		return x.Link
+	}
+	return ""
+}
+
+func (x *Loan) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *Loan) GetDurationMs() int64 {
+	if x != nil {
+		return x.DurationMs
+	}
+	return 0
+}
+
+func (x *Loan) GetRenewed() uint64 {
+	if x != nil {
+		return x.Renewed
+	}
+	return 0
+}
+
+func (x *Loan) GetExpired() bool {
+	if x != nil {
+		return x.Expired
+	}
+	return false
+}
+
 var File_log_proto protoreflect.FileDescriptor
 
 const file_log_proto_rawDesc = "" +
@@ -6087,7 +6531,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\x84\x1f\n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xea\x1f\n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -6163,7 +6607,9 @@ const file_log_proto_rawDesc = "" +
 	"\x0fservice_minimum\x18: \x01(\v2\x1f.rollcall.log.v1.ServiceMinimumH\x00R\x0eserviceMinimum\x124\n" +
 	"\aattempt\x18; \x01(\v2\x18.rollcall.log.v1.AttemptH\x00R\aattempt\x12G\n" +
 	"\x0estanding_drain\x18< \x01(\v2\x1e.rollcall.log.v1.StandingDrainH\x00R\rstandingDrain\x127\n" +
-	"\bfallback\x18= \x01(\v2\x19.rollcall.log.v1.FallbackH\x00R\bfallbackB\x06\n" +
+	"\bfallback\x18= \x01(\v2\x19.rollcall.log.v1.FallbackH\x00R\bfallback\x127\n" +
+	"\x06mirror\x18> \x01(\v2\x1d.rollcall.log.v1.MirrorUpdateH\x00R\x06mirror\x12+\n" +
+	"\x04lend\x18? \x01(\v2\x15.rollcall.log.v1.LendH\x00R\x04lendB\x06\n" +
 	"\x04kind\"E\n" +
 	"\n" +
 	"MembersSet\x127\n" +
@@ -6577,7 +7023,44 @@ const file_log_proto_rawDesc = "" +
 	"\asources\x18\x03 \x03(\v2\x16.rollcall.log.v1.ScopeR\asources\";\n" +
 	"\x05Scope\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
-	"\x05group\x18\x02 \x01(\tR\x05groupb\x06proto3"
+	"\x05group\x18\x02 \x01(\tR\x05group\"\xb8\x01\n" +
+	"\fMirrorUpdate\x12\x12\n" +
+	"\x04term\x18\x01 \x01(\x04R\x04term\x121\n" +
+	"\amirrors\x18\x02 \x03(\v2\x17.rollcall.log.v1.MirrorR\amirrors\x129\n" +
+	"\bservices\x18\x03 \x03(\v2\x1d.rollcall.log.v1.MirrorChangeR\bservices\x12\x12\n" +
+	"\x04bulk\x18\x04 \x01(\bR\x04bulk\x12\x12\n" +
+	"\x04drop\x18\x05 \x01(\tR\x04drop\"\xa1\x01\n" +
+	"\fMirrorChange\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
+	"\aservice\x18\x02 \x01(\tR\aservice\x12'\n" +
+	"\x03put\x18\x03 \x03(\v2\x15.rollcall.log.v1.SpecR\x03put\x120\n" +
+	"\x06remove\x18\x04 \x03(\v2\x18.rollcall.log.v1.AddressR\x06remove\"\xcc\x02\n" +
+	"\x06Mirror\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x12\n" +
+	"\x04link\x18\x02 \x01(\tR\x04link\x12\x16\n" +
+	"\x06source\x18\x03 \x01(\tR\x06source\x12\x18\n" +
+	"\acluster\x18\x04 \x01(\tR\acluster\x12\x14\n" +
+	"\x05index\x18\x05 \x01(\x04R\x05index\x12\x18\n" +
+	"\acontact\x18\x06 \x01(\x03R\acontact\x12\x15\n" +
+	"\x06ttl_ms\x18\a \x01(\x03R\x05ttlMs\x12\x14\n" +
+	"\x05stale\x18\b \x01(\bR\x05stale\x12\x1d\n" +
+	"\n" +
+	"hold_until\x18\t \x01(\x03R\tholdUntil\x12\x18\n" +
+	"\amissing\x18\n" +
+	" \x01(\rR\amissing\x12\x1a\n" +
+	"\boutdated\x18\v \x01(\rR\boutdated\x12\x12\n" +
+	"\x04held\x18\f \x01(\rR\x04held\x12\x18\n" +
+	"\aproblem\x18\r \x01(\tR\aproblem\"K\n" +
+	"\x04Lend\x12+\n" +
+	"\x05loans\x18\x01 \x03(\v2\x15.rollcall.log.v1.LoanR\x05loans\x12\x16\n" +
+	"\x06forget\x18\x02 \x01(\bR\x06forget\"\x8d\x01\n" +
+	"\x04Loan\x12\x12\n" +
+	"\x04link\x18\x01 \x01(\tR\x04link\x12\x1c\n" +
+	"\tnamespace\x18\x02 \x01(\tR\tnamespace\x12\x1f\n" +
+	"\vduration_ms\x18\x03 \x01(\x03R\n" +
+	"durationMs\x12\x18\n" +
+	"\arenewed\x18\x04 \x01(\x04R\arenewed\x12\x18\n" +
+	"\aexpired\x18\x05 \x01(\bR\aexpiredb\x06proto3"
 
 var (
 	file_log_proto_rawDescOnce sync.Once
@@ -6591,7 +7074,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 73)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 78)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -6666,109 +7149,121 @@ var file_log_proto_goTypes = []any{
 	(*StandingDrain)(nil),      // 70: rollcall.log.v1.StandingDrain
 	(*Fallback)(nil),           // 71: rollcall.log.v1.Fallback
 	(*Scope)(nil),              // 72: rollcall.log.v1.Scope
+	(*MirrorUpdate)(nil),       // 73: rollcall.log.v1.MirrorUpdate
+	(*MirrorChange)(nil),       // 74: rollcall.log.v1.MirrorChange
+	(*Mirror)(nil),             // 75: rollcall.log.v1.Mirror
+	(*Lend)(nil),               // 76: rollcall.log.v1.Lend
+	(*Loan)(nil),               // 77: rollcall.log.v1.Loan
 }
 var file_log_proto_depIdxs = []int32{
-	1,  // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
-	6,  // 1: rollcall.log.v1.Command.register:type_name -> rollcall.log.v1.Register
-	13, // 2: rollcall.log.v1.Command.deregister:type_name -> rollcall.log.v1.Deregister
-	6,  // 3: rollcall.log.v1.Command.update:type_name -> rollcall.log.v1.Register
-	16, // 4: rollcall.log.v1.Command.patch:type_name -> rollcall.log.v1.Patch
-	18, // 5: rollcall.log.v1.Command.metadata_batch:type_name -> rollcall.log.v1.MetadataBatch
-	20, // 6: rollcall.log.v1.Command.health_batch:type_name -> rollcall.log.v1.HealthBatch
-	22, // 7: rollcall.log.v1.Command.probe_batch:type_name -> rollcall.log.v1.ProbeBatch
-	24, // 8: rollcall.log.v1.Command.evict_batch:type_name -> rollcall.log.v1.EvictBatch
-	25, // 9: rollcall.log.v1.Command.service_create:type_name -> rollcall.log.v1.ServiceSettings
-	25, // 10: rollcall.log.v1.Command.service_update:type_name -> rollcall.log.v1.ServiceSettings
-	26, // 11: rollcall.log.v1.Command.service_delete:type_name -> rollcall.log.v1.ServiceDelete
-	28, // 12: rollcall.log.v1.Command.cluster_update:type_name -> rollcall.log.v1.ClusterUpdate
-	29, // 13: rollcall.log.v1.Command.switch_set:type_name -> rollcall.log.v1.SwitchSet
-	30, // 14: rollcall.log.v1.Command.namespace_create:type_name -> rollcall.log.v1.Namespace
-	30, // 15: rollcall.log.v1.Command.namespace_update:type_name -> rollcall.log.v1.Namespace
-	31, // 16: rollcall.log.v1.Command.namespace_delete:type_name -> rollcall.log.v1.NamespaceDelete
-	32, // 17: rollcall.log.v1.Command.cluster_init:type_name -> rollcall.log.v1.ClusterInit
-	33, // 18: rollcall.log.v1.Command.term_start:type_name -> rollcall.log.v1.TermStart
-	34, // 19: rollcall.log.v1.Command.digest_check:type_name -> rollcall.log.v1.DigestCheck
-	35, // 20: rollcall.log.v1.Command.feature_level:type_name -> rollcall.log.v1.FeatureLevel
-	36, // 21: rollcall.log.v1.Command.no_op:type_name -> rollcall.log.v1.NoOp
-	37, // 22: rollcall.log.v1.Command.auth_init:type_name -> rollcall.log.v1.AuthInit
-	38, // 23: rollcall.log.v1.Command.user_create:type_name -> rollcall.log.v1.User
-	38, // 24: rollcall.log.v1.Command.user_update:type_name -> rollcall.log.v1.User
-	39, // 25: rollcall.log.v1.Command.user_delete:type_name -> rollcall.log.v1.UserDelete
-	40, // 26: rollcall.log.v1.Command.role_add:type_name -> rollcall.log.v1.RoleBinding
-	40, // 27: rollcall.log.v1.Command.role_remove:type_name -> rollcall.log.v1.RoleBinding
-	41, // 28: rollcall.log.v1.Command.permission_add:type_name -> rollcall.log.v1.Permission
-	41, // 29: rollcall.log.v1.Command.permission_remove:type_name -> rollcall.log.v1.Permission
-	43, // 30: rollcall.log.v1.Command.session_publish:type_name -> rollcall.log.v1.SessionPublish
-	49, // 31: rollcall.log.v1.Command.session_close:type_name -> rollcall.log.v1.SessionClose
-	50, // 32: rollcall.log.v1.Command.session_close_epochs:type_name -> rollcall.log.v1.SessionCloseEpochs
-	7,  // 33: rollcall.log.v1.Command.envelope:type_name -> rollcall.log.v1.Envelope
-	9,  // 34: rollcall.log.v1.Command.override_set:type_name -> rollcall.log.v1.Override
-	11, // 35: rollcall.log.v1.Command.override_clear:type_name -> rollcall.log.v1.OverrideClear
-	12, // 36: rollcall.log.v1.Command.override_expire:type_name -> rollcall.log.v1.OverrideExpire
-	2,  // 37: rollcall.log.v1.Command.members_set:type_name -> rollcall.log.v1.MembersSet
-	46, // 38: rollcall.log.v1.Command.challenge_batch:type_name -> rollcall.log.v1.ChallengeBatch
-	45, // 39: rollcall.log.v1.Command.heartbeat_renew:type_name -> rollcall.log.v1.HeartbeatRenew
-	51, // 40: rollcall.log.v1.Command.token_create:type_name -> rollcall.log.v1.APIToken
-	14, // 41: rollcall.log.v1.Command.token_revoke:type_name -> rollcall.log.v1.Text
-	52, // 42: rollcall.log.v1.Command.logout:type_name -> rollcall.log.v1.Logout
-	53, // 43: rollcall.log.v1.Command.restore_chunk:type_name -> rollcall.log.v1.RestoreChunk
-	54, // 44: rollcall.log.v1.Command.restore_switch:type_name -> rollcall.log.v1.RestoreSwitch
-	55, // 45: rollcall.log.v1.Command.quota_set:type_name -> rollcall.log.v1.Quota
-	56, // 46: rollcall.log.v1.Command.config_write:type_name -> rollcall.log.v1.ConfigWrite
-	58, // 47: rollcall.log.v1.Command.config_hold:type_name -> rollcall.log.v1.ConfigHold
-	60, // 48: rollcall.log.v1.Command.admin_set:type_name -> rollcall.log.v1.AdminSet
-	62, // 49: rollcall.log.v1.Command.person_set:type_name -> rollcall.log.v1.PersonSet
-	41, // 50: rollcall.log.v1.Command.permission_ahead:type_name -> rollcall.log.v1.Permission
-	63, // 51: rollcall.log.v1.Command.webhook_subscribe:type_name -> rollcall.log.v1.WebhookSubscribe
-	65, // 52: rollcall.log.v1.Command.webhook_advance:type_name -> rollcall.log.v1.WebhookAdvance
-	66, // 53: rollcall.log.v1.Command.webhook_sighting:type_name -> rollcall.log.v1.WebhookSighting
-	67, // 54: rollcall.log.v1.Command.publish_batch:type_name -> rollcall.log.v1.PublishBatch
-	68, // 55: rollcall.log.v1.Command.service_minimum:type_name -> rollcall.log.v1.ServiceMinimum
-	69, // 56: rollcall.log.v1.Command.attempt:type_name -> rollcall.log.v1.Attempt
-	70, // 57: rollcall.log.v1.Command.standing_drain:type_name -> rollcall.log.v1.StandingDrain
-	71, // 58: rollcall.log.v1.Command.fallback:type_name -> rollcall.log.v1.Fallback
-	3,  // 59: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
-	4,  // 60: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	5,  // 61: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	1,  // 62: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
-	8,  // 63: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
-	8,  // 64: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
-	4,  // 65: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	10, // 66: rollcall.log.v1.Override.drain:type_name -> rollcall.log.v1.Drain
-	4,  // 67: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	14, // 68: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	15, // 69: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	17, // 70: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	4,  // 71: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	19, // 72: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	21, // 73: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	23, // 74: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	4,  // 75: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	4,  // 76: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	27, // 77: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	42, // 78: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	5,  // 79: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	44, // 80: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
-	47, // 81: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
-	48, // 82: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	14, // 83: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
-	59, // 84: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
-	57, // 85: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
-	8,  // 86: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
-	14, // 87: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
-	61, // 88: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
-	14, // 89: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
-	64, // 90: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
-	43, // 91: rollcall.log.v1.PublishBatch.publishes:type_name -> rollcall.log.v1.SessionPublish
-	8,  // 92: rollcall.log.v1.ServiceMinimum.min_instances:type_name -> rollcall.log.v1.Number
-	1,  // 93: rollcall.log.v1.Attempt.command:type_name -> rollcall.log.v1.Command
-	14, // 94: rollcall.log.v1.StandingDrain.terms:type_name -> rollcall.log.v1.Text
-	72, // 95: rollcall.log.v1.Fallback.sources:type_name -> rollcall.log.v1.Scope
-	96, // [96:96] is the sub-list for method output_type
-	96, // [96:96] is the sub-list for method input_type
-	96, // [96:96] is the sub-list for extension type_name
-	96, // [96:96] is the sub-list for extension extendee
-	0,  // [0:96] is the sub-list for field type_name
+	1,   // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
+	6,   // 1: rollcall.log.v1.Command.register:type_name -> rollcall.log.v1.Register
+	13,  // 2: rollcall.log.v1.Command.deregister:type_name -> rollcall.log.v1.Deregister
+	6,   // 3: rollcall.log.v1.Command.update:type_name -> rollcall.log.v1.Register
+	16,  // 4: rollcall.log.v1.Command.patch:type_name -> rollcall.log.v1.Patch
+	18,  // 5: rollcall.log.v1.Command.metadata_batch:type_name -> rollcall.log.v1.MetadataBatch
+	20,  // 6: rollcall.log.v1.Command.health_batch:type_name -> rollcall.log.v1.HealthBatch
+	22,  // 7: rollcall.log.v1.Command.probe_batch:type_name -> rollcall.log.v1.ProbeBatch
+	24,  // 8: rollcall.log.v1.Command.evict_batch:type_name -> rollcall.log.v1.EvictBatch
+	25,  // 9: rollcall.log.v1.Command.service_create:type_name -> rollcall.log.v1.ServiceSettings
+	25,  // 10: rollcall.log.v1.Command.service_update:type_name -> rollcall.log.v1.ServiceSettings
+	26,  // 11: rollcall.log.v1.Command.service_delete:type_name -> rollcall.log.v1.ServiceDelete
+	28,  // 12: rollcall.log.v1.Command.cluster_update:type_name -> rollcall.log.v1.ClusterUpdate
+	29,  // 13: rollcall.log.v1.Command.switch_set:type_name -> rollcall.log.v1.SwitchSet
+	30,  // 14: rollcall.log.v1.Command.namespace_create:type_name -> rollcall.log.v1.Namespace
+	30,  // 15: rollcall.log.v1.Command.namespace_update:type_name -> rollcall.log.v1.Namespace
+	31,  // 16: rollcall.log.v1.Command.namespace_delete:type_name -> rollcall.log.v1.NamespaceDelete
+	32,  // 17: rollcall.log.v1.Command.cluster_init:type_name -> rollcall.log.v1.ClusterInit
+	33,  // 18: rollcall.log.v1.Command.term_start:type_name -> rollcall.log.v1.TermStart
+	34,  // 19: rollcall.log.v1.Command.digest_check:type_name -> rollcall.log.v1.DigestCheck
+	35,  // 20: rollcall.log.v1.Command.feature_level:type_name -> rollcall.log.v1.FeatureLevel
+	36,  // 21: rollcall.log.v1.Command.no_op:type_name -> rollcall.log.v1.NoOp
+	37,  // 22: rollcall.log.v1.Command.auth_init:type_name -> rollcall.log.v1.AuthInit
+	38,  // 23: rollcall.log.v1.Command.user_create:type_name -> rollcall.log.v1.User
+	38,  // 24: rollcall.log.v1.Command.user_update:type_name -> rollcall.log.v1.User
+	39,  // 25: rollcall.log.v1.Command.user_delete:type_name -> rollcall.log.v1.UserDelete
+	40,  // 26: rollcall.log.v1.Command.role_add:type_name -> rollcall.log.v1.RoleBinding
+	40,  // 27: rollcall.log.v1.Command.role_remove:type_name -> rollcall.log.v1.RoleBinding
+	41,  // 28: rollcall.log.v1.Command.permission_add:type_name -> rollcall.log.v1.Permission
+	41,  // 29: rollcall.log.v1.Command.permission_remove:type_name -> rollcall.log.v1.Permission
+	43,  // 30: rollcall.log.v1.Command.session_publish:type_name -> rollcall.log.v1.SessionPublish
+	49,  // 31: rollcall.log.v1.Command.session_close:type_name -> rollcall.log.v1.SessionClose
+	50,  // 32: rollcall.log.v1.Command.session_close_epochs:type_name -> rollcall.log.v1.SessionCloseEpochs
+	7,   // 33: rollcall.log.v1.Command.envelope:type_name -> rollcall.log.v1.Envelope
+	9,   // 34: rollcall.log.v1.Command.override_set:type_name -> rollcall.log.v1.Override
+	11,  // 35: rollcall.log.v1.Command.override_clear:type_name -> rollcall.log.v1.OverrideClear
+	12,  // 36: rollcall.log.v1.Command.override_expire:type_name -> rollcall.log.v1.OverrideExpire
+	2,   // 37: rollcall.log.v1.Command.members_set:type_name -> rollcall.log.v1.MembersSet
+	46,  // 38: rollcall.log.v1.Command.challenge_batch:type_name -> rollcall.log.v1.ChallengeBatch
+	45,  // 39: rollcall.log.v1.Command.heartbeat_renew:type_name -> rollcall.log.v1.HeartbeatRenew
+	51,  // 40: rollcall.log.v1.Command.token_create:type_name -> rollcall.log.v1.APIToken
+	14,  // 41: rollcall.log.v1.Command.token_revoke:type_name -> rollcall.log.v1.Text
+	52,  // 42: rollcall.log.v1.Command.logout:type_name -> rollcall.log.v1.Logout
+	53,  // 43: rollcall.log.v1.Command.restore_chunk:type_name -> rollcall.log.v1.RestoreChunk
+	54,  // 44: rollcall.log.v1.Command.restore_switch:type_name -> rollcall.log.v1.RestoreSwitch
+	55,  // 45: rollcall.log.v1.Command.quota_set:type_name -> rollcall.log.v1.Quota
+	56,  // 46: rollcall.log.v1.Command.config_write:type_name -> rollcall.log.v1.ConfigWrite
+	58,  // 47: rollcall.log.v1.Command.config_hold:type_name -> rollcall.log.v1.ConfigHold
+	60,  // 48: rollcall.log.v1.Command.admin_set:type_name -> rollcall.log.v1.AdminSet
+	62,  // 49: rollcall.log.v1.Command.person_set:type_name -> rollcall.log.v1.PersonSet
+	41,  // 50: rollcall.log.v1.Command.permission_ahead:type_name -> rollcall.log.v1.Permission
+	63,  // 51: rollcall.log.v1.Command.webhook_subscribe:type_name -> rollcall.log.v1.WebhookSubscribe
+	65,  // 52: rollcall.log.v1.Command.webhook_advance:type_name -> rollcall.log.v1.WebhookAdvance
+	66,  // 53: rollcall.log.v1.Command.webhook_sighting:type_name -> rollcall.log.v1.WebhookSighting
+	67,  // 54: rollcall.log.v1.Command.publish_batch:type_name -> rollcall.log.v1.PublishBatch
+	68,  // 55: rollcall.log.v1.Command.service_minimum:type_name -> rollcall.log.v1.ServiceMinimum
+	69,  // 56: rollcall.log.v1.Command.attempt:type_name -> rollcall.log.v1.Attempt
+	70,  // 57: rollcall.log.v1.Command.standing_drain:type_name -> rollcall.log.v1.StandingDrain
+	71,  // 58: rollcall.log.v1.Command.fallback:type_name -> rollcall.log.v1.Fallback
+	73,  // 59: rollcall.log.v1.Command.mirror:type_name -> rollcall.log.v1.MirrorUpdate
+	76,  // 60: rollcall.log.v1.Command.lend:type_name -> rollcall.log.v1.Lend
+	3,   // 61: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
+	4,   // 62: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	5,   // 63: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,   // 64: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	8,   // 65: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	8,   // 66: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	4,   // 67: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	10,  // 68: rollcall.log.v1.Override.drain:type_name -> rollcall.log.v1.Drain
+	4,   // 69: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	14,  // 70: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	15,  // 71: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	17,  // 72: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,   // 73: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	19,  // 74: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	21,  // 75: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	23,  // 76: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,   // 77: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,   // 78: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	27,  // 79: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	42,  // 80: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,   // 81: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	44,  // 82: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
+	47,  // 83: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
+	48,  // 84: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	14,  // 85: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
+	59,  // 86: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
+	57,  // 87: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
+	8,   // 88: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
+	14,  // 89: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
+	61,  // 90: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
+	14,  // 91: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
+	64,  // 92: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
+	43,  // 93: rollcall.log.v1.PublishBatch.publishes:type_name -> rollcall.log.v1.SessionPublish
+	8,   // 94: rollcall.log.v1.ServiceMinimum.min_instances:type_name -> rollcall.log.v1.Number
+	1,   // 95: rollcall.log.v1.Attempt.command:type_name -> rollcall.log.v1.Command
+	14,  // 96: rollcall.log.v1.StandingDrain.terms:type_name -> rollcall.log.v1.Text
+	72,  // 97: rollcall.log.v1.Fallback.sources:type_name -> rollcall.log.v1.Scope
+	75,  // 98: rollcall.log.v1.MirrorUpdate.mirrors:type_name -> rollcall.log.v1.Mirror
+	74,  // 99: rollcall.log.v1.MirrorUpdate.services:type_name -> rollcall.log.v1.MirrorChange
+	5,   // 100: rollcall.log.v1.MirrorChange.put:type_name -> rollcall.log.v1.Spec
+	44,  // 101: rollcall.log.v1.MirrorChange.remove:type_name -> rollcall.log.v1.Address
+	77,  // 102: rollcall.log.v1.Lend.loans:type_name -> rollcall.log.v1.Loan
+	103, // [103:103] is the sub-list for method output_type
+	103, // [103:103] is the sub-list for method input_type
+	103, // [103:103] is the sub-list for extension type_name
+	103, // [103:103] is the sub-list for extension extendee
+	0,   // [0:103] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -6835,6 +7330,8 @@ func file_log_proto_init() {
 		(*Command_Attempt)(nil),
 		(*Command_StandingDrain)(nil),
 		(*Command_Fallback)(nil),
+		(*Command_Mirror)(nil),
+		(*Command_Lend)(nil),
 	}
 	file_log_proto_msgTypes[9].OneofWrappers = []any{}
 	file_log_proto_msgTypes[16].OneofWrappers = []any{}
@@ -6844,7 +7341,7 @@ func file_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   73,
+			NumMessages:   78,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

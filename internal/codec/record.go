@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
@@ -72,6 +73,9 @@ const (
 	RecordStandingDrain RecordKind = 35
 	// RecordFallback is the sources of a namespace or group.
 	RecordFallback RecordKind = 36
+	// RecordMirror marks a namespace that a link writes, and RecordLoan one that is lent to a link.
+	RecordMirror RecordKind = 37
+	RecordLoan   RecordKind = 38
 )
 
 // Globals are the single values of the replicated state.
@@ -138,6 +142,8 @@ type Record struct {
 	Outbox    outbox.Record
 	Standing  *standing.Rule
 	Fallback  *fallback.Rule
+	Mirror    *mirror.Mirror
+	Loan      *mirror.Loan
 }
 
 // AppendGlobals appends a globals record to b.
@@ -328,6 +334,10 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Standing = new(value.ReadStandingDrain(d))
 	case RecordFallback:
 		r.Fallback = new(value.ReadFallback(d))
+	case RecordMirror:
+		r.Mirror = new(value.ReadMirror(d))
+	case RecordLoan:
+		r.Loan = new(value.ReadLoan(d))
 	case RecordQuota:
 		r.Quota = value.ReadQuota(d)
 	case RecordConfigVersion:

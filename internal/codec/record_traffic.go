@@ -6,6 +6,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec/value"
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 )
 
@@ -23,6 +24,24 @@ func AppendFallback(b []byte, r *fallback.Rule) []byte {
 	e := &wire.Encoder{Buf: b}
 	mark := e.Begin(protowire.Number(RecordFallback))
 	value.WriteFallback(e, *r)
+	e.End(mark)
+	return e.Buf
+}
+
+// AppendMirror appends the record of a mirror.
+func AppendMirror(b []byte, r *mirror.Mirror) []byte {
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordMirror))
+	value.WriteMirror(e, r)
+	e.End(mark)
+	return e.Buf
+}
+
+// AppendLoan appends the record of a loan.
+func AppendLoan(b []byte, r *mirror.Loan) []byte {
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordLoan))
+	value.WriteLoan(e, r)
 	e.End(mark)
 	return e.Buf
 }

@@ -190,6 +190,8 @@ type Record struct {
 	//	*Record_Gap
 	//	*Record_StandingDrain
 	//	*Record_Fallback
+	//	*Record_Mirror
+	//	*Record_Loan
 	Kind          isRecord_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -538,6 +540,24 @@ func (x *Record) GetFallback() *Fallback {
 	return nil
 }
 
+func (x *Record) GetMirror() *Mirror {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_Mirror); ok {
+			return x.Mirror
+		}
+	}
+	return nil
+}
+
+func (x *Record) GetLoan() *Loan {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_Loan); ok {
+			return x.Loan
+		}
+	}
+	return nil
+}
+
 type isRecord_Kind interface {
 	isRecord_Kind()
 }
@@ -678,6 +698,14 @@ type Record_Fallback struct {
 	Fallback *Fallback `protobuf:"bytes,36,opt,name=fallback,proto3,oneof"`
 }
 
+type Record_Mirror struct {
+	Mirror *Mirror `protobuf:"bytes,37,opt,name=mirror,proto3,oneof"`
+}
+
+type Record_Loan struct {
+	Loan *Loan `protobuf:"bytes,38,opt,name=loan,proto3,oneof"`
+}
+
 func (*Record_Globals) isRecord_Kind() {}
 
 func (*Record_Switches) isRecord_Kind() {}
@@ -745,6 +773,10 @@ func (*Record_Gap) isRecord_Kind() {}
 func (*Record_StandingDrain) isRecord_Kind() {}
 
 func (*Record_Fallback) isRecord_Kind() {}
+
+func (*Record_Mirror) isRecord_Kind() {}
+
+func (*Record_Loan) isRecord_Kind() {}
 
 type Globals struct {
 	state        protoimpl.MessageState `protogen:"open.v1"`
@@ -3299,7 +3331,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\atime_ms\x18\x05 \x01(\x03R\x06timeMs\";\n" +
 	"\aTrailer\x12\x18\n" +
 	"\arecords\x18\x01 \x01(\x04R\arecords\x12\x16\n" +
-	"\x06digest\x18\x02 \x01(\fR\x06digest\"\x9f\x10\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xff\x10\n" +
 	"\x06Record\x129\n" +
 	"\aglobals\x18\x01 \x01(\v2\x1d.rollcall.snapshot.v1.GlobalsH\x00R\aglobals\x12:\n" +
 	"\bswitches\x18\x02 \x01(\v2\x1c.rollcall.log.v1.MetadataSetH\x00R\bswitches\x12@\n" +
@@ -3338,7 +3370,9 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x06outage\x18! \x01(\v2\x1c.rollcall.snapshot.v1.OutageH\x00R\x06outage\x12-\n" +
 	"\x03gap\x18\" \x01(\v2\x19.rollcall.snapshot.v1.GapH\x00R\x03gap\x12K\n" +
 	"\x0estanding_drain\x18# \x01(\v2\".rollcall.snapshot.v1.StandingRuleH\x00R\rstandingDrain\x127\n" +
-	"\bfallback\x18$ \x01(\v2\x19.rollcall.log.v1.FallbackH\x00R\bfallbackB\x06\n" +
+	"\bfallback\x18$ \x01(\v2\x19.rollcall.log.v1.FallbackH\x00R\bfallback\x121\n" +
+	"\x06mirror\x18% \x01(\v2\x17.rollcall.log.v1.MirrorH\x00R\x06mirror\x12+\n" +
+	"\x04loan\x18& \x01(\v2\x15.rollcall.log.v1.LoanH\x00R\x04loanB\x06\n" +
 	"\x04kind\"\xb4\x02\n" +
 	"\aGlobals\x12\x1d\n" +
 	"\n" +
@@ -3661,13 +3695,15 @@ var file_snapshot_proto_goTypes = []any{
 	(*Quota)(nil),           // 35: rollcall.log.v1.Quota
 	(*Person)(nil),          // 36: rollcall.log.v1.Person
 	(*Fallback)(nil),        // 37: rollcall.log.v1.Fallback
-	(*Pair)(nil),            // 38: rollcall.log.v1.Pair
-	(*Cluster)(nil),         // 39: rollcall.log.v1.Cluster
-	(*Number)(nil),          // 40: rollcall.log.v1.Number
-	(*Spec)(nil),            // 41: rollcall.log.v1.Spec
-	(*LeaseRef)(nil),        // 42: rollcall.log.v1.LeaseRef
-	(*Address)(nil),         // 43: rollcall.log.v1.Address
-	(*WebhookProgress)(nil), // 44: rollcall.log.v1.WebhookProgress
+	(*Mirror)(nil),          // 38: rollcall.log.v1.Mirror
+	(*Loan)(nil),            // 39: rollcall.log.v1.Loan
+	(*Pair)(nil),            // 40: rollcall.log.v1.Pair
+	(*Cluster)(nil),         // 41: rollcall.log.v1.Cluster
+	(*Number)(nil),          // 42: rollcall.log.v1.Number
+	(*Spec)(nil),            // 43: rollcall.log.v1.Spec
+	(*LeaseRef)(nil),        // 44: rollcall.log.v1.LeaseRef
+	(*Address)(nil),         // 45: rollcall.log.v1.Address
+	(*WebhookProgress)(nil), // 46: rollcall.log.v1.WebhookProgress
 }
 var file_snapshot_proto_depIdxs = []int32{
 	3,  // 0: rollcall.snapshot.v1.Record.globals:type_name -> rollcall.snapshot.v1.Globals
@@ -3704,27 +3740,29 @@ var file_snapshot_proto_depIdxs = []int32{
 	24, // 31: rollcall.snapshot.v1.Record.gap:type_name -> rollcall.snapshot.v1.Gap
 	25, // 32: rollcall.snapshot.v1.Record.standing_drain:type_name -> rollcall.snapshot.v1.StandingRule
 	37, // 33: rollcall.snapshot.v1.Record.fallback:type_name -> rollcall.log.v1.Fallback
-	38, // 34: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
-	39, // 35: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
-	40, // 36: rollcall.snapshot.v1.Service.min_instances:type_name -> rollcall.log.v1.Number
-	41, // 37: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
-	42, // 38: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
-	43, // 39: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
-	12, // 40: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
-	41, // 41: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
-	15, // 42: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
-	27, // 43: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
-	38, // 44: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
-	38, // 45: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
-	27, // 46: rollcall.snapshot.v1.OutboxHead.lost_members:type_name -> rollcall.log.v1.Text
-	27, // 47: rollcall.snapshot.v1.Webhook.namespaces:type_name -> rollcall.log.v1.Text
-	44, // 48: rollcall.snapshot.v1.Webhook.progress:type_name -> rollcall.log.v1.WebhookProgress
-	27, // 49: rollcall.snapshot.v1.StandingRule.terms:type_name -> rollcall.log.v1.Text
-	50, // [50:50] is the sub-list for method output_type
-	50, // [50:50] is the sub-list for method input_type
-	50, // [50:50] is the sub-list for extension type_name
-	50, // [50:50] is the sub-list for extension extendee
-	0,  // [0:50] is the sub-list for field type_name
+	38, // 34: rollcall.snapshot.v1.Record.mirror:type_name -> rollcall.log.v1.Mirror
+	39, // 35: rollcall.snapshot.v1.Record.loan:type_name -> rollcall.log.v1.Loan
+	40, // 36: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
+	41, // 37: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
+	42, // 38: rollcall.snapshot.v1.Service.min_instances:type_name -> rollcall.log.v1.Number
+	43, // 39: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
+	44, // 40: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
+	45, // 41: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
+	12, // 42: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
+	43, // 43: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
+	15, // 44: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
+	27, // 45: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
+	40, // 46: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
+	40, // 47: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
+	27, // 48: rollcall.snapshot.v1.OutboxHead.lost_members:type_name -> rollcall.log.v1.Text
+	27, // 49: rollcall.snapshot.v1.Webhook.namespaces:type_name -> rollcall.log.v1.Text
+	46, // 50: rollcall.snapshot.v1.Webhook.progress:type_name -> rollcall.log.v1.WebhookProgress
+	27, // 51: rollcall.snapshot.v1.StandingRule.terms:type_name -> rollcall.log.v1.Text
+	52, // [52:52] is the sub-list for method output_type
+	52, // [52:52] is the sub-list for method input_type
+	52, // [52:52] is the sub-list for extension type_name
+	52, // [52:52] is the sub-list for extension extendee
+	0,  // [0:52] is the sub-list for field type_name
 }
 
 func init() { file_snapshot_proto_init() }
@@ -3768,6 +3806,8 @@ func file_snapshot_proto_init() {
 		(*Record_Gap)(nil),
 		(*Record_StandingDrain)(nil),
 		(*Record_Fallback)(nil),
+		(*Record_Mirror)(nil),
+		(*Record_Loan)(nil),
 	}
 	file_snapshot_proto_msgTypes[16].OneofWrappers = []any{}
 	type x struct{}

@@ -146,6 +146,18 @@ func (r *Ring) After(w notify.Watch) (events []Event, upTo uint64, ok bool) {
 	return events, max(r.last, w.After), true
 }
 
+// LastChangeIn is an index after which no instance of a namespace has changed.
+func (r *Ring) LastChangeIn(namespace string) uint64 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for i := len(r.events) - 1; i >= 0; i-- {
+		if e := &r.events[i]; len(e.Changes) > 0 && e.Service.Namespace == namespace {
+			return e.Index
+		}
+	}
+	return r.floor
+}
+
 // Find is the event of a service at an index, unless that has left the ring.
 func (r *Ring) Find(service registry.ServiceKey, index uint64) (e Event, found bool) {
 	r.mu.Lock()

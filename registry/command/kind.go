@@ -85,9 +85,12 @@ const (
 	KindStandingDrain Kind = 60
 	// KindFallback sets or removes the fallback of a namespace or group. Its type is not part of this package.
 	KindFallback Kind = 61
+	// KindMirror writes to the mirrors of links, and KindLend records what is lent to them. Their types are not part of this package.
+	KindMirror Kind = 62
+	KindLend   Kind = 63
 
 	// KindEnd is above all kinds.
-	KindEnd Kind = 62
+	KindEnd Kind = 64
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -161,6 +164,9 @@ const LevelStandingDrains = 18
 
 // LevelFallbacks is the feature level from which a service can borrow the instances of another.
 const LevelFallbacks = 19
+
+// LevelLinks is the feature level from which a namespace can mirror one of another cluster.
+const LevelLinks = 19
 
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.

@@ -92,6 +92,8 @@ var bodies = [command.KindEnd]Body{
 
 	command.KindStandingDrain: row("standing_drain", 1, writeStandingDrain, readStandingDrain),
 	command.KindFallback:      row("fallback", 1, value.WriteFallback, value.ReadFallback),
+	command.KindMirror:        row("mirror", 1, value.WriteMirrorUpdate, value.ReadMirrorUpdate),
+	command.KindLend:          row("lend", 1, value.WriteLend, value.ReadLend),
 }
 
 // Of is a kind's row, nil for a kind that this build does not know.

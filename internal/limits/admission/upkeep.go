@@ -2,6 +2,7 @@ package admission
 
 import (
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
+	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
@@ -14,6 +15,8 @@ func (g *Gate) Upkeep(c command.Command) (upkeep bool) {
 	case command.Deregister, command.SessionClose, command.SessionCloseEpochs, command.HeartbeatRenew:
 		return true
 	case command.NoOp: // by which a follower learns the outcome of the others
+		return true
+	case mirror.Lend: // without which no removal crosses a link
 		return true
 	case command.SessionPublish:
 		if len(opened.Specs) == 0 {

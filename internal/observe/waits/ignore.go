@@ -14,12 +14,12 @@ const maxRules, maxRuleBytes = 32, 256
 
 // Ignore is the consumers that a caller does not want to wait for. The zero value has none.
 type Ignore struct {
-	silent       bool
-	apps, agents []string
-	networks     []netip.Prefix
+	silent              bool
+	apps, agents, links []string
+	networks            []netip.Prefix
 }
 
-// ParseIgnore reads rules such as silent, app=batch-*, agent=curl and network=10.8.0.0/16. The error is a registry.ErrInvalid.
+// ParseIgnore reads rules such as silent, app=batch-*, agent=curl, network=10.8.0.0/16, links and link=west. The error is a registry.ErrInvalid.
 func ParseIgnore(rules []string) (ig Ignore, err error) {
 	if len(rules) > maxRules {
 		return ig, registry.Invalid("ignore", rules[maxRules], "a wait takes at most 32 rules")
@@ -34,6 +34,10 @@ func ParseIgnore(rules []string) (ig Ignore, err error) {
 			ig.silent = true
 		case strings.Contains(value, ","):
 			return ig, registry.Invalid("ignore", rule, "takes one rule: repeat it for several, and write * for a comma in a name")
+		case rule == "links":
+			ig.links = append(ig.links, "*")
+		case name == "link" && value != "":
+			ig.links = append(ig.links, value)
 		case kind == ByApp && value != "":
 			ig.apps = append(ig.apps, value)
 		case kind == ByAgent && value != "":
@@ -45,7 +49,7 @@ func ParseIgnore(rules []string) (ig Ignore, err error) {
 			}
 			ig.networks = append(ig.networks, network)
 		default:
-			return ig, registry.Invalid("ignore", rule, "must be one of silent, app=NAME, agent=NAME and network=CIDR; repeat it for several")
+			return ig, registry.Invalid("ignore", rule, "must be one of silent, app=NAME, agent=NAME, network=CIDR, links and link=NAME; repeat it for several")
 		}
 	}
 	return ig, nil
@@ -58,6 +62,9 @@ func parseNetwork(text string) (network netip.Prefix, valid bool) {
 	network, err := netip.ParsePrefix(text)
 	return network, err == nil
 }
+
+// Link reports whether the consumers behind a link are left out.
+func (ig *Ignore) Link(name string) bool { return matches(ig.links, name) }
 
 // names is the kind of rule that names a consumer, or "".
 func (ig *Ignore) names(c *consumers.Consumer, state State) Exclusion {

@@ -31,6 +31,8 @@ type Request struct {
 	Revision uint64
 	Ignore   Ignore
 	Timeout  time.Duration
+	// Spent is the part of Timeout that has passed before the wait came to this cluster.
+	Spent time.Duration
 	// Caller is whose limit of waits this one counts for.
 	Caller string
 	// MayRead keeps the names of applications to the services that the caller may read; nil for all.

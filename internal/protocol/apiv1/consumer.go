@@ -23,6 +23,7 @@ type Subscriber struct {
 	App      string `json:"app,omitempty"`
 	Client   string `json:"client,omitempty" doc:"Id of the gRPC connection."`
 	Node     string `json:"node,omitempty" doc:"The member that served it last."`
+	Link     string `json:"link,omitempty" doc:"In a wait, for a consumer of another cluster."`
 
 	State    string    `json:"state,omitempty" enum:"current,behind,unknown" doc:"unknown on a member of 1.0.0 or earlier."`
 	Since    time.Time `json:"since,omitzero" doc:"When it got its list if it is current, and when the service changed if it is behind."`

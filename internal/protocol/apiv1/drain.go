@@ -56,6 +56,7 @@ type ServicePlan struct {
 	Instances []InstanceShare `json:"instances" doc:"The selected ones, then up to 100 others."`
 
 	FallsBackTo string `json:"fallsBackTo,omitempty" doc:"The source whose instances its consumers get afterwards."`
+	Stale       bool   `json:"stale,omitempty" doc:"That source is a stale mirror, whose instances may be gone."`
 }
 
 // InstanceShare is an instance's share of the weights of its service's serving instances, from 0 to 1.

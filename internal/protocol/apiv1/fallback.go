@@ -24,6 +24,7 @@ type ListSwitch struct {
 	ServiceKey
 	From      string `json:"from,omitempty" doc:"Its source now; absent if it borrows nothing."`
 	To        string `json:"to,omitempty" doc:"Its source afterwards; absent if it borrows nothing then."`
+	Stale     bool   `json:"stale,omitempty" doc:"That source is a stale mirror, whose instances may be gone."`
 	Serving   int    `json:"serving" doc:"The serving instances that its consumers get afterwards."`
 	Consumers int    `json:"consumers"`
 }

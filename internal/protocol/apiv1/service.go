@@ -18,6 +18,7 @@ type Namespace struct {
 	Counts
 
 	Fallbacks []Fallback `json:"fallbacks,omitempty" doc:"That of the namespace, then those of its groups."`
+	Mirror    *Mirror    `json:"mirror,omitempty" doc:"Present if a link writes its services. Its problem is only for those who may read the whole namespace."`
 }
 
 // Counts are numbers of instances. Healthy and Unhealthy add up to Instances.

@@ -2,7 +2,7 @@ package apiv1
 
 // WaitQuery is the parameters that all waits for consumers take.
 type WaitQuery struct {
-	Ignore   []string `query:"ignore,explode" maxItems:"32" doc:"Consumers to leave out: silent, app=NAME, agent=NAME or network=CIDR. A name may contain *."`
+	Ignore   []string `query:"ignore,explode" maxItems:"32" doc:"Consumers to leave out: silent, app=NAME, agent=NAME, network=CIDR, or those in other clusters with links or link=NAME. A name may contain *."`
 	Timeout  string   `query:"timeout" default:"30s" example:"10s" doc:"Up to 5m. With 0s the response is the present progress."`
 	Revision uint64   `query:"revision" doc:"The index of a change, or the revision of an earlier response; by default every change so far."`
 	Limit    int      `query:"limit" default:"20" minimum:"0" maximum:"1000" doc:"How many of the consumers that are behind or left out are named."`
@@ -22,6 +22,7 @@ type Rollout struct {
 	Incomplete   []string     `json:"incomplete,omitempty" doc:"Why consumers may be missing."`
 	Lost         []string     `json:"lost,omitempty" doc:"Members that have been silent for so long that they were left out."`
 	Warnings     []string     `json:"warnings,omitempty" doc:"What the wait cannot see."`
+	Links        []string     `json:"links,omitempty" doc:"The links whose other cluster has not confirmed the change."`
 }
 
 var leftOutTexts = map[string]string{

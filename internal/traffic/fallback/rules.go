@@ -1,6 +1,7 @@
 package fallback
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"slices"
@@ -23,6 +24,8 @@ type Rules struct {
 	byScope map[Scope]*Rule
 	// byLender has, for a namespace, the sources in it, in the order of their rules.
 	byLender map[string][]edge
+	// stale are the mirrors whose source cannot be read.
+	stale []string
 }
 
 type edge struct {
@@ -49,7 +52,7 @@ func NewRules(all []*Rule) Rules {
 		return Rules{}
 	}
 	slices.SortFunc(all, func(a, b *Rule) int { return a.Compare(b.Scope) })
-	rs := Rules{all, make(map[Scope]*Rule, len(all)), map[string][]edge{}}
+	rs := Rules{all: all, byScope: make(map[Scope]*Rule, len(all)), byLender: map[string][]edge{}}
 	for _, r := range all {
 		rs.byScope[r.Scope] = r
 		for _, lender := range r.Lenders() {
@@ -58,6 +61,15 @@ func NewRules(all []*Rule) Rules {
 	}
 	return rs
 }
+
+// WithStale ranks the sources in some namespaces after all others.
+func (rs Rules) WithStale(namespaces []string) Rules {
+	rs.stale = namespaces
+	return rs
+}
+
+// Stale reports whether a namespace is among those of WithStale.
+func (rs Rules) Stale(namespace string) bool { return slices.Contains(rs.stale, namespace) }
 
 // All is sorted by scope. Do not modify it.
 func (rs Rules) All() []*Rule { return rs.all }
@@ -77,7 +89,7 @@ func (rs Rules) With(r *Rule) (Rules, error) {
 	if len(all) > MaxRules {
 		return rs, registry.Invalid("namespace", r.String(), fmt.Sprintf("the cluster has %d fallbacks, which is the limit: remove those that are unused", MaxRules))
 	}
-	next := NewRules(all)
+	next := NewRules(all).WithStale(rs.stale)
 	for _, source := range r.Sources {
 		borrowers := slices.CompactFunc(slices.Clone(next.byLender[source.Namespace]), func(a, b edge) bool { return a.rule == b.rule })
 		if len(borrowers) > MaxBorrowers {
@@ -145,15 +157,19 @@ func (rs Rules) WithBorrowers(keys []registry.ServiceKey) []registry.ServiceKey 
 
 // Choose is the service that k borrows from, or the zero key if it serves itself or nobody does. Only a source's own
 // instances count, so rules form no chains or loops.
-func (rs Rules) Choose(k registry.ServiceKey, c Finder) registry.ServiceKey {
+func (rs Rules) Choose(k registry.ServiceKey, c Finder) (stale registry.ServiceKey) {
 	if r := rs.For(k); r != nil && !outbox.Serves(c.Service(k)) {
 		for _, scope := range r.Sources {
-			if source := c.Service(scope.namesake(k)); outbox.Serves(source) {
+			switch source := c.Service(scope.namesake(k)); {
+			case !outbox.Serves(source):
+			case rs.Stale(scope.Namespace):
+				stale = cmp.Or(stale, source.Key)
+			default:
 				return source.Key
 			}
 		}
 	}
-	return registry.ServiceKey{}
+	return stale
 }
 
 // Candidates are the services in a scope that borrow now, or have a namesake in a source under these rules. They are sorted.

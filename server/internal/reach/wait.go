@@ -59,7 +59,7 @@ func (r *Reach) Await(ctx context.Context, request waits.Request) (waits.Result,
 		return waits.Result{}, err
 	}
 	defer r.waiters.leave(request.Caller)
-	deadline := time.Now().Add(request.Timeout)
+	deadline := time.Now().Add(request.Timeout - request.Spent)
 	if err := r.catchUp(ctx); err != nil {
 		return waits.Result{}, err
 	}

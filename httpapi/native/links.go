@@ -1,0 +1,106 @@
+package native
+
+import (
+	"context"
+	"iter"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/link"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+)
+
+// linker is the node's part in links between clusters; package linker documents the methods.
+type linker interface {
+	Status() apiv1.Links
+	IsMirror(namespace string) bool
+	Check(context.Context) apiv1.LinkFindings
+	End(name string, mayRead func(namespace string) bool) apiv1.LinkEnd
+	Lend(ctx context.Context, name, namespace, caller string, since link.Position) (iter.Seq[apiv1.LinkChange], error)
+	LentTo(namespace string) []string
+	Cross(context.Context, apiv1.LinkWait) (r apiv1.Rollout, lost bool)
+	MirrorFor(*apiv1.LinkWait) (string, error)
+	Arrive(ctx context.Context, namespace string, w *apiv1.LinkWait) (revision uint64, lacks string)
+}
+
+type links struct{ *API }
+
+func (h links) endpoints() []rest.Endpoint {
+	if h.Links == nil {
+		return nil
+	}
+	anyTime := request.Access{State: request.NeedNothing, Right: request.RightAdmin}
+	return rest.Tagged("cluster",
+		rest.JSON(rest.Get("/links", "listLinks", "Show what this cluster mirrors and lends", request.Shared), h.list),
+		rest.JSON(rest.Get("/links/check", "checkLinks", "Have every member try its links", anyTime),
+			func(c *rest.Call, _ *struct{}) (apiv1.LinkFindings, error) { return h.Links.Check(c), nil }),
+		rest.JSON(rest.Get("/link", "getLinkEnd", "For a linked cluster: show this side of the link", request.Shared), h.end),
+		rest.RefusableArray(rest.Get("/link/changes", "getLinkChanges", "For a linked cluster: read what its mirror lacks", request.Shared), h.changes),
+		rest.JSON(rest.Post("/link/wait", "waitAcrossLink", "For a linked cluster: wait for the consumers of a mirror", request.Shared), h.wait),
+	)
+}
+
+// mirrors has those that exist, whether the caller may read them or not.
+func (a *API) mirrors() []apiv1.Mirror {
+	if a.Links == nil {
+		return nil
+	}
+	return slices.DeleteFunc(a.Links.Status().Mirrors, func(m apiv1.Mirror) bool { return !a.Links.IsMirror(m.Namespace) })
+}
+
+func mayReadAll(c *rest.Call, namespace string) bool {
+	return c.May(auth.Read, auth.Namespace(namespace))
+}
+
+func (h links) list(c *rest.Call, _ *struct{}) (apiv1.Links, error) {
+	all := h.Links.Status()
+	all.Mirrors = slices.DeleteFunc(all.Mirrors, func(m apiv1.Mirror) bool { return !mayReadAll(c, m.Namespace) })
+	all.Loans = slices.DeleteFunc(all.Loans, func(l apiv1.Loan) bool { return !mayReadAll(c, l.Namespace) })
+	return all, nil
+}
+
+type linkQuery struct {
+	Link string `query:"link" required:"true" maxLength:"64" example:"east-west"`
+}
+
+func (h links) end(c *rest.Call, q *linkQuery) (apiv1.LinkEnd, error) {
+	return h.Links.End(q.Link, func(namespace string) bool { return mayReadAll(c, namespace) }), nil
+}
+
+type linkChangesQuery struct {
+	Link      string `query:"link" required:"true" maxLength:"64" example:"east-west"`
+	Namespace string `query:"namespace" default:"public"`
+	Caller    string `query:"caller" doc:"The id of the cluster that asks."`
+	Cluster   string `query:"cluster" doc:"That of the last response. Without it, all instances are sent."`
+	Index     uint64 `query:"index" doc:"That of the last response."`
+}
+
+func (h links) changes(c *rest.Call, q *linkChangesQuery) (iter.Seq[apiv1.LinkChange], error) {
+	if !mayReadAll(c, q.Namespace) {
+		return nil, rest.Errorf(apiv1.CodeForbidden, "%s may not read all of namespace %s: give the link a token that may", c.Request.Caller.Name, q.Namespace)
+	}
+	if err := c.Request.CatchUp(c); err != nil {
+		return nil, err
+	}
+	items, err := h.Links.Lend(c, q.Link, q.Namespace, q.Caller, link.Position{Cluster: q.Cluster, Index: q.Index})
+	if err != nil {
+		return nil, err
+	}
+	// The other cluster commits a copy while it reads, so the time limit is for each part.
+	const part, partTimeout = 256, 30 * time.Second
+	return func(yield func(apiv1.LinkChange) bool) {
+		rc, sent := http.NewResponseController(c.Request.Gin.Writer), 0
+		for item := range items {
+			if sent++; sent%part == 0 {
+				_ = rc.SetWriteDeadline(time.Now().Add(partTimeout)) // a writer without deadlines has none to move
+			}
+			if !yield(item) {
+				return
+			}
+		}
+	}, nil
+}

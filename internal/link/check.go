@@ -1,0 +1,84 @@
+package link
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+)
+
+const (
+	// CheckTimeout bounds Check.
+	CheckTimeout = 4 * time.Second
+	// Itself is the problem of a link whose servers are the cluster's own.
+	Itself = "the link leads to this cluster itself: servers must name the other cluster"
+)
+
+// Check asks every server of valid settings for its side of the link. ownCluster is this cluster's id, or "" if that is not known.
+func (s Settings) Check(ctx context.Context, ownCluster string) []apiv1.LinkFinding {
+	ctx, cancel := context.WithTimeout(ctx, CheckTimeout)
+	defer cancel()
+	found := make([][]apiv1.LinkFinding, len(s.Links))
+	var checks sync.WaitGroup
+	for i, p := range s.Peers() {
+		checks.Go(func() { found[i] = p.check(ctx, ownCluster) })
+	}
+	checks.Wait()
+	return slices.Concat(found...)
+}
+
+func (p *Peer) check(ctx context.Context, ownCluster string) (findings []apiv1.LinkFinding) {
+	defer p.CloseIdle()
+	ends, failures := make([]apiv1.LinkEnd, len(p.Servers)), make([]*Failure, len(p.Servers))
+	var calls sync.WaitGroup
+	for i := range p.Servers {
+		calls.Go(func() {
+			failures[i] = call{p, uint32(i)}.document(ctx, "/link?link="+url.QueryEscape(p.Name), nil, &ends[i])
+		})
+	}
+	calls.Wait()
+	first := slices.Index(failures, nil)
+	for i, f := range failures {
+		if f != nil {
+			findings = append(findings, apiv1.LinkFinding{Link: p.Name, Problem: f.Problem, Unreachable: f.Unreachable})
+			continue
+		}
+		problem := p.mismatch(&ends[i], ownCluster)
+		if problem == "" && ends[i].Cluster != ends[first].Cluster {
+			problem = "it belongs to another cluster than " + p.Servers[first]
+		}
+		if problem != "" {
+			findings = append(findings, apiv1.LinkFinding{Link: p.Name, Problem: p.Servers[i] + ": " + problem})
+		}
+	}
+	return findings
+}
+
+// mismatch says why the two sides of a link do not fit, or is "".
+func (l *Link) mismatch(other *apiv1.LinkEnd, ownCluster string) string {
+	switch {
+	case ownCluster != "" && other.Cluster == ownCluster:
+		return Itself
+	case !other.Ready:
+		return "its cluster has a member without links, or holds its feature level: finish the upgrade there"
+	case !other.Configured:
+		return "it has no link called " + l.Name + ": add the link there too, under the same name"
+	case other.Hidden > 0:
+		return fmt.Sprintf("the token may not read %d of the link's namespaces: it needs r for all that the other cluster lends and mirrors to", other.Hidden)
+	}
+	for _, m := range l.Mirror {
+		if !slices.Contains(other.Lends, m.From) {
+			return fmt.Sprintf("it does not lend namespace %s, but %q: correct mirror here, or lend there", m.From, other.Lends)
+		}
+	}
+	for _, id := range l.Lend {
+		if !slices.Contains(other.Mirrors, id) {
+			return fmt.Sprintf("it does not mirror namespace %s, but %q: correct lend here, or mirror there", id, other.Mirrors)
+		}
+	}
+	return ""
+}

@@ -1,0 +1,84 @@
+package link
+
+import (
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"strings"
+	"syscall"
+	"unicode"
+
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
+)
+
+// nodeHeader is in the responses of every release.
+const nodeHeader = "X-Rollcall-Node"
+
+// Failure is why the other cluster has not served a request.
+type Failure struct {
+	Problem string
+	// Unreachable says that the settings may be right.
+	Unreachable bool
+}
+
+func (f *Failure) Error() string { return f.Problem }
+
+// plain makes another server's words fit for a record.
+func plain(text string) string {
+	return strings.Join(strings.FieldsFunc(strings.ToValidUTF8(text[:min(len(text), mirror.MaxText)], ""), func(r rune) bool { return !unicode.IsPrint(r) }), " ")
+}
+
+func describe(err error) *Failure {
+	if f, is := errors.AsType[*Failure](err); is {
+		return f
+	}
+	if bad, is := errors.AsType[*tls.CertificateVerificationError](err); is {
+		return &Failure{Problem: fmt.Sprintf("its certificate is not accepted (%v): check ca-file, and the names in the certificate", bad.Err)}
+	}
+	if _, is := errors.AsType[tls.RecordHeaderError](err); is {
+		return &Failure{Problem: "this port does not speak TLS: check the port, or use http://"}
+	}
+	op, isOp := errors.AsType[*net.OpError](err)
+	switch {
+	case isOp && op.Op == "remote error":
+		return &Failure{Problem: fmt.Sprintf("it refuses the TLS connection (%v): check cert-file and key-file", op.Err)}
+	case errors.Is(err, syscall.ECONNREFUSED):
+		return &Failure{"connection refused: the node is down, or the address is wrong", true}
+	case errors.Is(err, context.DeadlineExceeded), isOp && op.Timeout():
+		return &Failure{"no response: the node or the network is down, or the address is wrong", true}
+	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, syscall.ECONNRESET):
+		return &Failure{"the connection was closed: the node has stopped, or this is not its HTTP port", true}
+	case strings.Contains(err.Error(), "malformed HTTP"): // net/http has no type for it
+		return &Failure{Problem: "this is not an HTTP port of rollcall"}
+	case isOp:
+		err = op.Err
+	}
+	return &Failure{err.Error(), true}
+}
+
+func refusal(response *http.Response, hasToken bool) *Failure {
+	var refused apiv1.ErrorResponse
+	body, _ := io.ReadAll(io.LimitReader(response.Body, 4096)) // the status is enough
+	native := json.Unmarshal(body, &refused) == nil && refused.Error.Code != ""
+	f, status := &Failure{Problem: refused.Error.Message}, response.StatusCode
+	f.Unreachable = status >= http.StatusInternalServerError || status == http.StatusTooManyRequests
+	switch {
+	case status == http.StatusNotFound && (native || response.Header.Get(nodeHeader) != ""):
+		f.Problem = "it runs a release without links: upgrade all members of that cluster"
+	case !native && response.TLS == nil && strings.Contains(strings.ToLower(string(body)), "https") && status/100 == 4:
+		f.Problem = "it requires TLS: use https://"
+	case !native:
+		f.Problem = fmt.Sprintf("the response (status %d) is not from rollcall: check the address, and any proxy in between", status)
+	case status == http.StatusUnauthorized && !hasToken:
+		f.Problem = "it has accounts: create an API token there, and name its file in token-file"
+	case status == http.StatusUnauthorized:
+		f.Problem = "it refuses the token in token-file: " + f.Problem
+	}
+	return f
+}

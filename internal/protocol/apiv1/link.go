@@ -1,0 +1,112 @@
+package apiv1
+
+import "time"
+
+// The states of a mirror. Only MirrorLive is as it should be.
+const (
+	MirrorLive       = "live"
+	MirrorConnecting = "connecting" // it has never had a whole copy
+	MirrorHolding    = "holding"    // the source has lost its data, and its old instances stay until their clients have returned
+	MirrorIncomplete = "incomplete" // a quota or the state budget leaves no room for all instances
+	MirrorStale      = "stale"      // the source cannot be read
+	MirrorExpired    = "expired"    // it was stale for its TTL, and has been emptied
+)
+
+// Links is what a cluster mirrors and lends, in the namespaces that the caller may read.
+type Links struct {
+	Mirrors []Mirror `json:"mirrors"`
+	Loans   []Loan   `json:"loans"`
+}
+
+// Mirror is a namespace that a link keeps equal to one of another cluster.
+type Mirror struct {
+	Namespace string    `json:"namespace"`
+	Link      string    `json:"link"`
+	Source    string    `json:"source" doc:"The namespace in the other cluster."`
+	State     string    `json:"state" enum:"live,connecting,holding,incomplete,stale,expired"`
+	Instances int64     `json:"instances"`
+	Contact   time.Time `json:"contact,omitzero" doc:"When it was last recorded as equal to its source. An idle link records that about every 15 s."`
+	AgeMs     int64     `json:"ageMs" doc:"The time since contact; 0 without one."`
+	TTLMs     int64     `json:"ttlMs" doc:"The age at which it is emptied."`
+	Problem   string    `json:"problem,omitempty" doc:"Why it is not live."`
+}
+
+// Loan is a namespace that another cluster may mirror.
+type Loan struct {
+	Namespace string `json:"namespace"`
+	Link      string `json:"link"`
+	Expired   bool   `json:"expired" doc:"The other cluster has not read it for so long that waits leave the link out."`
+}
+
+// LinkFindings is what the members have found wrong with their links.
+type LinkFindings struct {
+	Links      []string      `json:"links" doc:"Those in the settings of any member that responded."`
+	Findings   []LinkFinding `json:"findings"`
+	Unanswered []string      `json:"unanswered,omitempty" doc:"Members that did not respond."`
+}
+
+// LinkFinding is one thing that is wrong with a link.
+type LinkFinding struct {
+	Link        string `json:"link"`
+	Node        string `json:"node,omitempty" doc:"The member that found it."`
+	Problem     string `json:"problem"`
+	Unreachable bool   `json:"unreachable,omitempty" doc:"A server did not respond or was not ready, so the settings may be right."`
+}
+
+// The rest travels between linked clusters.
+
+// LinkEnd is one cluster's side of a link.
+type LinkEnd struct {
+	Cluster    string   `json:"cluster"`
+	Ready      bool     `json:"ready" doc:"Its feature level has links."`
+	Configured bool     `json:"configured" doc:"The node's settings have the link."`
+	Lends      []string `json:"lends" doc:"Those of the lent namespaces that the caller may read."`
+	Mirrors    []string `json:"mirrors" doc:"The sources of those mirrors that the caller may read."`
+	Hidden     int      `json:"hidden" doc:"How many of the link's namespaces the caller may not read."`
+}
+
+// LinkChange is one item of what a mirror lacks. The first has only Head. Each other is an instance, and those of one service are adjacent.
+type LinkChange struct {
+	Head *LinkHead `json:"head,omitempty"`
+
+	Service    string            `json:"service,omitempty" doc:"GROUP@@NAME."`
+	Cluster    string            `json:"cluster,omitempty"`
+	IP         string            `json:"ip,omitempty"`
+	Port       uint16            `json:"port,omitempty"`
+	Removed    bool              `json:"removed,omitempty"`
+	Disabled   bool              `json:"disabled,omitempty"`
+	Unhealthy  bool              `json:"unhealthy,omitempty"`
+	Weight     float64           `json:"weight,omitempty"`
+	App        string            `json:"app,omitempty"`
+	InstanceID string            `json:"instanceId,omitempty"`
+	Metadata   map[string]string `json:"metadata,omitempty"`
+}
+
+// LinkHead says which state the changes lead to.
+type LinkHead struct {
+	Cluster  string `json:"cluster"`
+	Index    uint64 `json:"index"`
+	Full     bool   `json:"full,omitempty" doc:"All instances follow, and replace the earlier ones."`
+	TTLMs    int64  `json:"ttlMs" doc:"How long the mirror may stay without another response."`
+	ReturnMs int64  `json:"returnMs" doc:"How long clients may need to register again."`
+}
+
+// LinkWait is the part of a wait that a source hands to the cluster with the mirror.
+type LinkWait struct {
+	Link      string `json:"link"`
+	Namespace string `json:"namespace" doc:"At the source."`
+	Cluster   string `json:"cluster" doc:"The id of the source."`
+	Index     uint64 `json:"index" doc:"The source's changes up to this must have arrived."`
+	Revision  uint64 `json:"revision,omitempty" doc:"An earlier index, if consumers need only the changes up to it."`
+
+	Services  []string       `json:"services,omitempty" maxItems:"256" doc:"GROUP@@NAME."`
+	Instances []string       `json:"instances,omitempty" maxItems:"64"`
+	InCluster string         `json:"inCluster,omitempty" doc:"The cluster name of the instances."`
+	Selector  *DrainSelector `json:"selector,omitempty" doc:"In place of services."`
+	End       bool           `json:"end,omitempty" doc:"The standing drain has ended."`
+
+	Ignore    []string `json:"ignore,omitempty" maxItems:"32"`
+	TimeoutMs int64    `json:"timeoutMs" minimum:"0" maximum:"300000"`
+	SpentMs   int64    `json:"spentMs,omitempty" minimum:"0" maximum:"300000" doc:"The part of the timeout that has passed."`
+	Limit     int      `json:"limit" minimum:"0" maximum:"1000"`
+}

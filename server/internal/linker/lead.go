@@ -1,0 +1,77 @@
+package linker
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/system/clock"
+	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+// Lead keeps the mirrors and loans for one term, and returns when ctx ends.
+func (l *Linker) Lead(ctx context.Context, term uint64) {
+	for !l.supported() || l.opts.State.ClusterID() == "" {
+		if !clock.Sleep(ctx, retryPause) {
+			return
+		}
+	}
+	j := &journal{node: l.opts.Node, term: term, turn: make(chan struct{}, 1)}
+	mirrors := l.opts.Records.Mirrors()
+	for _, m := range l.wanted() {
+		mirrors = mirror.With(mirrors, m)
+	}
+	var keepers sync.WaitGroup
+	defer keepers.Wait()
+	for _, m := range mirrors {
+		k := &keeper{Linker: l, journal: j, namespace: m.Namespace, log: l.opts.Log.With("link", m.Link, "mirror", m.Namespace)}
+		keepers.Go(func() { k.run(ctx) })
+	}
+	for {
+		for _, c := range l.loanUpkeep() {
+			_, err := l.opts.Node.ProposeAsLeader(ctx, term, c) // the next round repeats what has failed
+			if loan := c.Loans[0]; err == nil && loan.Expired && !c.Forget {
+				l.opts.Log.Warn("the other cluster no longer reads, so waits leave it out", "link", loan.Link, "namespace", loan.Namespace)
+			}
+		}
+		if !clock.Sleep(ctx, time.Second) {
+			return
+		}
+	}
+}
+
+// journal commits the changes of all mirrors in one term. Each command also carries the records that others have only noted,
+// so any number of idle mirrors cost one entry for each heartbeat. It is safe for concurrent use.
+type journal struct {
+	node Node
+	term uint64
+	// turn keeps commands in the order in which they took their records.
+	turn chan struct{}
+
+	mu    sync.Mutex
+	noted mirror.Mirrors
+}
+
+// note leaves the record of an existing mirror to the next command.
+func (j *journal) note(m mirror.Mirror) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.noted = mirror.With(j.noted, m)
+}
+
+// commit returns when this node has applied a command. Its own records replace noted ones.
+func (j *journal) commit(ctx context.Context, c mirror.Update) (command.Result, error) {
+	select {
+	case j.turn <- struct{}{}:
+		defer func() { <-j.turn }()
+	case <-ctx.Done():
+		return command.Result{}, registry.ErrNotLeader
+	}
+	j.mu.Lock()
+	c.Term, c.Mirrors, j.noted = j.term, slices.Concat([]mirror.Mirror(j.noted), c.Mirrors), nil
+	j.mu.Unlock()
+	return j.node.ProposeAsLeader(ctx, j.term, c)
+}

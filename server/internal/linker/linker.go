@@ -1,0 +1,123 @@
+// Package linker is a node's part in links between clusters. Every node lends namespaces and carries waits across; the leader
+// keeps the mirrors. docs/decisions/074-links.md has the reasons. No goroutine outlives a call.
+package linker
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/rollcall-io/rollcall/internal/link"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/registry/report"
+)
+
+// State is this node's replicated state.
+type State interface {
+	ClusterID() string
+	FeatureLevel() uint32
+	Service(registry.ServiceKey) *registry.Service
+	ServicesAt(namespace string) ([]*registry.Service, uint64)
+	Applied() uint64
+	WaitApplied(ctx context.Context, index uint64) error
+}
+
+// Records is the part of the state that says where lists come from and go to.
+type Records interface {
+	mirror.Reader
+	fallback.Reader
+}
+
+// Node is this node in its cluster.
+type Node interface {
+	ID() string
+	Members() []report.Member
+	Ready() error
+	QueryPeers(ctx context.Context, topic string, question []byte) map[string][]byte
+	Propose(context.Context, command.Command) (command.Result, error)
+	ProposeAsLeader(ctx context.Context, term uint64, c command.Command) (command.Result, error)
+}
+
+// Events are the last changes of instances that this node has applied; see push.Watches.
+type Events interface {
+	ChangesIn(namespace string, after uint64) (events []notify.ServiceEvent, upTo uint64, complete bool)
+	LastChangeIn(namespace string) uint64
+}
+
+// Limits says what a mirror holds and how far it may grow; see admission.Gate.
+type Limits interface {
+	MirrorRoom(namespace string) (held, room registry.Amount, limit string)
+	MirrorExcess() int64
+}
+
+// Options configure a Linker. All are required.
+type Options struct {
+	Settings link.Settings
+	State    State
+	Records  Records
+	Node     Node
+	Events   Events
+	Limits   Limits
+	// ComeBack is how long clients may need to find a node again.
+	ComeBack time.Duration
+	// Now is the wall clock.
+	Now func() time.Time
+	Log hclog.Logger
+}
+
+// Linker is safe for concurrent use.
+type Linker struct {
+	opts     Options
+	peers    []*link.Peer
+	loans    loanClock
+	arrivals arrivals
+}
+
+// New makes a Linker for valid settings.
+func New(o Options) *Linker {
+	return &Linker{opts: o, peers: o.Settings.Peers(), loans: newLoanClock()}
+}
+
+// peer is nil if this node's settings lack the link.
+func (l *Linker) peer(name string) *link.Peer {
+	i := slices.IndexFunc(l.peers, func(p *link.Peer) bool { return p.Name == name })
+	if i < 0 {
+		return nil
+	}
+	return l.peers[i]
+}
+
+// wanted are the mirrors of this node's settings, as their records begin.
+func (l *Linker) wanted() (all mirror.Mirrors) {
+	for _, p := range l.peers {
+		for _, m := range p.Mirror {
+			all = mirror.With(all, mirror.Mirror{Namespace: m.To, Link: p.Name, Source: m.From, TTLMs: p.MirrorTTL().Milliseconds(), Stale: true})
+		}
+	}
+	return all
+}
+
+func (l *Linker) supported() bool { return l.opts.State.FeatureLevel() >= command.LevelLinks }
+
+// admit refuses a request of another cluster, whose id is caller.
+func (l *Linker) admit(name, caller string) error {
+	switch own := l.opts.State.ClusterID(); {
+	case own == "" || !l.supported():
+		return registry.ErrUnsupported.Because(belowLevel)
+	case caller == own:
+		return registry.ErrInvalid.Because(link.Itself)
+	case l.peer(name) == nil:
+		return registry.Invalid("link", name, "is not in the settings of this node: add it, under the same name in both clusters")
+	}
+	return nil
+}
+
+const belowLevel = "the cluster's feature level has no links yet: upgrade all members"
+
+func millis(ms int64) time.Duration { return time.Duration(ms) * time.Millisecond }

@@ -1,0 +1,16 @@
+package server
+
+import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/rollcall-io/rollcall/server/internal/linker"
+)
+
+func (n *Node) newLinks(limits linker.Limits, metrics prometheus.Registerer) error {
+	n.links = linker.New(linker.Options{
+		Settings: n.opts.Links, State: n.state, Records: n.state.Inspector(), Node: n.raft, Events: n.watches, Limits: limits,
+		ComeBack: n.opts.comeBack(), Now: n.opts.wallClock, Log: n.log.Named("links"),
+	})
+	metrics.MustRegister(n.links)
+	return n.opts.Links.CheckFiles()
+}

@@ -70,7 +70,7 @@ func checkFiles(o server.Options) error {
 	if found && o.NodeID != "" && o.NodeID != id.Node {
 		idErr = fmt.Errorf("data directory %s belongs to node %s, not to %s", o.DataDir, id.Node, o.NodeID)
 	}
-	return errors.Join(peerErr, checkTLS("--http-tls", o.HTTPS.Files), checkTLS("--grpc-tls", grpc), idErr, checkSignInFiles(o), checkWebhookFiles(o))
+	return errors.Join(peerErr, checkTLS("--http-tls", o.HTTPS.Files), checkTLS("--grpc-tls", grpc), idErr, checkSignInFiles(o), o.Webhooks.CheckFiles(), o.Links.CheckFiles())
 }
 
 func checkTLS(prefix string, files tlsconf.Files) error {

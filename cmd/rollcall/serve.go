@@ -52,7 +52,7 @@ of Nacos' image, such as NACOS_AUTH_ENABLE. --check, --dev and --seed are flags 
 	addConfigServiceFlag(cmd.Flags(), &s.opts)
 	addLDAPFlags(cmd.Flags(), &s.opts)
 	addOIDCFlags(cmd.Flags(), &s.opts)
-	addWebhookSetting(cmd.Flags(), &s.opts)
+	addListSettings(cmd.Flags(), &s.opts)
 	cmd.Flags().StringVar(&s.configFile, "config", "", "YAML `file` with settings, keys named like the flags")
 	cmd.Flags().BoolVar(&s.check, "check", false, "check the settings, print them with their sources and exit; safe beside a running node")
 	cmd.Flags().BoolVar(&s.dev, "dev", false, "run one node for development and tests: it listens on loopback and keeps nothing")

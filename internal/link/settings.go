@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/text/input/yamldoc"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -85,23 +86,21 @@ func (s Settings) CheckFiles() error {
 }
 
 // FieldError is what is wrong with one key of a link's settings.
-type FieldError struct{ Key, Problem string }
-
-func (e *FieldError) Error() string { return e.Key + ": " + e.Problem }
+type FieldError = yamldoc.FieldError
 
 // Validate checks a link that follows the earlier ones. The error is a *FieldError.
 func (l *Link) Validate(earlier []Link) error {
 	switch {
 	case len(earlier) >= MaxLinks:
-		return &FieldError{"name", fmt.Sprintf("a cluster has at most %d links", MaxLinks)}
+		return &FieldError{Key: "name", Problem: fmt.Sprintf("a cluster has at most %d links", MaxLinks)}
 	case !validName.MatchString(l.Name):
-		return &FieldError{"name", "must be 1 to 64 letters, digits and . _ -"}
+		return &FieldError{Key: "name", Problem: "must be 1 to 64 letters, digits and . _ -"}
 	case slices.ContainsFunc(earlier, func(e Link) bool { return e.Name == l.Name }):
-		return &FieldError{"name", "another link is called " + l.Name}
+		return &FieldError{Key: "name", Problem: "another link is called " + l.Name}
 	case l.MirrorTTL() < MinTTL || l.TTL > maxTTL:
-		return &FieldError{"ttl", "must be from 1m to 7d"}
+		return &FieldError{Key: "ttl", Problem: "must be from 1m to 7d"}
 	case (l.CertFile == "") != (l.KeyFile == ""):
-		return &FieldError{"cert-file", "a client certificate needs both cert-file and key-file"}
+		return &FieldError{Key: "cert-file", Problem: "a client certificate needs both cert-file and key-file"}
 	}
 	return cmp.Or(l.validateServers(), l.validateNamespaces(earlier))
 }
@@ -109,7 +108,7 @@ func (l *Link) Validate(earlier []Link) error {
 // validateServers does not quote a URL, which may hold a password.
 func (l *Link) validateServers() error {
 	if len(l.Servers) == 0 || len(l.Servers) > maxServers {
-		return &FieldError{"servers", fmt.Sprintf("must list 1 to %d nodes of the other cluster, such as https://10.2.0.1:8848", maxServers)}
+		return &FieldError{Key: "servers", Problem: fmt.Sprintf("must list 1 to %d nodes of the other cluster, such as https://10.2.0.1:8848", maxServers)}
 	}
 	for i, server := range l.Servers {
 		var problem string
@@ -125,7 +124,7 @@ func (l *Link) validateServers() error {
 		default:
 			continue
 		}
-		return &FieldError{"servers", fmt.Sprintf("server %d %s", i+1, problem)}
+		return &FieldError{Key: "servers", Problem: fmt.Sprintf("server %d %s", i+1, problem)}
 	}
 	return nil
 }
@@ -137,7 +136,7 @@ func validPort(text string) bool {
 
 func (l *Link) validateNamespaces(earlier []Link) error {
 	if len(l.Mirror)+len(l.Lend) == 0 {
-		return &FieldError{"mirror", "a link needs a namespace to mirror or to lend"}
+		return &FieldError{Key: "mirror", Problem: "a link needs a namespace to mirror or to lend"}
 	}
 	var sources, mirrors, otherMirrors []string
 	lent := slices.Clone(l.Lend)
@@ -156,11 +155,11 @@ func (l *Link) validateNamespaces(earlier []Link) error {
 	for i, id := range append(mirrors, otherMirrors...) {
 		switch {
 		case id == registry.DefaultNamespace:
-			return &FieldError{"mirror", "public cannot be a mirror, because clients register there: mirror to a new namespace, and let public fall back to it"}
+			return &FieldError{Key: "mirror", Problem: "public cannot be a mirror, because clients register there: mirror to a new namespace, and let public fall back to it"}
 		case slices.Contains(lent, id):
-			return &FieldError{"lend", "namespace " + id + " is a mirror, and only a cluster's own instances can be lent"}
+			return &FieldError{Key: "lend", Problem: "namespace " + id + " is a mirror, and only a cluster's own instances can be lent"}
 		case i < len(mirrors) && slices.Contains(otherMirrors, id):
-			return &FieldError{"mirror", "another link mirrors to namespace " + id}
+			return &FieldError{Key: "mirror", Problem: "another link mirrors to namespace " + id}
 		}
 	}
 	return nil
@@ -168,14 +167,14 @@ func (l *Link) validateNamespaces(earlier []Link) error {
 
 func validateIDs(key string, ids []string) error {
 	if len(ids) > MaxNamespaces {
-		return &FieldError{key, fmt.Sprintf("at most %d namespaces are allowed", MaxNamespaces)}
+		return &FieldError{Key: key, Problem: fmt.Sprintf("at most %d namespaces are allowed", MaxNamespaces)}
 	}
 	for i, id := range ids {
 		if len(id) > registry.MaxNamespace || !registry.Plain(id) || !validNamespace.MatchString(id) {
-			return &FieldError{key, fmt.Sprintf("%.40q is no id of a namespace, such as public", id)}
+			return &FieldError{Key: key, Problem: fmt.Sprintf("%.40q is no id of a namespace, such as public", id)}
 		}
 		if slices.Contains(ids[:i], id) {
-			return &FieldError{key, "namespace " + id + " is named twice"}
+			return &FieldError{Key: key, Problem: "namespace " + id + " is named twice"}
 		}
 	}
 	return nil

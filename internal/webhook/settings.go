@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/text/input/yamldoc"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -52,48 +53,38 @@ func (s Settings) CheckFiles() error {
 }
 
 // FieldError is what is wrong with one key of a webhook's settings.
-type FieldError struct{ Key, Problem string }
-
-func (e *FieldError) Error() string { return e.Key + ": " + e.Problem }
+type FieldError = yamldoc.FieldError
 
 // Validate checks a webhook that follows the earlier ones. The error is a *FieldError.
 func (h Hook) Validate(earlier []Hook) error {
 	f, known := formats[h.FormatName()]
 	switch {
 	case !outbox.ValidName(h.Name):
-		return &FieldError{"name", fmt.Sprintf("must be 1 to %d letters, digits and . _ -", outbox.MaxName)}
+		return &FieldError{Key: "name", Problem: fmt.Sprintf("must be 1 to %d letters, digits and . _ -", outbox.MaxName)}
 	case slices.ContainsFunc(earlier, func(e Hook) bool { return e.Name == h.Name }):
-		return &FieldError{"name", "another webhook is called " + h.Name}
+		return &FieldError{Key: "name", Problem: "another webhook is called " + h.Name}
 	case !known:
-		return &FieldError{"format", quote(h.Format) + " is unknown: use one of " + strings.Join(Formats(), ", ")}
+		return &FieldError{Key: "format", Problem: yamldoc.Quote(h.Format) + " is unknown: use one of " + strings.Join(Formats(), ", ")}
 	case h.URLFile == "" || strings.Contains(h.URLFile, "://"):
-		return &FieldError{"url-file", "must name a file that holds the URL"}
+		return &FieldError{Key: "url-file", Problem: "must name a file that holds the URL"}
 	case h.SecretFile == "" && f.secret == needsSecret:
-		return &FieldError{"secret-file", "the format standard needs a file with a key: " + keyAdvice}
+		return &FieldError{Key: "secret-file", Problem: "the format standard needs a file with a key: " + keyAdvice}
 	case h.SecretFile != "" && f.secret == noSecret:
-		return &FieldError{"secret-file", "the format " + h.Format + " has no signature: its URL is the secret"}
+		return &FieldError{Key: "secret-file", Problem: "the format " + h.Format + " has no signature: its URL is the secret"}
 	case len(h.Namespaces) > outbox.MaxNamespaces:
-		return &FieldError{"namespaces", fmt.Sprintf("at most %d are allowed", outbox.MaxNamespaces)}
+		return &FieldError{Key: "namespaces", Problem: fmt.Sprintf("at most %d are allowed", outbox.MaxNamespaces)}
 	}
 	for _, name := range h.Events {
 		if outbox.KindsNamed(name) == 0 {
-			return &FieldError{"events", quote(name) + " is unknown: use " + strings.Join(outbox.AllKinds.Names(), ", ") + ", or the word before the dot"}
+			return &FieldError{Key: "events", Problem: yamldoc.Quote(name) + " is unknown: use " + strings.Join(outbox.AllKinds.Names(), ", ") + ", or the word before the dot"}
 		}
 	}
 	for _, id := range h.Namespaces {
 		if id == "" || len(id) > registry.MaxNamespace || !registry.Plain(id) || strings.ContainsAny(id, "*，; ") {
-			return &FieldError{"namespaces", quote(id) + " is no id of a namespace: list exact ids, or leave the key out for all"}
+			return &FieldError{Key: "namespaces", Problem: yamldoc.Quote(id) + " is no id of a namespace: list exact ids, or leave the key out for all"}
 		}
 	}
 	return nil
-}
-
-// quote is a word of the settings for an error message, unless it could be a URL or a key in the wrong place.
-func quote(word string) string {
-	if len(word) > 20 || strings.ContainsAny(word, "/:=") {
-		return "the value"
-	}
-	return fmt.Sprintf("%q", word)
 }
 
 // FormatName is Format with its default.

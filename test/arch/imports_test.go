@@ -155,7 +155,7 @@ var allowed = map[string][]string{
 	"test/faults":                     {"test/faults/figures", "test/internal/need"},
 	"test/faults/figures":             {},
 	"cmd/rollcall/internal/loadgen":   {"registry", "internal/system/clock", "grpcapi/simclient", "server/connlimit"},
-	"cmd/rollcall":                    {"internal/webhook", "internal/security/signin", "internal/security/signin/outside", "internal/security/agefile", "console", "internal/text/input", "internal/text/input/yamldoc", "internal/limits/memlimit", "internal/security/tlsconf", "raftnode/identity", "raftnode/transport", "server", "server/grpcport", "server/peerauth", "cmd/rollcall/internal/..."},
+	"cmd/rollcall":                    {"internal/link", "internal/webhook", "internal/security/signin", "internal/security/signin/outside", "internal/security/agefile", "console", "internal/text/input", "internal/text/input/yamldoc", "internal/limits/memlimit", "internal/security/tlsconf", "raftnode/identity", "raftnode/transport", "server", "server/grpcport", "server/peerauth", "cmd/rollcall/internal/..."},
 	"cmd/rollcall/internal/systemd":   {},
 
 	"internal/text/input":         {},
@@ -171,7 +171,7 @@ var allowed = map[string][]string{
 	"internal/traffic/standing": {"registry"},
 	"internal/traffic/fallback": {"registry", "internal/webhook/outbox"},
 	"internal/traffic/mirror":   {"registry"},
-	"internal/link":             {"registry", "internal/protocol/apiv1", "internal/system/sockets", "internal/text/input", "internal/traffic/mirror"},
+	"internal/link":             {"registry", "internal/protocol/apiv1", "internal/system/sockets", "internal/text/input", "internal/text/input/yamldoc", "internal/traffic/mirror"},
 	"server/internal/linker":    {"registry", "internal/link", "internal/limits/usage", "internal/protocol/apiv1", "internal/system/clock", "internal/traffic/...", "server/gather"},
 	"internal/webhook/outbox":   {"registry"},
 	"internal/webhook":          {"internal/system/sockets", "registry", "internal/text/input", "internal/text/input/yamldoc", "internal/webhook/outbox", "internal/webhook/render"},

@@ -139,6 +139,11 @@ bench-problems:
 bench-standing:
 	go test ./test/perf -run '^$$' -bench 'StandingDrain|Fallback' -benchtime 1x -timeout 30m
 
+# Two linked nodes with 100,000 instances each: the first copy, the delay of a removal, and memory.
+.PHONY: bench-link
+bench-link:
+	go test ./test/perf -run '^$$' -bench 'Link$$' -benchtime 1x -timeout 30m
+
 bench-elections:
 	go test ./test/perf -bench Elections -benchtime 1x -timeout 30m
 

@@ -249,7 +249,8 @@ func specsOf(s *registry.Service) (specs []registry.Spec) {
 func dueList(f *FSM, k registry.ServiceKey) []registry.Spec {
 	rules := f.Inspector().Fallbacks()
 	rule := cmp.Or(rules.Get(fallback.Scope{Namespace: k.Namespace, Group: k.Group()}), rules.Get(fallback.Scope{Namespace: k.Namespace}), &fallback.Rule{})
-	for _, s := range append([]fallback.Scope{{Namespace: k.Namespace}}, rule.Sources...) {
+	live := slices.DeleteFunc(slices.Clone(rule.Sources), func(s fallback.Scope) bool { return slices.Contains(f.Inspector().Mirrors().Stale(), s.Namespace) })
+	for _, s := range slices.Concat([]fallback.Scope{{Namespace: k.Namespace}}, live, rule.Sources) {
 		specs := specsOf(f.Service(registry.NewServiceKey(s.Namespace, cmp.Or(s.Group, k.Group()), k.Name())))
 		if slices.ContainsFunc(specs, func(s registry.Spec) bool { return s.Healthy && s.Enabled && s.Weight > 0 }) {
 			return specs
@@ -274,6 +275,7 @@ func TestFallback_ListsStampsAndEventsFollowAnyLog(t *testing.T) {
 					return command.Register{Service: genServiceKey(t), Spec: spec("10.0.0.1", 80)}
 				}),
 				rapid.Custom(genInstanceCommand), rapid.Custom(genFallback),
+				rapid.Custom(func(t *rapid.T) command.Command { return genLinkCommand(t, s) }),
 				rapid.Custom(func(t *rapid.T) command.Command { return genStandingDrain(t, s) }),
 			), 1, 4).Draw(rt, "commands")...))
 			f.Apply(logs[len(logs)-1])

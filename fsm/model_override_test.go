@@ -84,11 +84,11 @@ func (m overrideModel) shown(k registry.InstanceKey) registry.Spec {
 	return s
 }
 
-// mirror knows instances from events alone, as a watcher does.
-type mirror map[registry.InstanceKey]registry.Spec
+// eventView knows instances from events alone, as a watcher does.
+type eventView map[registry.InstanceKey]registry.Spec
 
-func (m mirror) EventsReset(uint64) {}
-func (m mirror) EventsApplied(_ time.Time, events []notify.ServiceEvent) {
+func (m eventView) EventsReset(uint64) {}
+func (m eventView) EventsApplied(_ time.Time, events []notify.ServiceEvent) {
 	for _, e := range events {
 		for _, c := range e.Changes {
 			if c.After == nil {
@@ -100,7 +100,7 @@ func (m mirror) EventsApplied(_ time.Time, events []notify.ServiceEvent) {
 	}
 }
 
-func (m overrideModel) compare(t *rapid.T, f *FSM, watched mirror) {
+func (m overrideModel) compare(t *rapid.T, f *FSM, watched eventView) {
 	if _, n := f.Counts(); n != len(m.instances) || len(watched) != n {
 		t.Fatalf("%d instances, a watcher knows %d, want %d", n, len(watched), len(m.instances))
 	}
@@ -126,7 +126,7 @@ func (m overrideModel) compare(t *rapid.T, f *FSM, watched mirror) {
 
 func TestOverrides_AgreeWithTheModel(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		f, s, watched := New(Options{}), newScript(t), mirror{}
+		f, s, watched := New(Options{}), newScript(t), eventView{}
 		defer f.Close()
 		f.ListenEvents(watched)
 		f.Apply(s.entry(command.FeatureLevel{Level: command.LevelTokens}))

@@ -18,7 +18,7 @@ var ownedPorts = []uint16{80, 81}
 type ownershipRun struct {
 	n       *node
 	model   ownership
-	watched mirror
+	watched eventView
 	// connections are those of three clients, of which the first two share a host.
 	connections [3]registry.SessionInfo
 	opened      int
@@ -29,7 +29,7 @@ type ownershipRun struct {
 
 func newOwnershipRun(t *testing.T) *ownershipRun {
 	r := &ownershipRun{
-		n: &node{New(Options{}), newScript(t)}, model: ownership{ports: map[uint16]*ownInstance{}}, watched: mirror{},
+		n: &node{New(Options{}), newScript(t)}, model: ownership{ports: map[uint16]*ownInstance{}}, watched: eventView{},
 		sequence: map[string]uint64{}, lost: map[string]bool{},
 	}
 	r.n.ListenEvents(r.watched)

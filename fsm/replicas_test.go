@@ -46,6 +46,9 @@ func genLog(t *rapid.T, f *FSM, s *script) (logs []*raft.Log, responses []any) {
 			if rapid.IntRange(0, 3).Draw(t, "fallback") == 3 {
 				commands = slices.Insert(commands, len(commands)/2, genFallback(t))
 			}
+			if rapid.IntRange(0, 5).Draw(t, "link") == 5 {
+				commands = slices.Insert(commands, len(commands)/2, genLinkCommand(t, s))
+			}
 			commands = append(commands, genConfigWrites(t)...)
 			commands = withWebhookCommands(t, f, commands)
 			commands = withRestoreSteps(t, f, s, commands)

@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -150,6 +151,8 @@ var records = map[string]struct {
 	"standing":      {codec.AppendStandingDrain(nil, &sampleRule), codec.Record{Kind: codec.RecordStandingDrain, Standing: &sampleRule}},
 	"fallback":      {codec.AppendFallback(nil, &sampleFallback), codec.Record{Kind: codec.RecordFallback, Fallback: &sampleFallback}},
 	"borrower":      {codec.AppendService(nil, sampleBorrower()), codec.Record{Kind: codec.RecordService, Service: sampleBorrower()}},
+	"mirror":        {codec.AppendMirror(nil, &sampleMirror), codec.Record{Kind: codec.RecordMirror, Mirror: &sampleMirror}},
+	"loan":          {codec.AppendLoan(nil, &sampleLoan), codec.Record{Kind: codec.RecordLoan, Loan: &sampleLoan}},
 	"switch event":  {codec.AppendOutbox(nil, &sampleSwitch), codec.Record{Kind: codec.RecordWebhookEvent, Outbox: &sampleSwitch}},
 	"gap":           {codec.AppendOutbox(nil, &sampleGap), codec.Record{Kind: codec.RecordGap, Outbox: &sampleGap}},
 	"person":        {codec.AppendPerson(nil, &samplePerson), codec.Record{Kind: codec.RecordPerson, Person: &samplePerson}},
@@ -194,7 +197,12 @@ var sampleChunk = codec.StagedChunk{RestoreChunk: command.RestoreChunk{ID: "r1",
 
 var (
 	sampleFallback = fallback.Rule{Scope: fallback.Scope{Namespace: "laptop", Group: "g"}, Sources: []fallback.Scope{{Namespace: "dev"}, {Namespace: "public", Group: "shared"}}}
-	sampleSwitch   = outbox.Switched(sampleService, "dev", "public/shared")
+	sampleLoan     = mirror.Loan{Link: "sites", Namespace: "public", DurationMs: 9, Renewed: 8, Expired: true}
+	sampleMirror   = mirror.Mirror{
+		Namespace: "west", Link: "sites", Source: "public", Cluster: "id", Index: 7, Contact: 6, TTLMs: 5, Stale: true, HoldUntil: 4,
+		Gaps: mirror.Gaps{Missing: 3, Outdated: 2, Held: 1}, Problem: "no response",
+	}
+	sampleSwitch = outbox.Switched(sampleService, "dev", "public/shared")
 )
 
 func sampleBorrower() *registry.Service {
@@ -327,6 +335,10 @@ func FuzzDecodeRecord(f *testing.F) {
 			again = codec.AppendOutbox(nil, r.Outbox)
 		case codec.RecordFallback:
 			again = codec.AppendFallback(nil, r.Fallback)
+		case codec.RecordMirror:
+			again = codec.AppendMirror(nil, r.Mirror)
+		case codec.RecordLoan:
+			again = codec.AppendLoan(nil, r.Loan)
 		case codec.RecordStandingDrain:
 			again = codec.AppendStandingDrain(nil, r.Standing)
 		case codec.RecordAuthKey:

@@ -2,6 +2,7 @@ package codec_test
 
 import (
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
@@ -45,22 +46,27 @@ var (
 // samples holds a full and where it differs an empty command of every kind, by the
 // name of its golden file.
 var samples = map[string]command.Command{
-	"register":         command.Register{Service: sampleService, Spec: sampleSpec, FromBeat: true},
-	"register-empty":   command.Register{},
-	"deregister":       command.Deregister{Key: sampleKey, Kind: registry.KindPersistent},
-	"update":           command.Update{Service: sampleService, Spec: sampleSpec},
-	"patch":            command.Patch{Key: sampleKey, Weight: ptr(0.0), Enabled: ptr(false), Healthy: ptr(true), App: ptr(""), Metadata: new(registry.Metadata)},
-	"patch-full":       command.Patch{Key: sampleKey, Weight: ptr(2.5), App: ptr("x"), Metadata: &sampleSpec.Metadata},
-	"patch-merge":      command.Patch{Key: sampleKey, Metadata: &sampleSpec.Metadata, Merge: true},
-	"patch-empty":      command.Patch{},
-	"metadata-batch":   command.MetadataBatch{Service: sampleService, Delete: true, Kind: registry.KindEphemeral, Targets: []registry.Target{{Address: sampleSpec.Address, Ephemeral: true}, {}}, Metadata: sampleSpec.Metadata},
-	"health-batch":     command.HealthBatch{Term: 7, Items: []command.HealthItem{{Lease: 1, Grant: registry.Position{Index: 300, Seq: 2}, Healthy: true}, {Lease: 4_000_000_000, Grant: registry.Position{Index: 1 << 60}}}},
-	"probe-batch":      command.ProbeBatch{Term: 7, Items: []command.ProbeItem{{Key: sampleKey, Generation: registry.Position{Index: 9, Seq: 255}, Healthy: true}, {}}},
-	"evict-batch":      command.EvictBatch{Term: 7, Items: []registry.LeaseRef{{Number: 3, Grant: registry.Position{Index: 9}}, {}}},
-	"service-create":   command.ServiceCreate{Key: sampleService, Spec: registry.ServiceSpec{ProtectThreshold: 0.5, Metadata: sampleSpec.Metadata, Selector: registry.Selector{Type: registry.SelectorLabel, Expression: "a = b"}}},
-	"attempt":          command.Attempt{ID: 1<<63 | 6, Term: 7, Command: command.IfRevision(command.Deregister{Key: registry.InstanceKey{Service: sampleService}}, 3)},
-	"standing-drain":   standing.Change{Rule: sampleRule, End: true},
-	"fallback":         sampleFallback,
+	"register":       command.Register{Service: sampleService, Spec: sampleSpec, FromBeat: true},
+	"register-empty": command.Register{},
+	"deregister":     command.Deregister{Key: sampleKey, Kind: registry.KindPersistent},
+	"update":         command.Update{Service: sampleService, Spec: sampleSpec},
+	"patch":          command.Patch{Key: sampleKey, Weight: ptr(0.0), Enabled: ptr(false), Healthy: ptr(true), App: ptr(""), Metadata: new(registry.Metadata)},
+	"patch-full":     command.Patch{Key: sampleKey, Weight: ptr(2.5), App: ptr("x"), Metadata: &sampleSpec.Metadata},
+	"patch-merge":    command.Patch{Key: sampleKey, Metadata: &sampleSpec.Metadata, Merge: true},
+	"patch-empty":    command.Patch{},
+	"metadata-batch": command.MetadataBatch{Service: sampleService, Delete: true, Kind: registry.KindEphemeral, Targets: []registry.Target{{Address: sampleSpec.Address, Ephemeral: true}, {}}, Metadata: sampleSpec.Metadata},
+	"health-batch":   command.HealthBatch{Term: 7, Items: []command.HealthItem{{Lease: 1, Grant: registry.Position{Index: 300, Seq: 2}, Healthy: true}, {Lease: 4_000_000_000, Grant: registry.Position{Index: 1 << 60}}}},
+	"probe-batch":    command.ProbeBatch{Term: 7, Items: []command.ProbeItem{{Key: sampleKey, Generation: registry.Position{Index: 9, Seq: 255}, Healthy: true}, {}}},
+	"evict-batch":    command.EvictBatch{Term: 7, Items: []registry.LeaseRef{{Number: 3, Grant: registry.Position{Index: 9}}, {}}},
+	"service-create": command.ServiceCreate{Key: sampleService, Spec: registry.ServiceSpec{ProtectThreshold: 0.5, Metadata: sampleSpec.Metadata, Selector: registry.Selector{Type: registry.SelectorLabel, Expression: "a = b"}}},
+	"attempt":        command.Attempt{ID: 1<<63 | 6, Term: 7, Command: command.IfRevision(command.Deregister{Key: registry.InstanceKey{Service: sampleService}}, 3)},
+	"standing-drain": standing.Change{Rule: sampleRule, End: true},
+	"fallback":       sampleFallback,
+	"lend":           mirror.Lend{Loans: []mirror.Loan{sampleLoan}, Forget: true},
+	"mirror": mirror.Update{Term: 3, Mirrors: []mirror.Mirror{sampleMirror}, Bulk: true, Drop: "north", Services: []mirror.Change{{
+		Key: registry.NewServiceKey("west", "g", "pay"), Remove: []registry.Address{{Cluster: "c", IP: "10.2.0.2", Port: 81}},
+		Put: []registry.Spec{{Address: registry.Address{Cluster: "c", IP: "10.2.0.1", Port: 80}, Enabled: true, Healthy: true, Weight: 2, InstanceID: "7"}},
+	}}},
 	"minimum":          command.ServiceMinimum{Key: sampleService, MinInstances: new(3)},
 	"minimum-zero":     command.ServiceMinimum{Key: sampleService, MinInstances: new(0)},
 	"minimum-unset":    command.ServiceMinimum{Key: sampleService},

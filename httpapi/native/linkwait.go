@@ -9,19 +9,24 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // crossing is the part of a wait that runs in the clusters to which its namespace is lent. Call stop.
 type crossing struct {
-	call    *rest.Call
-	wait    apiv1.LinkWait
-	parts   []*crossed
-	running sync.WaitGroup
-	cancel  context.CancelFunc
+	call  *rest.Call
+	wait  apiv1.LinkWait
+	began time.Time
+	// inMirror says that the namespace is itself a mirror.
+	inMirror bool
+	parts    []*crossed
+	running  sync.WaitGroup
+	cancel   context.CancelFunc
 }
 
 // crossed is the result of one link.
@@ -42,7 +47,7 @@ func (a *API) cross(c *rest.Call, r *waits.Request, w apiv1.LinkWait) (*crossing
 	}
 	extendDeadlines(c, r.Timeout)
 	ctx, cancel := context.WithCancel(c.Context)
-	x.cancel = cancel
+	x.cancel, x.began, x.inMirror = cancel, time.Now(), a.Links.IsMirror(w.Namespace)
 	w.Revision, w.TimeoutMs, w.Ignore = r.Revision, r.Timeout.Milliseconds(), c.Request.Gin.Request.URL.Query()["ignore"]
 	for _, name := range a.Links.LentTo(w.Namespace) {
 		part, own := &crossed{link: name, ignored: r.Ignore.Link(name)}, w
@@ -64,13 +69,16 @@ func (x *crossing) join(out *apiv1.Rollout) {
 	if out.Failure != "" {
 		return
 	}
+	if x.inMirror {
+		out.Warnings = append(out.Warnings, "This namespace is a mirror, so the consumers in the cluster of its source are not covered. To stop an instance, drain it there.")
+	}
 	x.running.Wait()
 	for _, part := range x.parts {
 		switch {
 		case part.ignored:
 			out.Warnings = append(out.Warnings, "Link "+part.link+" was left out on request, so consumers in its other cluster may lack the change.")
 		case part.lost:
-			out.Warnings = append(out.Warnings, "Link "+part.link+" was left out: its other cluster has not read for so long that its mirror must have been emptied.")
+			out.Warnings = append(out.Warnings, "Link "+part.link+" was left out: its other cluster has not read for so long that it has emptied its mirror, or has no leader.")
 		default:
 			x.add(out, part)
 		}
@@ -93,6 +101,9 @@ func (x *crossing) add(out *apiv1.Rollout, part *crossed) {
 	if len(part.Warnings) > 0 && !trusted {
 		part.Warnings = []string{"Its warnings need the permission to read the whole namespace."}
 	}
+	if len(part.Incomplete) > 0 && !trusted {
+		part.Incomplete = []string{"the other cluster has not confirmed the change; the cause needs the permission to read the whole namespace"}
+	}
 	prefixed := func(to, texts []string) []string {
 		for _, text := range texts {
 			to = append(to, prefix+text)
@@ -103,9 +114,13 @@ func (x *crossing) add(out *apiv1.Rollout, part *crossed) {
 	for _, id := range part.Lost {
 		out.Lost = append(out.Lost, id+" behind link "+part.link)
 	}
-	named := func(to, consumers []apiv1.Subscriber) []apiv1.Subscriber {
-		for _, s := range consumers {
-			if s.Link = part.link; x.call.MayRead(keyOf(s.ServiceKey)) {
+	named := func(to, all []apiv1.Subscriber) []apiv1.Subscriber {
+		for _, s := range all {
+			s.Link = part.link
+			if !trusted { // it may be the name of another service
+				s.Application = ""
+			}
+			if x.call.MayRead(keyOf(s.ServiceKey)) {
 				to = append(to, s)
 			}
 		}
@@ -115,20 +130,25 @@ func (x *crossing) add(out *apiv1.Rollout, part *crossed) {
 	out.Behind = out.Behind[:min(len(out.Behind), x.wait.Limit)]
 }
 
-// servedAgain names an instance that has come back here while a wait went on in other clusters, or is "".
-func (r waitReport) servedAgain() (string, error) {
+// recheck takes back a success if an instance has returned here since a crossing began. One cluster may have been done by then.
+func (r waitReport) recheck(out *apiv1.Rollout, since time.Time) error {
 	if err := r.call.Request.CatchUp(r.call); err != nil {
-		return "", request.LateRead(err, noMajority)
+		return request.LateRead(err, noMajority)
+	}
+	callable := func(in *registry.Instance) bool { return consumers.Listed(in) && r.request.Instances.Has(in.Address) }
+	returned := func(c consumers.Change) bool {
+		return c.At.After(since) && slices.ContainsFunc(c.Changes, func(e notify.InstanceEvent) bool { return callable(e.Before) })
 	}
 	for _, key := range r.request.Services {
-		svc := cmp.Or(r.api.State.Service(key), new(registry.Service))
-		for _, in := range slices.Concat(svc.Instances(), svc.Served().Instances()) {
-			if in.Enabled && r.request.Instances.Has(in.Address) {
-				return r.served(in.In(key)), nil
-			}
+		history := r.api.Waits.History(key)
+		present := slices.Concat(history.Hidden, cmp.Or(history.Service, new(registry.Service)).Instances())
+		if i := slices.IndexFunc(present, callable); i >= 0 {
+			out.Done, out.Failure = false, r.served(present[i].In(key))
+		} else if slices.ContainsFunc(history.Changes, returned) {
+			out.Done, out.Incomplete = false, append(out.Incomplete, "an instance was served again during the wait")
 		}
 	}
-	return "", nil
+	return nil
 }
 
 // wait is the other end of a crossing: the same wait in the mirror, once that has the source's changes.
@@ -139,8 +159,7 @@ func (h links) wait(c *rest.Call, in *struct{ Body apiv1.LinkWait }) (out apiv1.
 		return out, request.LateRead(err, noMajority)
 	}
 	namespace, err := h.Links.MirrorFor(w)
-	if err != nil || namespace == "" {
-		out.Done, out.Warnings = true, []string{"The other cluster has no mirror of this namespace."}
+	if err != nil {
 		return out, err
 	}
 	if !mayReadAll(c, namespace) {

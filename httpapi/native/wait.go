@@ -116,8 +116,7 @@ func (h subscribers) awaitEverywhere(c *rest.Call, r waits.Request, q *waitQuery
 	out = report.rollout(q.Limit)
 	others.join(&out)
 	if out.Done && r.Removes() && len(others.parts) > 0 {
-		out.Failure, err = report.servedAgain()
-		out.Done = out.Failure == ""
+		err = report.recheck(&out, others.began)
 	}
 	return out, err
 }

@@ -6267,7 +6267,8 @@ type Mirror struct {
 	Missing       uint32                 `protobuf:"varint,10,opt,name=missing,proto3" json:"missing,omitempty"`
 	Outdated      uint32                 `protobuf:"varint,11,opt,name=outdated,proto3" json:"outdated,omitempty"`
 	Held          uint32                 `protobuf:"varint,12,opt,name=held,proto3" json:"held,omitempty"`
-	Problem       string                 `protobuf:"bytes,13,opt,name=problem,proto3" json:"problem,omitempty"`
+	GapsIn        uint64                 `protobuf:"varint,13,opt,name=gaps_in,json=gapsIn,proto3" json:"gaps_in,omitempty"` // for each such service, the bit of its grouped name's CRC-32 modulo 64
+	Problem       string                 `protobuf:"bytes,14,opt,name=problem,proto3" json:"problem,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6382,6 +6383,13 @@ func (x *Mirror) GetOutdated() uint32 {
 func (x *Mirror) GetHeld() uint32 {
 	if x != nil {
 		return x.Held
+	}
+	return 0
+}
+
+func (x *Mirror) GetGapsIn() uint64 {
+	if x != nil {
+		return x.GapsIn
 	}
 	return 0
 }
@@ -7034,7 +7042,7 @@ const file_log_proto_rawDesc = "" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12'\n" +
 	"\x03put\x18\x03 \x03(\v2\x15.rollcall.log.v1.SpecR\x03put\x120\n" +
-	"\x06remove\x18\x04 \x03(\v2\x18.rollcall.log.v1.AddressR\x06remove\"\xcc\x02\n" +
+	"\x06remove\x18\x04 \x03(\v2\x18.rollcall.log.v1.AddressR\x06remove\"\xe5\x02\n" +
 	"\x06Mirror\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x12\n" +
 	"\x04link\x18\x02 \x01(\tR\x04link\x12\x16\n" +
@@ -7049,8 +7057,9 @@ const file_log_proto_rawDesc = "" +
 	"\amissing\x18\n" +
 	" \x01(\rR\amissing\x12\x1a\n" +
 	"\boutdated\x18\v \x01(\rR\boutdated\x12\x12\n" +
-	"\x04held\x18\f \x01(\rR\x04held\x12\x18\n" +
-	"\aproblem\x18\r \x01(\tR\aproblem\"K\n" +
+	"\x04held\x18\f \x01(\rR\x04held\x12\x17\n" +
+	"\agaps_in\x18\r \x01(\x04R\x06gapsIn\x12\x18\n" +
+	"\aproblem\x18\x0e \x01(\tR\aproblem\"K\n" +
 	"\x04Lend\x12+\n" +
 	"\x05loans\x18\x01 \x03(\v2\x15.rollcall.log.v1.LoanR\x05loans\x12\x16\n" +
 	"\x06forget\x18\x02 \x01(\bR\x06forget\"\x8d\x01\n" +

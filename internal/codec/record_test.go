@@ -200,7 +200,7 @@ var (
 	sampleLoan     = mirror.Loan{Link: "sites", Namespace: "public", DurationMs: 9, Renewed: 8, Expired: true}
 	sampleMirror   = mirror.Mirror{
 		Namespace: "west", Link: "sites", Source: "public", Cluster: "id", Index: 7, Contact: 6, TTLMs: 5, Stale: true, HoldUntil: 4,
-		Gaps: mirror.Gaps{Missing: 3, Outdated: 2, Held: 1}, Problem: "no response",
+		Gaps: mirror.Gaps{Missing: 3, Outdated: 2, Held: 1, In: mirror.Bit("g@@pay")}, Problem: "no response",
 	}
 	sampleSwitch = outbox.Switched(sampleService, "dev", "public/shared")
 )

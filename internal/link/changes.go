@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"io"
+	"net/http/httptrace"
 	"net/url"
 	"strconv"
 	"time"
@@ -56,7 +57,8 @@ func (p *Peer) Changes(ctx context.Context, namespace, ownCluster string, since 
 }
 
 func (c *Changes) open(target string) (err error) {
-	c.body, err = c.call.send(c.ctx, c.call.polls, target, nil)
+	connected := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { c.watchdog.Reset(silence) }}
+	c.body, err = c.call.send(httptrace.WithClientTrace(c.ctx, connected), c.call.polls, target, nil)
 	if err != nil {
 		return err
 	}

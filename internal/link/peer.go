@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/url"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -149,4 +150,13 @@ func (p *Peer) Wait(ctx context.Context, w apiv1.LinkWait) (r apiv1.Rollout, fai
 	body, _ := json.Marshal(w) // it has only texts and integers
 	failure = p.next().document(ctx, "/link/wait", body, &r)
 	return r, failure
+}
+
+// ClusterID is that of the other cluster, or "" if the next server does not tell it or lacks the link.
+func (p *Peer) ClusterID(ctx context.Context) string {
+	var end apiv1.LinkEnd
+	if failure := p.next().document(ctx, "/link?link="+url.QueryEscape(p.Name), nil, &end); failure != nil || !end.Configured {
+		return ""
+	}
+	return end.Cluster
 }

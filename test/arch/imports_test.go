@@ -172,7 +172,7 @@ var allowed = map[string][]string{
 	"internal/traffic/fallback": {"registry", "internal/webhook/outbox"},
 	"internal/traffic/mirror":   {"registry"},
 	"internal/link":             {"registry", "internal/protocol/apiv1", "internal/system/sockets", "internal/text/input", "internal/text/input/yamldoc", "internal/traffic/mirror"},
-	"server/internal/linker":    {"registry", "internal/link", "internal/limits/usage", "internal/protocol/apiv1", "internal/system/clock", "internal/traffic/...", "server/gather"},
+	"server/internal/linker":    {"registry", "internal/link", "internal/limits/usage", "internal/protocol/apiv1", "internal/system/clock", "internal/traffic/...", "internal/webhook/outbox", "server/gather"},
 	"internal/webhook/outbox":   {"registry"},
 	"internal/webhook":          {"internal/system/sockets", "registry", "internal/text/input", "internal/text/input/yamldoc", "internal/webhook/outbox", "internal/webhook/render"},
 	"internal/webhook/render":   {"registry", "internal/webhook/outbox"},

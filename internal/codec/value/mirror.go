@@ -22,14 +22,16 @@ func WriteMirror(e *wire.Encoder, m *mirror.Mirror) {
 	e.Uint(10, uint64(m.Missing))
 	e.Uint(11, uint64(m.Outdated))
 	e.Uint(12, uint64(m.Held))
-	e.Str(13, m.Problem)
+	e.Uint(13, m.In)
+	e.Str(14, m.Problem)
 }
 
 // ReadMirror is the inverse of WriteMirror.
 func ReadMirror(d *wire.Decoder) mirror.Mirror {
 	return mirror.Mirror{
 		Namespace: d.Str(1), Link: d.Str(2), Source: d.Str(3), Cluster: d.Str(4), Index: d.Uint64(5), Contact: d.Int(6), TTLMs: d.Int(7),
-		Stale: d.Bool(8), HoldUntil: d.Int(9), Gaps: mirror.Gaps{Missing: d.Uint32(10), Outdated: d.Uint32(11), Held: d.Uint32(12)}, Problem: d.Str(13),
+		Stale: d.Bool(8), HoldUntil: d.Int(9), Gaps: mirror.Gaps{Missing: d.Uint32(10), Outdated: d.Uint32(11), Held: d.Uint32(12), In: d.Uint64(13)},
+		Problem: d.Str(14),
 	}
 }
 

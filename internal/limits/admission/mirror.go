@@ -9,29 +9,30 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// Mirrors grow only while the state is below mirrorPercent of the budget, and shrink to that again when it passes giveWayPercent.
-// Both lie below the reserve, where local clients begin to be refused.
-const mirrorPercent, giveWayPercent = 70, 75
+// Mirrors grow only while the state is below mirrorPercent of the budget, or neededPercent for what local consumers depend on. They shrink
+// to the former when it passes giveWayPercent. All lie below the reserve, where local clients begin to be refused.
+const mirrorPercent, neededPercent, giveWayPercent = 70, 75, 76
 
-// MirrorRoom is what a mirror holds, what it may still gain, and the name of what limits it.
-func (g *Gate) MirrorRoom(namespace string) (held, room registry.Amount, limit string) {
+// MirrorRoom is that of a namespace.
+func (g *Gate) MirrorRoom(namespace string) (r usage.MirrorRoom) {
 	const unlimited = math.MaxInt64 / 2
-	g.state.Inspect(func(v usage.View) { held = v.Ledger().Namespace(namespace) })
+	g.state.Inspect(func(v usage.View) { r.Held = v.Ledger().Namespace(namespace) })
 	summary, budget := g.state.Summary(), g.budget.Load()
 	quota, limited := summary.Quotas.Of(namespace)
-	room = registry.Amount{
-		Instances: cmp.Or(quota.Instances, unlimited) - held.Instances,
-		Services:  cmp.Or(quota.Services, unlimited) - held.Services,
-		Bytes:     cmp.Or(quota.Bytes, unlimited) - held.Bytes,
+	r.Free = registry.Amount{
+		Instances: cmp.Or(quota.Instances, unlimited) - r.Held.Instances,
+		Services:  cmp.Or(quota.Services, unlimited) - r.Held.Services,
+		Bytes:     cmp.Or(quota.Bytes, unlimited) - r.Held.Bytes,
 	}
 	if budget.Bytes != 0 {
-		room.Bytes = min(room.Bytes, budget.percent(mirrorPercent)-summary.Bytes)
+		r.Free.Bytes = min(r.Free.Bytes, budget.percent(neededPercent)-summary.Bytes)
+		r.Reserved = max(r.Free.Bytes+summary.Bytes-budget.percent(mirrorPercent), 0)
 	}
-	limit = fmt.Sprintf("%d%% of the state budget (--state-budget)", mirrorPercent)
+	r.Limit = fmt.Sprintf("%d%% of the state budget (--state-budget)", mirrorPercent)
 	if limited {
-		limit = "the quota of the namespace, or " + limit
+		r.Limit = "the quota of the namespace, or " + r.Limit
 	}
-	return held, room, limit
+	return r
 }
 
 // MirrorExcess is how many bytes all mirrors together must free for local clients.

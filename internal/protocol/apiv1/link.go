@@ -74,6 +74,7 @@ type LinkChange struct {
 	IP         string            `json:"ip,omitempty"`
 	Port       uint16            `json:"port,omitempty"`
 	Removed    bool              `json:"removed,omitempty"`
+	TimedOut   bool              `json:"timedOut,omitempty" doc:"It was removed because its client was silent, or did not reconnect."`
 	Disabled   bool              `json:"disabled,omitempty"`
 	Unhealthy  bool              `json:"unhealthy,omitempty"`
 	Weight     float64           `json:"weight,omitempty"`

@@ -4,6 +4,7 @@ package mirror
 
 import (
 	"fmt"
+	"hash/crc32"
 	"slices"
 	"strings"
 
@@ -47,6 +48,16 @@ type Gaps struct {
 	Missing, Outdated uint32
 	// Held instances are not at the source, and stay until HoldUntil.
 	Held uint32
+	// In has the Bit of each service with a gap, so that the waits for most others go on.
+	In uint64
+}
+
+// Bit is one of 64, by the grouped name of a service.
+func Bit(grouped string) uint64 { return 1 << (crc32.ChecksumIEEE([]byte(grouped)) % 64) }
+
+// Add counts further gaps.
+func (g *Gaps) Add(o Gaps) {
+	*g = Gaps{g.Missing + o.Missing, g.Outdated + o.Outdated, g.Held + o.Held, g.In | o.In}
 }
 
 // Checked returns a copy that shares no memory with a log entry. The error is an ErrInvalid.

@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 const (
@@ -21,14 +22,22 @@ const (
 	maxArrivals = 4096
 )
 
-// MirrorFor is the namespace in which another cluster's wait goes on, or "" if nothing here has its instances. The node must have caught up.
+// MirrorFor is the namespace in which another cluster's wait goes on. Without one the wait cannot succeed, since consumers may still
+// have the lists of a mirror that was just removed. The node must have caught up.
 func (l *Linker) MirrorFor(w *apiv1.LinkWait) (string, error) {
+	var found []string
 	for _, m := range l.opts.Records.Mirrors() {
 		if m.Link == w.Link && m.Source == w.Namespace && w.Cluster != l.opts.State.ClusterID() {
-			return m.Namespace, nil
+			found = append(found, m.Namespace)
 		}
 	}
-	return "", l.admit(w.Link, w.Cluster)
+	if len(found) == 1 {
+		return found[0], nil
+	}
+	if err := l.admit(w.Link, w.Cluster); err != nil {
+		return "", err
+	}
+	return "", registry.Invalid("namespace", w.Namespace, fmt.Sprintf("has %d mirrors there, not one: run rollcall doctor in both clusters", len(found)))
 }
 
 // Arrive waits briefly until a mirror has the changes of a wait. It returns a local index that has them, or why there is none.
@@ -38,7 +47,7 @@ func (l *Linker) Arrive(ctx context.Context, namespace string, w *apiv1.LinkWait
 	for {
 		m, _ := l.opts.Records.Mirrors().Get(namespace)
 		if covers(&m, w) {
-			return l.arrivals.first(arrival{namespace, w.Cluster, min(cmp.Or(w.Revision, w.Index), w.Index)}, l.opts.State.Applied()), ""
+			return l.arrivals.first(arrival{namespace, w.Cluster, min(cmp.Or(w.Revision, w.Index), w.Index), hasGaps(&m, w)}, l.opts.State.Applied()), ""
 		}
 		if !clock.Sleep(ctx, lookPause) {
 			if status := l.describe(m); status.State != apiv1.MirrorLive {
@@ -53,20 +62,29 @@ func (l *Linker) Arrive(ctx context.Context, namespace string, w *apiv1.LinkWait
 // would miss one with outdated metadata.
 func covers(m *mirror.Mirror, w *apiv1.LinkWait) bool {
 	switch {
-	case m.Cluster != w.Cluster || m.Index < max(w.Index, 1) || m.Held > 0:
+	case m.Cluster != w.Cluster || m.Index < max(w.Index, 1):
+		return false
+	case !hasGaps(m, w):
+		return true
+	case m.Held > 0:
 		return false
 	case len(w.Instances) > 0:
 		return true
 	case w.Selector != nil && !w.End:
 		return m.Outdated == 0 || !slices.ContainsFunc(w.Selector.Select, func(term string) bool { return strings.HasPrefix(term, "metadata.") })
 	}
-	return m.Gaps == mirror.Gaps{}
+	return false
+}
+
+func hasGaps(m *mirror.Mirror, w *apiv1.LinkWait) bool {
+	return m.In != 0 && w.Selector != nil || slices.ContainsFunc(w.Services, func(grouped string) bool { return m.In&mirror.Bit(grouped) != 0 })
 }
 
 // arrival is a revision of a mirror's source.
 type arrival struct {
 	namespace, cluster string
 	revision           uint64
+	gaps               bool
 }
 
 // arrivals gives the requests of one wait the same goal. Otherwise a poller of a service that keeps changing would never be current.

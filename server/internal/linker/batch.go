@@ -2,6 +2,7 @@ package linker
 
 import (
 	"context"
+	"math"
 
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
 	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
@@ -23,18 +24,14 @@ type batch struct {
 	bytes    int64
 	changes  int // in all its commands
 
-	// room is what the mirror may still gain, and limit what sets it.
-	room  registry.Amount
-	limit string
+	room usage.MirrorRoom
 	// gaps counts what was left out, and problem says why.
 	gaps    mirror.Gaps
 	problem string
 }
 
 func (k *keeper) newBatch() *batch {
-	b := &batch{keeper: k}
-	_, b.room, b.limit = k.opts.Limits.MirrorRoom(k.namespace)
-	return b
+	return &batch{keeper: k, room: k.opts.Limits.MirrorRoom(k.namespace)}
 }
 
 // put adds or replaces an instance of a service that need not exist. Health, weight and a drain cross even if the rest cannot.
@@ -47,10 +44,10 @@ func (b *batch) put(ctx context.Context, svc *registry.Service, spec registry.Sp
 		return err
 	}
 	if admitted := b.admit(svc, old, &spec); !admitted && old == nil {
-		b.gaps.Missing++
+		b.gaps.Add(mirror.Gaps{Missing: 1, In: mirror.Bit(svc.Key.Grouped)})
 		return nil
 	} else if !admitted {
-		b.gaps.Outdated++
+		b.gaps.Add(mirror.Gaps{Outdated: 1, In: mirror.Bit(svc.Key.Grouped)})
 		spec.Metadata, spec.App, spec.InstanceID = old.Metadata, old.App, old.InstanceID
 	}
 	if old == nil || !old.Spec.Equal(spec) {
@@ -73,11 +70,15 @@ func (b *batch) admit(svc *registry.Service, old *registry.Instance, spec *regis
 		borrowers := int64(b.keeper.opts.Records.Fallbacks().Lends(svc.Key.Namespace))
 		need = need.Plus(registry.Amount{Services: 1, Bytes: usage.NewService(svc.Key) + usage.NewCluster(spec.Cluster) + borrowers*usage.NewBorrower(svc.Key)})
 	}
-	if need.Instances > max(b.room.Instances, 0) || need.Services > max(b.room.Services, 0) || need.Bytes > max(b.room.Bytes, 0) {
-		b.problem = "there is no room under " + b.limit
+	free := b.room.Free
+	if need.Bytes > free.Bytes-b.room.Reserved && !b.keeper.needs(svc.Key) {
+		free.Bytes = 0
+	}
+	if need.Instances > max(free.Instances, 0) || need.Services > max(free.Services, 0) || need.Bytes > max(free.Bytes, 0) {
+		b.problem = "there is no room under " + b.room.Limit
 		return false
 	}
-	b.room = b.room.Plus(registry.Amount{Instances: -need.Instances, Services: -need.Services, Bytes: -need.Bytes})
+	b.room.Free = b.room.Free.Plus(registry.Amount{Instances: -need.Instances, Services: -need.Services, Bytes: -need.Bytes})
 	return true
 }
 
@@ -87,7 +88,7 @@ func (b *batch) remove(ctx context.Context, svc *registry.Service, in *registry.
 	}
 	c := b.change(svc.Key, &registry.Spec{Address: in.Address})
 	c.Remove = append(c.Remove, in.Address)
-	b.room = b.room.Plus(registry.Amount{Instances: 1, Bytes: usage.Instance(&in.Registered().Spec)})
+	b.room.Free = b.room.Free.Plus(registry.Amount{Instances: 1, Bytes: usage.Instance(&in.Registered().Spec)})
 	return nil
 }
 
@@ -117,11 +118,14 @@ func (b *batch) commit(ctx context.Context) error {
 	k := b.keeper
 	result, err := k.journal.commit(ctx, mirror.Update{Mirrors: []mirror.Mirror{k.record}, Services: b.services, Bulk: b.changes > bulkChanges})
 	b.services, b.bytes = nil, 0
-	_, b.room, b.limit = k.opts.Limits.MirrorRoom(k.namespace)
+	b.room = k.opts.Limits.MirrorRoom(k.namespace)
 	if err != nil || result.Skipped == 0 {
 		return err
 	}
-	b.gaps.Missing, b.problem = b.gaps.Missing+uint32(result.Skipped), "their service is at its limit of instances or clusters"
-	k.record.Missing, k.record.Problem = max(k.record.Missing, b.gaps.Missing), b.problem
+	skipped := mirror.Gaps{Missing: uint32(result.Skipped), In: math.MaxUint64}
+	b.gaps.Add(skipped)
+	k.record.Add(skipped) // the response may have ended already
+	b.problem = "their service is at its limit of instances or clusters"
+	k.record.Problem = b.problem
 	return b.commit(ctx)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -14,6 +15,9 @@ import (
 
 // crossMargin is what the other cluster may take beyond a wait's timeout: its mirror's delay, and a look at a silent member.
 const crossMargin = 3500 * time.Millisecond
+
+// maxCrossings bounds the calls of a node, which outlast the local parts of their waits.
+const maxCrossings = 512
 
 // LentTo names the links whose clusters may hold the instances of a namespace. The node must have caught up.
 func (l *Linker) LentTo(namespace string) (names []string) {
@@ -33,6 +37,11 @@ func (l *Linker) LentTo(namespace string) (names []string) {
 // Cross has the other cluster of a link wait for this node's present state, and asks again until the timeout. lost says that its
 // mirror must have expired. The node must have caught up.
 func (l *Linker) Cross(ctx context.Context, w apiv1.LinkWait) (last apiv1.Rollout, lost bool) {
+	defer l.crossings.Add(-1)
+	if running := l.crossings.Add(1); running > maxCrossings {
+		clock.Sleep(ctx, retryPause) // callers ask again at once
+		return apiv1.Rollout{Incomplete: []string{fmt.Sprintf("this node carries %d waits across links already", maxCrossings)}}, false
+	}
 	w.Cluster, w.Index = l.opts.State.ClusterID(), l.opts.Events.LastChangeIn(w.Namespace)
 	w.Revision = min(cmp.Or(w.Revision, w.Index), w.Index)
 	began, timeout, p := time.Now(), millis(w.TimeoutMs), l.peer(w.Link)

@@ -4,8 +4,12 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync"
 
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
+	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
+	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -19,10 +23,8 @@ func (k *keeper) giveWay(ctx context.Context) error {
 	services, _ := k.opts.State.ServicesAt(k.namespace)
 	keeps := map[*registry.Service]int{}
 	for _, svc := range services {
-		for key := range k.opts.Records.Fallbacks().Borrowers(svc.Key) {
-			if source, _ := k.opts.State.Service(key).Source(); source == svc.Key {
-				keeps[svc] = 1
-			}
+		if k.needs(svc.Key) {
+			keeps[svc] = 1
 		}
 	}
 	slices.SortStableFunc(services, func(a, b *registry.Service) int { return cmp.Or(keeps[a]-keeps[b], b.Len()-a.Len()) })
@@ -31,14 +33,14 @@ func (k *keeper) giveWay(ctx context.Context) error {
 		for _, svc := range services {
 			kept := -1
 			if keeps[svc] > 0 {
-				kept = slices.IndexFunc(svc.Instances(), func(in *registry.Instance) bool { return in.Healthy && in.Enabled && in.Weight > 0 })
+				kept = slices.IndexFunc(svc.Instances(), outbox.Usable)
 			}
 			for i, in := range svc.Instances() {
 				if excess <= 0 || spare == (i == kept) {
 					continue
 				}
 				excess -= usage.Instance(&in.Registered().Spec)
-				k.record.Missing++
+				k.record.Add(mirror.Gaps{Missing: 1, In: mirror.Bit(svc.Key.Grouped)})
 				if err := b.remove(ctx, svc, in); err != nil {
 					return err
 				}
@@ -49,8 +51,37 @@ func (k *keeper) giveWay(ctx context.Context) error {
 		return nil
 	}
 	k.log.Warn("mirrored instances give way to local clients: raise --state-budget", "instances", b.changes)
-	k.record.Problem = cmp.Or(k.record.Problem, "there is no room under "+b.limit)
+	k.record.Problem = cmp.Or(k.record.Problem, "there is no room under "+b.room.Limit)
 	return b.commit(ctx)
+}
+
+// needs reports whether a mirrored service has a borrower without a serving instance of its own.
+func (l *Linker) needs(k registry.ServiceKey) bool {
+	for borrower := range l.opts.Records.Fallbacks().Borrowers(k) {
+		if !outbox.Serves(l.opts.State.Service(borrower)) {
+			return true
+		}
+	}
+	return false
+}
+
+// untilPressed returns a context that ends when the mirror must give way, so that local clients do not wait for the other cluster. Call stop.
+func (k *keeper) untilPressed(ctx context.Context) (_ context.Context, stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var watch sync.WaitGroup
+	watch.Go(func() {
+		defer cancel()
+		for clock.Sleep(ctx, lookPause) {
+			applied := k.opts.State.Applied()
+			if k.shareOf(k.opts.Limits.MirrorExcess()) > 0 || k.opts.State.WaitApplied(ctx, applied+1) != nil {
+				return
+			}
+		}
+	})
+	return ctx, func() {
+		cancel()
+		watch.Wait()
+	}
 }
 
 // shareOf is this mirror's part of some bytes, by its size among all mirrors.
@@ -60,7 +91,7 @@ func (k *keeper) shareOf(bytes int64) int64 {
 	}
 	var own, all int64
 	for _, m := range k.opts.Records.Mirrors() {
-		held, _, _ := k.opts.Limits.MirrorRoom(m.Namespace)
+		held := k.opts.Limits.MirrorRoom(m.Namespace).Held
 		all += held.Bytes
 		if m.Namespace == k.namespace && held.Instances > 0 {
 			own = held.Bytes

@@ -1,6 +1,7 @@
 package linker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -56,14 +57,20 @@ func (k *keeper) keep(ctx context.Context) error {
 	if _, err := k.journal.commit(ctx, mirror.Update{}); err != nil { // earlier commands have now been applied, or never will be
 		return err
 	}
-	stored, exists := k.opts.Records.Mirrors().Get(k.namespace)
+	stored, _ := k.opts.Records.Mirrors().Get(k.namespace)
 	k.adopt(stored)
 	want, wanted := k.wanted().Get(k.namespace)
-	if !wanted {
-		return k.orphaned(ctx)
+	if !sameSource(stored, want) {
+		if err := k.retire(ctx); err != nil {
+			return err
+		}
 	}
-	if stored.Link != want.Link || stored.Source != want.Source {
-		if err := k.claim(ctx, want, exists); err != nil {
+	if !wanted {
+		_, err := k.journal.commit(ctx, mirror.Update{Drop: k.namespace})
+		return err
+	}
+	if !sameSource(stored, want) {
+		if err := k.claim(ctx, want); err != nil {
 			return err
 		}
 	}
@@ -77,13 +84,10 @@ func (k *keeper) adopt(m mirror.Mirror) {
 	k.contact, k.holdUntil = now.Add(-millis(max(wall-m.Contact, 0))), now.Add(millis(min(m.HoldUntil-wall, m.TTLMs+k.opts.ComeBack.Milliseconds())))
 }
 
-// claim makes the namespace a mirror. The instances of an earlier source go first, since its waits would no longer find them.
-func (k *keeper) claim(ctx context.Context, want mirror.Mirror, exists bool) error {
-	if exists {
-		if err := k.empty(ctx); err != nil {
-			return err
-		}
-	}
+func sameSource(a, b mirror.Mirror) bool { return a.Link == b.Link && a.Source == b.Source }
+
+// claim makes a namespace without instances a mirror.
+func (k *keeper) claim(ctx context.Context, want mirror.Mirror) error {
 	if problem := k.obstacle(k.namespace); problem != "" {
 		k.log.Error("the link cannot start", "problem", problem)
 	}
@@ -96,42 +100,46 @@ func (k *keeper) claim(ctx context.Context, want mirror.Mirror, exists bool) err
 	return k.save(ctx)
 }
 
-func (k *keeper) follow(ctx context.Context, p *link.Peer) error {
-	for {
-		if err := k.giveWay(ctx); err != nil {
-			return err
-		}
-		next := time.Now().Add(pullEvery)
-		err := k.pull(ctx, p)
-		if failure, is := errors.AsType[*link.Failure](err); is && ctx.Err() == nil {
-			k.failures++
-			next, err = next.Add(retryPause), nil
-			if k.failures >= len(p.Servers) { // one dead server must not empty the mirror of a cluster that has just started
-				err = k.age(ctx, failure.Problem)
-			}
-			if !failure.Unreachable && k.failures%len(p.Servers) == 0 {
-				next = next.Add(refusedPause)
-			}
-		}
-		if err != nil {
-			return err
-		}
-		if !clock.Sleep(ctx, time.Until(next)) {
-			return ctx.Err()
-		}
+func (k *keeper) follow(ctx context.Context, p *link.Peer) (err error) {
+	for err == nil {
+		err = cmp.Or(k.round(ctx, p), ctx.Err())
 	}
+	return err
 }
 
-// orphaned ages a mirror that this node's settings lack. It goes at once only if all members lack it: in a rolling restart the
-// leader may be the one that is behind.
-func (k *keeper) orphaned(ctx context.Context) error {
-	for k.record.Namespace != "" {
-		if k.nobodyWants(ctx, k.namespace) {
-			if err := k.empty(ctx); err != nil {
-				return err
-			}
-			_, err := k.journal.commit(ctx, mirror.Update{Drop: k.namespace})
-			return err
+// round is one request and the pause after it.
+func (k *keeper) round(ctx context.Context, p *link.Peer) error {
+	if err := k.giveWay(ctx); err != nil {
+		return err
+	}
+	calm, stop := k.untilPressed(ctx)
+	defer stop()
+	began, pause := time.Now(), pullEvery
+	err := k.pull(ctx, calm, p)
+	if failure, is := errors.AsType[*link.Failure](err); is {
+		if calm.Err() != nil {
+			return nil
+		}
+		k.failures++
+		pause, err = retryPause, nil
+		// One dead server must not empty the mirror of a cluster that has just started.
+		if k.failures >= len(p.Servers) || time.Since(began) >= heartbeat {
+			err = k.age(ctx, failure.Problem)
+		}
+		if !failure.Unreachable && k.failures%len(p.Servers) == 0 {
+			pause = refusedPause
+		}
+	}
+	clock.Sleep(calm, pause-time.Since(began))
+	return err
+}
+
+// retire empties a mirror that this node's settings lack, or give another source. It only ages until no member wants it: in a
+// rolling restart the leader may be the one that is behind.
+func (k *keeper) retire(ctx context.Context) error {
+	for k.record.Cluster != "" {
+		if k.nobodyWants(ctx, k.record) {
+			return k.empty(ctx)
 		}
 		if err := k.age(ctx, "the settings of the leader, "+k.opts.Node.ID()+", lack this mirror: give all members the same links"); err != nil {
 			return err

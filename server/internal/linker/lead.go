@@ -51,8 +51,9 @@ type journal struct {
 	// turn keeps commands in the order in which they took their records.
 	turn chan struct{}
 
-	mu    sync.Mutex
-	noted mirror.Mirrors
+	mu     sync.Mutex
+	noted  mirror.Mirrors
+	beaten time.Time
 }
 
 // note leaves the record of an existing mirror to the next command.
@@ -60,6 +61,17 @@ func (j *journal) note(m mirror.Mirror) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.noted = mirror.With(j.noted, m)
+}
+
+// takeHeartbeat reports whether the caller is the one to commit the next heartbeat.
+func (j *journal) takeHeartbeat() bool {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	due := time.Since(j.beaten) >= heartbeat
+	if due {
+		j.beaten = time.Now()
+	}
+	return due
 }
 
 // commit returns when this node has applied a command. Its own records replace noted ones.

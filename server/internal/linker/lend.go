@@ -1,6 +1,7 @@
 package linker
 
 import (
+	"cmp"
 	"context"
 	"iter"
 	"maps"
@@ -50,7 +51,7 @@ func (l *Linker) Lend(ctx context.Context, name, namespace, caller string, since
 	if !slices.Contains(p.Lend, namespace) || l.opts.Records.Mirrors().Has(namespace) {
 		return nil, registry.Invalid("namespace", namespace, "is not lent to link "+name+": add it to lend in the settings of that cluster")
 	}
-	if err := l.renew(ctx, p); err != nil {
+	if err := l.renew(ctx, p, namespace, caller); err != nil {
 		return nil, err
 	}
 	head := &apiv1.LinkHead{Cluster: state.ClusterID(), TTLMs: p.MirrorTTL().Milliseconds(), ReturnMs: l.opts.ComeBack.Milliseconds()}
@@ -79,20 +80,18 @@ func (l *Linker) awaitEvents(ctx context.Context, namespace string, after uint64
 // changed has the last value of each instance in some events. One that came and went is among them, since the mirror
 // may have it from a response that broke off.
 func changed(head *apiv1.LinkHead, events []notify.ServiceEvent) iter.Seq[apiv1.LinkChange] {
-	last := map[registry.InstanceKey]*registry.Instance{}
+	last := map[registry.InstanceKey]notify.InstanceEvent{}
 	for _, e := range events {
 		for _, c := range e.Changes {
-			if c.After != nil {
-				last[c.After.In(e.Service)] = c.After
-			} else {
-				last[c.Before.In(e.Service)] = nil
-			}
+			last[cmp.Or(c.After, c.Before).In(e.Service)] = c
 		}
 	}
 	return func(yield func(apiv1.LinkChange) bool) {
 		more := yield(apiv1.LinkChange{Head: head})
 		for _, k := range slices.SortedFunc(maps.Keys(last), registry.InstanceKey.Compare) {
-			more = more && yield(link.ChangeOf(k, last[k]))
+			item := link.ChangeOf(k, last[k].After)
+			item.TimedOut = last[k].Reason == notify.ReasonLost || last[k].Reason == notify.ReasonExpired
+			more = more && yield(item)
 		}
 	}
 }

@@ -5,10 +5,12 @@ package linker
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/rollcall-io/rollcall/internal/limits/usage"
 	"github.com/rollcall-io/rollcall/internal/link"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
@@ -52,7 +54,7 @@ type Events interface {
 
 // Limits says what a mirror holds and how far it may grow; see admission.Gate.
 type Limits interface {
-	MirrorRoom(namespace string) (held, room registry.Amount, limit string)
+	MirrorRoom(namespace string) usage.MirrorRoom
 	MirrorExcess() int64
 }
 
@@ -73,15 +75,21 @@ type Options struct {
 
 // Linker is safe for concurrent use.
 type Linker struct {
-	opts     Options
-	peers    []*link.Peer
-	loans    loanClock
-	arrivals arrivals
+	opts      Options
+	peers     []*link.Peer
+	borrowers map[string]*borrower
+	crossings atomic.Int32
+	loans     loanClock
+	arrivals  arrivals
 }
 
 // New makes a Linker for valid settings.
 func New(o Options) *Linker {
-	return &Linker{opts: o, peers: o.Settings.Peers(), loans: newLoanClock()}
+	l := &Linker{opts: o, peers: o.Settings.Peers(), borrowers: map[string]*borrower{}, loans: loanClock{seen: map[mirror.Loan]time.Time{}}}
+	for _, p := range l.peers {
+		l.borrowers[p.Name] = newBorrower()
+	}
+	return l
 }
 
 // peer is nil if this node's settings lack the link.

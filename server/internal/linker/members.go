@@ -62,11 +62,12 @@ func (l *Linker) own(ctx context.Context, q question) memberLinks {
 }
 
 // nobodyWants reports whether all other members have said that their settings lack a mirror.
-func (l *Linker) nobodyWants(ctx context.Context, namespace string) bool {
+func (l *Linker) nobodyWants(ctx context.Context, stored mirror.Mirror) bool {
 	responses := gather.Others[memberLinks](ctx, l.opts.Node.QueryPeers, Topic, question{}, time.Second)
 	return !slices.ContainsFunc(l.opts.Node.Members(), func(m report.Member) bool {
 		r, responded := responses[m.ID]
-		return m.ID != l.opts.Node.ID() && (!responded || r.Mirrors.Has(namespace))
+		want, _ := r.Mirrors.Get(stored.Namespace)
+		return m.ID != l.opts.Node.ID() && (!responded || sameSource(stored, want))
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/link"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -16,8 +17,8 @@ import (
 // is kept of what found no room, which could fill the leader's memory.
 const recopyPause, recopyFactor = 5 * time.Second, 10
 
-// pull makes one request, and commits what differs. A *link.Failure is about the source, any other error about this cluster.
-func (k *keeper) pull(ctx context.Context, p *link.Peer) error {
+// pull makes one request, which ends with reading, and commits what differs. A *link.Failure is about the source, any other error about this cluster.
+func (k *keeper) pull(ctx, reading context.Context, p *link.Peer) error {
 	asked, askedAt := time.Now(), k.opts.Now().UnixMilli()
 	if k.record.Gaps != (mirror.Gaps{}) && asked.After(k.recopy) || k.record.Held > 0 && asked.After(k.holdUntil) {
 		k.position = link.Position{}
@@ -27,14 +28,14 @@ func (k *keeper) pull(ctx context.Context, p *link.Peer) error {
 	if left <= 0 {
 		left = millis(k.record.TTLMs)
 	}
-	reading, cancel := context.WithTimeout(ctx, max(left, 2*link.Hold))
+	reading, cancel := context.WithTimeout(reading, max(left, 2*link.Hold))
 	defer cancel()
 	changes, err := p.Changes(reading, k.record.Source, k.opts.State.ClusterID(), k.position)
 	if err != nil {
 		return err
 	}
 	defer changes.Close()
-	k.meet(changes)
+	k.meet(changes, asked)
 	c := comparison{batch: k.newBatch(), full: changes.Full, holds: asked.Before(k.holdUntil)}
 	if err := c.read(ctx, changes); err != nil {
 		return err
@@ -47,7 +48,7 @@ func (k *keeper) pull(ctx context.Context, p *link.Peer) error {
 	if changes.Full {
 		r.Gaps, k.recopy = mirror.Gaps{}, time.Now().Add(max(recopyPause, recopyFactor*time.Since(asked)))
 	}
-	r.Missing, r.Outdated, r.Held = r.Missing+c.gaps.Missing, r.Outdated+c.gaps.Outdated, r.Held+c.gaps.Held
+	r.Add(c.gaps)
 	r.Index, r.Contact, r.TTLMs = changes.Index, askedAt, min(p.MirrorTTL().Milliseconds(), changes.TTLMs)
 	if r.Stale || r.Missing+r.Outdated == 0 {
 		r.Problem = ""
@@ -64,20 +65,22 @@ func (k *keeper) pull(ctx context.Context, p *link.Peer) error {
 // idle reports whether the record can wait for the next heartbeat. Waits need the index of a change even if that changes nothing here.
 func (k *keeper) idle(mayHaveChanged bool) bool {
 	stored, _ := k.opts.Records.Mirrors().Get(k.namespace)
-	due := millis(k.record.Contact-stored.Contact).Abs() >= heartbeat || mayHaveChanged && stored.Index != k.record.Index
+	due := millis(k.record.Contact-stored.Contact).Abs() >= heartbeat && k.journal.takeHeartbeat() || mayHaveChanged && stored.Index != k.record.Index
 	stored.Index, stored.Contact = k.record.Index, k.record.Contact
 	return !due && stored == k.record
 }
 
 // meet takes the head of a response. A source with another id has been rebuilt, and lacks the instances whose clients have not returned yet.
-func (k *keeper) meet(changes *link.Changes) {
+func (k *keeper) meet(changes *link.Changes, asked time.Time) {
 	if changes.Full {
 		k.position = link.Position{}
 	}
 	if k.record.Cluster == changes.Cluster {
 		return
 	}
-	if k.record.Cluster != "" {
+	if k.record.Cluster == "" { // if the copy breaks off, its instances are no older than this
+		k.contact, k.record.TTLMs = asked, min(k.record.TTLMs, changes.TTLMs)
+	} else {
 		k.log.Warn("the source is a new cluster, so removals wait for its clients", "cluster", changes.Cluster, "for", millis(changes.ReturnMs))
 		k.holdUntil, k.record.HoldUntil = time.Now().Add(millis(changes.ReturnMs)), k.opts.Now().UnixMilli()+changes.ReturnMs
 	}
@@ -115,7 +118,7 @@ func (c *comparison) read(ctx context.Context, changes *link.Changes) error {
 			err = c.turnTo(ctx, item.Service)
 		}
 		if err == nil {
-			err = c.take(ctx, link.SpecOf(&item), item.Removed)
+			err = c.take(ctx, &item)
 		}
 		if err != nil {
 			return err
@@ -132,20 +135,25 @@ func (c *comparison) read(ctx context.Context, changes *link.Changes) error {
 	return c.turnTo(ctx, "")
 }
 
-func (c *comparison) take(ctx context.Context, spec registry.Spec, removed bool) error {
+func (c *comparison) take(ctx context.Context, item *apiv1.LinkChange) error {
+	spec := link.SpecOf(item)
 	c.items++
 	old := c.present.Instance(spec.Address)
 	if old != nil {
 		c.listed[old.Address] = true
 	}
 	switch {
-	case !removed:
+	case !item.Removed:
 		return c.put(ctx, c.present, spec)
+	case old != nil && item.TimedOut && c.holds:
+		c.hold()
 	case old != nil:
 		return c.remove(ctx, c.present, old)
 	}
 	return nil
 }
+
+func (c *comparison) hold() { c.gaps.Add(mirror.Gaps{Held: 1, In: mirror.Bit(c.present.Key.Grouped)}) }
 
 // turnTo finishes one service and begins another.
 func (c *comparison) turnTo(ctx context.Context, grouped string) error {
@@ -153,7 +161,7 @@ func (c *comparison) turnTo(ctx context.Context, grouped string) error {
 		switch in := c.present.Instances()[i]; {
 		case c.listed[in.Address]:
 		case c.holds:
-			c.gaps.Held++
+			c.hold()
 		default:
 			if err := c.remove(ctx, c.present, in); err != nil {
 				return err

@@ -51,8 +51,7 @@ func (l *Linker) obstacle(namespace string) string {
 func (l *Linker) describe(m mirror.Mirror) apiv1.Mirror {
 	out := apiv1.Mirror{Namespace: m.Namespace, Link: m.Link, Source: m.Source, Contact: apiv1.Time(m.Contact), TTLMs: m.TTLMs, Problem: m.Problem}
 	if m.Cluster != "" {
-		held, _, _ := l.opts.Limits.MirrorRoom(m.Namespace)
-		out.Instances = held.Instances
+		out.Instances = l.opts.Limits.MirrorRoom(m.Namespace).Held.Instances
 	}
 	if m.Contact != 0 {
 		out.AgeMs = max(l.opts.Now().UnixMilli()-m.Contact, 0)

@@ -75,7 +75,8 @@ func TestLinkWait_GoesOnOnlyWhenTheMirrorMustBeEmpty(t *testing.T) {
 		east.runs("10.0.0.3")
 		time.Sleep(link.MinTTL + comeBack - 5*time.Second)
 		east.wait("1s", toggled, "waiting 0/0")
-		if r := east.wait("40s", toggled, "done 0/0"); !strings.Contains(strings.Join(r.Warnings, ""), "Link sites was left out") {
+		time.Sleep(time.Minute)
+		if r := east.wait("9s", toggled, "done 0/0"); !strings.Contains(strings.Join(r.Warnings, ""), "Link sites was left out") {
 			t.Errorf("%+v", r)
 		}
 		west.reaches(true)
@@ -86,6 +87,22 @@ func TestLinkWait_GoesOnOnlyWhenTheMirrorMustBeEmpty(t *testing.T) {
 		if r := east.wait("1s", toggled, "waiting 0/0"); !strings.Contains(r.Incomplete[0], "lack the link") {
 			t.Errorf("%+v", r)
 		}
-		east.wait("2m", toggled, "done 0/0")
+		time.Sleep(2 * time.Minute)
+		east.wait("1s", toggled, "done 0/0")
+	})
+}
+
+func TestLinkWait_DoesNotMissAnInstanceThatComesAndGoes(t *testing.T) {
+	inTwoSites(t, 1, func(t *testing.T, east, west *site) {
+		west.poll("poller", 0, "")
+		east.toggle()
+		time.AfterFunc(time.Second, func() {
+			west.reaches(false)
+			east.toggle()
+			east.poll("poller", 0, "")
+			east.toggle()
+			west.poll("poller", 0, "")
+		})
+		east.wait("5s", toggled, "waiting 1/1")
 	})
 }

@@ -40,8 +40,8 @@ func TestMirror_NeitherANewLeaderNorARestoreChangesAList(t *testing.T) {
 		before := west.served().Revision
 		east.restart(nil)
 		west.restart(nil)
-		file := east.via.Must(t, http.MethodGet, "/api/v1/backup", "")
-		if a, err := east.via.Call(http.MethodPost, "/api/v1/backup/restore", file, "Content-Type: application/octet-stream"); err != nil || a.Status != http.StatusOK {
+		file, _ := east.via.Call(http.MethodGet, "/api/v1/backup", "")
+		if a, err := east.via.Call(http.MethodPost, "/api/v1/backup/restore", file.Body, "Content-Type: application/octet-stream"); err != nil || a.Status != http.StatusOK {
 			t.Fatal(a, err)
 		}
 		west.holds(5*time.Second, "10.0.0.1 10.0.0.2")
@@ -77,6 +77,7 @@ func TestMirror_IsStaleInAPartitionAndThenEmptied(t *testing.T) {
 
 func TestMirror_WaitsForTheClientsOfASourceThatHasLostItsData(t *testing.T) {
 	inTwoSites(t, 1, func(t *testing.T, east, west *site) {
+		time.Sleep(15 * time.Second)
 		east.Stop()
 		east.found(t)
 		east.runs("10.0.0.2", "10.0.0.3")
@@ -101,6 +102,9 @@ func TestMirror_AFullQuotaKeepsNoDrainFromCrossing(t *testing.T) {
 		west.mirrorIs(apiv1.MirrorIncomplete, "quota")
 		east.wait("1s", toggled, "done 0/0")
 		east.wait("1s", "", "waiting 0/0")
+		if r := east.rollout("/subscribers/wait?service=unrelated"); !r.Done {
+			t.Errorf("%+v", r)
+		}
 		east.change("DELETE /instance?service=shop&ip=10.0.0.2&port=80", "")
 		west.holds(soon, "")
 		west.change("DELETE /quota?namespace=other", "")
@@ -163,5 +167,35 @@ func TestMirror_AnIdleLinkWritesAtMostOneEntryInTenSeconds(t *testing.T) {
 		if linked > alone+uint64(span/(10*time.Second)) {
 			t.Errorf("%d entries in %v, and %d without the link", linked, span, alone)
 		}
+	})
+}
+
+func TestMirror_OutlastsALeaderWithAWrongSource(t *testing.T) {
+	inTwoSites(t, 3, func(t *testing.T, east, west *site) {
+		west.Members()[2].Stop()
+		west.tweak = func(o *server.Options) { o.Links.Links[0].Mirror[0].From = "pubilc" }
+		for _, m := range west.Running() {
+			m.Stop()
+			m.Start()
+			west.WaitReady()
+		}
+		west.via = west.Leader()
+		west.holds(5*time.Second, "10.0.0.1 10.0.0.2")
+		west.Members()[2].Start()
+		west.holds(10*time.Second, "")
+		west.mirrorIs(apiv1.MirrorConnecting, "is not lent")
+		east.toggle()
+		east.wait("1s", toggled, "waiting 0/0")
+	})
+}
+
+func TestMirror_IsNotLentToAThirdCluster(t *testing.T) {
+	inTwoSites(t, 1, func(t *testing.T, east, west *site) {
+		time.Sleep(15 * time.Second)
+		if a, err := east.via.Call(http.MethodGet, "/api/v1/link/changes?link=sites&caller=third", ""); err != nil || !strings.Contains(a.Body, "third cluster") {
+			t.Error(a, err)
+		}
+		east.toggle()
+		west.holds(soon, "10.0.0.2")
 	})
 }

@@ -37,6 +37,7 @@ type Cluster struct {
 	dir   string
 	nodes []*Member
 	size  int // of the cluster when it formed
+	first int // the index of its first node
 	wires wires
 	// broken has the links with a fault, as pairs of indexes.
 	broken sync.Map
@@ -68,11 +69,26 @@ type Member struct {
 func start(t testing.TB, n int, election time.Duration, tweak func(*server.Options)) *Cluster {
 	t.Helper()
 	watchLeaks(t)
+	return form(t, 0, n, election, tweak)
+}
+
+// StartNeighbour starts a second cluster, whose ids and hosts follow those of c. It needs virtual time, and c cannot grow afterwards.
+// The check for leaks of c covers both.
+func (c *Cluster) StartNeighbour(n int, tweak func(*server.Options)) *Cluster {
+	c.t.Helper()
+	if !virtual() {
+		c.t.Fatal("StartNeighbour needs memnet.Test")
+	}
+	return form(c.t, c.first+len(c.nodes), n, c.election, tweak)
+}
+
+func form(t testing.TB, first, n int, election time.Duration, tweak func(*server.Options)) *Cluster {
+	t.Helper()
 	if virtual() {
 		election = server.DefaultOptions().ElectionTimeout
 	}
 	c := &Cluster{t: t, dir: scratch(t), election: election, transport: &http.Transport{DialContext: sockets.Dial, MaxIdleConnsPerHost: 64}}
-	c.size, c.wires = n, newWires(n)
+	c.first, c.size, c.wires = first, n, newWires(n)
 	for range n {
 		c.newMember(tweak)
 	}
@@ -105,8 +121,9 @@ func (c *Cluster) Add() *Member {
 }
 
 func (c *Cluster) newMember(tweak func(*server.Options)) *Member {
-	id := fmt.Sprintf("n%d", len(c.nodes)+1)
-	m := &Member{c: c, index: len(c.nodes), ID: id, Dir: filepath.Join(c.dir, id), tweak: tweak}
+	index := c.first + len(c.nodes)
+	id := fmt.Sprintf("n%d", index+1)
+	m := &Member{c: c, index: index, ID: id, Dir: filepath.Join(c.dir, id), tweak: tweak}
 	m.retries = retry.New(observed{m})
 	m.Move()
 	c.nodes = append(c.nodes, m)

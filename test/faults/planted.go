@@ -19,6 +19,7 @@ import (
 //	what: what the fault does
 //	catch: package.TestName that must fail with it
 //	simulation: rules of the judge, of which some seed must break one
+//	sites: 2, if those are the seeds with two linked clusters
 //
 // It is applied to copies of the files, which the compiler is shown in place of them: the
 // tree itself is never changed.
@@ -29,6 +30,7 @@ type plant struct {
 	what    string
 	catches []string
 	rules   []string
+	sites   string
 	patch   string
 }
 
@@ -55,7 +57,7 @@ func load(dirs string) ([]plant, error) {
 		if err != nil {
 			return nil, err
 		}
-		p := plant{name: strings.TrimSuffix(filepath.Base(file), ".patch"), patch: path}
+		p := plant{name: strings.TrimSuffix(filepath.Base(file), ".patch"), sites: "1", patch: path}
 		for line := range strings.Lines(string(text)) {
 			line = strings.TrimSpace(line)
 			if what, found := strings.CutPrefix(line, "what: "); found {
@@ -63,6 +65,9 @@ func load(dirs string) ([]plant, error) {
 			}
 			if test, found := strings.CutPrefix(line, "catch: "); found && testName.MatchString(test) {
 				p.catches = append(p.catches, test)
+			}
+			if sites, found := strings.CutPrefix(line, "sites: "); found {
+				p.sites = sites
 			}
 			if rules, found := strings.CutPrefix(line, "simulation: "); found {
 				p.rules = append(p.rules, strings.Fields(rules)...)

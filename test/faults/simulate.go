@@ -25,7 +25,7 @@ func (p plant) simulate(dir, overlay string) (string, error) {
 		return "", fmt.Errorf("build the simulation: %w\n%s", err, out)
 	}
 	return search(p.rules, func(seed int) ([]byte, error) {
-		cmd := exec.Command(binary, "-test.run=^TestSimulation$", "-seeds=1", "-first-seed="+strconv.Itoa(seed))
+		cmd := exec.Command(binary, "-test.run=^TestSimulation$", "-seeds=1", "-sites="+p.sites, "-first-seed="+strconv.Itoa(seed))
 		cmd.Dir = simulation
 		return cmd.CombinedOutput()
 	}), nil

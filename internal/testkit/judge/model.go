@@ -89,6 +89,8 @@ type Excuse struct {
 	Span
 	Reason  Reason
 	Version string `json:",omitempty"`
+	// KeepsEdits is set if the absence ends no edit however long it lasts, as in a mirror.
+	KeepsEdits bool `json:",omitempty"`
 }
 
 // Instance is the history of one address in one service.

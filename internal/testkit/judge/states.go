@@ -152,7 +152,7 @@ func (in Instance) uncovered(all []option, deregistration Call, number int) (opt
 func (in Instance) withLostEdits() Instance {
 	in.Calls = slices.Clone(in.Calls)
 	for _, e := range in.Excuses {
-		if at := e.From.Add(EditRetention); e.Version == "" && e.Contains(at) {
+		if at := e.From.Add(EditRetention); e.Version == "" && !e.KeepsEdits && e.Contains(at) {
 			in.Calls = append(in.Calls, Call{Change: Change{Op: expire}, Span: Span{at, at}})
 		}
 		if e.Version == "" && e.Reason == LateRedo {

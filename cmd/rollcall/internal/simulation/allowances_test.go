@@ -29,9 +29,11 @@ var (
 	responseLost     = allowance{"a wait counts a list that was lost", 6, 10}
 	slowMember       = allowance{"a read misses a publish on a slow member", 10, 15}
 	oldConnection    = allowance{"a wait counts on a connection that its client has left", 6, 15}
+	siteRebuilt      = allowance{"a cluster that has lost its data lacks an instance", 16, 300}
+	siteLeftOut      = allowance{"a wait names a link whose site has no working cluster", 60, 300}
 
 	allowances = []allowance{providerCutOff, heartbeatsHeldUp, lateRedo, olderList, pollsBackOff, noRoom, allShownHealthy, emptyIgnored, namedAsLeftOut,
-		responseLost, slowMember, oldConnection}
+		responseLost, slowMember, oldConnection, siteRebuilt, siteLeftOut}
 )
 
 func (s *story) allow(a allowance) { s.count(a.name) }

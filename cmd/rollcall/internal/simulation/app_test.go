@@ -78,7 +78,9 @@ type app struct {
 }
 
 // Received, Listed, IgnoredEmpty, Polled, Repeated and Failed make the app an observer of its SDK.
-func (a *app) Received(_ string, node int, pushed bool) { a.from = origin{node, pushed} }
+func (a *app) Received(_ string, node int, pushed bool) {
+	a.from = origin{a.setup.first + node, pushed}
+}
 
 func (a *app) Listed(name string, body []byte) { a.hold(name, a.lists.parse(body), a.from) }
 
@@ -99,7 +101,7 @@ func (a *app) Polled(service string, node int, began time.Time, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if err == nil {
-		a.polls[service] = append(a.polls[service], seat{after(began, udpLease), node})
+		a.polls[service] = append(a.polls[service], seat{after(began, udpLease), a.setup.first + node})
 	}
 	if err != nil || time.Since(began) > judge.ResponseTime {
 		a.badPolls[service] = append(a.badPolls[service], since(began))
@@ -126,7 +128,7 @@ type seated interface {
 func (a *app) node() int {
 	if client, stays := a.discovery.(seated); stays {
 		if node, _, settled := client.Settled(); settled {
-			return node
+			return a.setup.first + node
 		}
 	}
 	return nowhere
@@ -134,7 +136,7 @@ func (a *app) node() int {
 
 func (a *app) awaits(node int) bool {
 	requester, isHTTP := a.discovery.(sdkmodel.Requester)
-	return isHTTP && requester.Awaits(node)
+	return isHTTP && requester.Awaits(node-a.setup.first)
 }
 
 // The seat is noted every seatEvery, and the lists at every listsEvery of those times.

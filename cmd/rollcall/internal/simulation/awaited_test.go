@@ -33,6 +33,11 @@ func (w *world) judgeWaits(report *judge.Report) {
 func (w *world) judgeWaitsFor(report *judge.Report, o *offer, excuses []judge.Excuse) {
 	for _, wait := range o.waits {
 		delays, feared := w.delaysOf(o, wait)
+		crosses := w.site != nil && !wait.ignoresLinks
+		if crosses {
+			certain, possible := w.site.other.delaysFromAfar(o, wait)
+			delays, feared = append(delays, certain...), append(feared, possible...)
+		}
 		for _, e := range excuses { // the command needs a registered instance
 			delays = append(delays, e.Span)
 		}
@@ -50,10 +55,15 @@ func (w *world) judgeWaitsFor(report *judge.Report, o *offer, excuses []judge.Ex
 			w.story.allow(providerCutOff)
 		case wait.result.Done:
 			w.story.count(waitSucceeded)
-			w.judgeSuccess(report, o, wait, judge.Span{From: wait.To, To: judge.Earlier(w.ended, expiry)}, result)
+			promised := o.untilNextCall(judge.Span{From: wait.To, To: judge.Earlier(w.ended, expiry)})
+			w.judgeSuccess(report, o, wait, promised, result)
+			if crosses {
+				w.site.other.judgeSuccessFromAfar(report, o, wait, promised, result)
+			}
 		case wait.over():
 			w.story.count(waitMeetsOldList)
-			report.Check(judge.Awaited, w.metEmptyList(o, wait), "the wait for %v of %v failed at %s: %s", o.addr, o.service, judge.Clock(wait.To), result)
+			report.Check(judge.Awaited, w.metEmptyList(o, wait) || crosses && w.site.other.metEmptyList(o, wait),
+				"the wait for %v of %v failed at %s: %s", o.addr, o.service, judge.Clock(wait.To), result)
 		}
 	}
 }
@@ -71,6 +81,9 @@ func editExpiry(o *offer, wait wait, excuses []judge.Excuse) time.Time {
 
 func (w *world) waitDue(wait wait, delays []judge.Span) time.Time {
 	free, slow := judge.Without(w.timeline.working(), delays...), slices.Clone(w.timeline.distant)
+	if w.site != nil {
+		return unbroken(free, wait.From, linkedWaitLag)
+	}
 	for _, t := range w.timeline.troubles {
 		slow = append(slow, t.Span)
 	}
@@ -200,11 +213,16 @@ func (w *world) metEmptyList(o *offer, wait wait) bool {
 		})
 }
 
-// judgeSuccess checks that every consumer had the change from a wait's end until the next call about the instance.
-func (w *world) judgeSuccess(report *judge.Report, o *offer, wait wait, promised judge.Span, result []byte) {
-	if next := slices.IndexFunc(o.calls, func(c judge.Call) bool { return !c.From.Before(wait.To) }); next >= 0 {
-		promised.To = judge.Earlier(promised.To, o.calls[next].From)
+// untilNextCall ends a span with the next call about the instance.
+func (o *offer) untilNextCall(s judge.Span) judge.Span {
+	if next := slices.IndexFunc(o.calls, func(c judge.Call) bool { return !c.From.Before(s.From) }); next >= 0 {
+		s.To = judge.Earlier(s.To, o.calls[next].From)
 	}
+	return s
+}
+
+// judgeSuccess checks that every consumer had the change for as long as a wait has promised.
+func (w *world) judgeSuccess(report *judge.Report, o *offer, wait wait, promised judge.Span, result []byte) {
 	polled := judge.Span{From: promised.From.Add(judge.ResponseTime), To: promised.To}
 	check := func(name string, held judge.Span, wrong bool) {
 		report.Check(judge.Awaited, !wrong, "%s lacked the change of %v of %v from %v, although the wait from %v had succeeded: %s", name, o.addr, o.service, held, wait.Span, result)

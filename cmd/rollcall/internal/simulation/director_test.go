@@ -12,40 +12,50 @@ type appointment struct {
 	do func()
 }
 
+// calendar is shared by the directors of two sites, so that their faults overlap.
+type calendar struct {
+	agenda []appointment // by time
+}
+
 // director injects the faults and carries out the operations, on the test's goroutine. While an operation waits,
 // the appointments go on, so faults strike in the middle of it.
 type director struct {
 	*world
+	*calendar
 	rand    *rand.Rand
-	agenda  []appointment // by time
-	planned int           // faults
+	planned int // faults
 }
 
 const longFault = "a fault lasts for two minutes"
 
-// direct plays rounds of up to three overlapping faults and at most one operation, until end.
+// direct plays rounds until end.
 func (d *director) direct(end time.Time) {
 	for d.wait(between(d.rand, time.Second, 12*time.Second)); time.Until(end) > 5*time.Second; d.wait(between(d.rand, 500*time.Millisecond, 15*time.Second)) {
-		var op *operation
-		count := pick(d.rand, 1, 1, 1, 2, 2, 3)
-		if len(d.setup.operations) > 0 && d.rand.IntN(2) == 0 && time.Until(end) > 25*time.Second {
-			op, count = &d.setup.operations[d.rand.IntN(len(d.setup.operations))], count-1
-			if op.needsCalm {
-				count = 0
-			}
+		d.round(end)
+	}
+}
+
+// round plays up to three overlapping faults and at most one operation.
+func (d *director) round(end time.Time) {
+	var op *operation
+	count := pick(d.rand, 1, 1, 1, 2, 2, 3)
+	if len(d.setup.operations) > 0 && d.rand.IntN(2) == 0 && time.Until(end) > 25*time.Second {
+		op, count = &d.setup.operations[d.rand.IntN(len(d.setup.operations))], count-1
+		if op.needsCalm {
+			count = 0
 		}
-		at := time.Now().Add(publishLead * d.setup.latency)
-		for range count {
-			d.plan(pick(d.rand, d.setup.faults...), at, end)
-			at = at.Add(between(d.rand, 0, pick(d.rand, 100*time.Millisecond, 3*time.Second, 10*time.Second)))
-		}
-		if op != nil {
-			d.wait(publishLead*d.setup.latency + between(d.rand, 0, pick(d.rand, 20*time.Millisecond, 2*time.Second)))
-			d.operate(*op)
-		}
-		for len(d.agenda) > 0 {
-			d.wait(time.Until(d.agenda[0].at))
-		}
+	}
+	at := time.Now().Add(publishLead * d.setup.latency)
+	for range count {
+		d.plan(pick(d.rand, d.setup.faults...), at, end)
+		at = at.Add(between(d.rand, 0, pick(d.rand, 100*time.Millisecond, 3*time.Second, 10*time.Second)))
+	}
+	if op != nil {
+		d.wait(publishLead*d.setup.latency + between(d.rand, 0, pick(d.rand, 20*time.Millisecond, 2*time.Second)))
+		d.operate(*op)
+	}
+	for len(d.agenda) > 0 {
+		d.wait(time.Until(d.agenda[0].at))
 	}
 }
 

@@ -33,6 +33,11 @@ var appEvents = []string{updated, drained, hostDrained, edited, weighted, paused
 
 // events are those that can happen to an application.
 func (a *app) events() []string {
+	if doomed := a.doomed.Load(); doomed && a.steady {
+		return []string{updated}
+	} else if doomed {
+		return []string{updated, processKilled, hostDied}
+	}
 	events := []string{updated, drained, paused}
 	_, overGRPC := a.discovery.(*sdkmodel.Naming)
 	if overGRPC { // over HTTP, a PUT replaces the client's own registration

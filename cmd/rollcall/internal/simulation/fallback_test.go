@@ -34,7 +34,7 @@ func (op *operator) setFallback(node int, namespace string, sources []string) er
 	if len(sources) > 0 {
 		method, body = http.MethodPut, `{"sources":["`+strings.Join(sources, `","`)+`"]}`
 	}
-	req, _ := http.NewRequestWithContext(op.ctx, method, "http://"+httpAddr(node%len(op.nodes))+"/api/v1/fallback?namespace="+namespace, strings.NewReader(body))
+	req, _ := http.NewRequestWithContext(op.ctx, method, "http://"+httpAddr(op.nodes[node%len(op.nodes)])+"/api/v1/fallback?namespace="+namespace, strings.NewReader(body))
 	req.Header.Set("Content-Type", "application/json")
 	authorize(req)
 	response, err := op.hooks.Do(req)

@@ -39,8 +39,8 @@ type target struct {
 func (w *world) aim(r *rand.Rand, f fault) target {
 	members, leader := w.nodes.members(), w.nodes.leader()
 	t := target{victim: pick(r, leader, pick(r, members...)), client: w.fleet.anyApp(r)}
-	if node := w.fleet.everyApp()[slices.Index(sdks, sdkmodel.Python)].node(); f.silent && node != nowhere && !w.nodes.all[node].removed {
-		t.victim = pick(r, t.victim, w.nodes.all[node], w.nodes.all[node]) // whose client needs longest to move
+	if node := w.fleet.everyApp()[slices.Index(sdks, sdkmodel.Python)].node(); f.silent && node != nowhere && !w.nodes.at(node).removed {
+		t.victim = pick(r, t.victim, w.nodes.at(node), w.nodes.at(node)) // whose client needs longest to move
 	}
 	if f.hitsHeartbeats {
 		t.client = w.fleet.everyApp()[slices.Index(sdks, sdkmodel.Java1)]

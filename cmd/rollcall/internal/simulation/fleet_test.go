@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
@@ -27,6 +28,8 @@ type fleet struct {
 	setup   setup
 	readers *readers
 	network *network
+	// doomed is set until the cluster has lost its data, which would end drains and edits.
+	doomed atomic.Bool
 
 	appsMu sync.Mutex
 	apps   []*app

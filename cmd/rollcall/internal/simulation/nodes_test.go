@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"testing"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -34,6 +33,7 @@ type nodes struct {
 	settings settings
 	disks    []disk
 	all      []*node
+	first    int // the index of all[0]
 	// founding makes nodes start as the first node of a cluster that grew from one does.
 	founding bool
 	accounts bool
@@ -41,13 +41,15 @@ type nodes struct {
 
 func nodeID(index int) string { return fmt.Sprint("n", index+1) }
 
-func startNodes(t *testing.T, s setup, story *story, network *network, readers *readers) *nodes {
-	ns := &nodes{story: story, network: network, readers: readers, settings: s.settings, accounts: s.has(withAccounts), disks: make([]disk, s.size+s.spares)}
-	ns.cluster = cluster.Start(t, s.size, ns.configure)
-	for _, m := range ns.cluster.Members() {
+func newNodes(s setup, story *story, network *network, readers *readers) *nodes {
+	return &nodes{story: story, network: network, readers: readers, settings: s.settings, first: s.first, accounts: s.has(withAccounts), disks: make([]disk, s.size+s.spares)}
+}
+
+func (ns *nodes) adoptAll(c *cluster.Cluster) {
+	ns.cluster = c
+	for _, m := range c.Members() {
 		ns.adopt(m)
 	}
-	return ns
 }
 
 func (ns *nodes) configure(o *server.Options) {
@@ -60,7 +62,7 @@ func (ns *nodes) configure(o *server.Options) {
 	if ns.founding {
 		o.BootstrapExpect, o.Join = 1, nil
 	}
-	id, disk := o.NodeID, &ns.disks[index]
+	id, disk := o.NodeID, &ns.disks[index-ns.first]
 	o.HTTPAddr, o.PushAddr, o.AdjustRaft = httpAddr(index), nodeHost(index).String()+":0", disk.attach
 	o.Stdout, o.Logger = io.Discard, hclog.NewNullLogger()
 	if *nodeLogs != "" {
@@ -70,7 +72,7 @@ func (ns *nodes) configure(o *server.Options) {
 }
 
 func (ns *nodes) adopt(m *cluster.Member) *node {
-	n := &node{Member: m, index: len(ns.all), disk: &ns.disks[len(ns.all)]}
+	n := &node{Member: m, index: ns.first + len(ns.all), disk: &ns.disks[len(ns.all)]}
 	ns.all = append(ns.all, n)
 	ns.network.rewire()
 	n.reader = ns.readers.start(n.index, n.Node)
@@ -81,6 +83,8 @@ func (ns *nodes) add() *node {
 	ns.story.tell("start %s", nodeID(len(ns.all)))
 	return ns.adopt(ns.cluster.Add())
 }
+
+func (ns *nodes) at(index int) *node { return ns.all[index-ns.first] }
 
 func (ns *nodes) canAdd() bool { return len(ns.all) < len(ns.disks) }
 

@@ -30,6 +30,13 @@ func (s service) String() string {
 	return s.namespace + "/" + s.name
 }
 
+func servicesIn(namespace string, names ...string) (all []service) {
+	for _, name := range names {
+		all = append(all, service{namespace, name})
+	}
+	return all
+}
+
 func (s service) namespaceID() string { return cmp.Or(s.namespace, "public") }
 func (s service) query() string       { return "namespaceId=" + s.namespaceID() + "&serviceName=" + s.name }
 
@@ -103,6 +110,7 @@ type operator struct {
 	// waiting holds a token for each wait under way. None goes on after lastWait.
 	waiting  chan struct{}
 	lastWait time.Time
+	linked   bool // waits cross to another site
 }
 
 // insist repeats a call until it is acknowledged or the run ends, and records each attempt.

@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/system/clock"
@@ -45,14 +46,14 @@ type fixture struct {
 }
 
 // quiet is the services that change only during a fault, so that no later push repairs a lost one.
-// Only the director may call its methods.
+// Only the director may call its methods, except change.
 type quiet struct {
 	*operator
 	restores, holds bool
 	running         sync.WaitGroup
 	// The changing fixtures take turns. The others keep the lists from being empty, except that of the last service.
 	changing, others []*fixture
-	next             int
+	next             atomic.Int32
 	// stored and probed are persistent, or nil. probed has its port closed for a while.
 	stored, probed *fixture
 	closed         judge.Span
@@ -126,8 +127,7 @@ func (q *quiet) register(f *fixture, node int) {
 // change changes the next idle fixture within a second, through a given node.
 func (q *quiet) change(r *rand.Rand, node int) {
 	for range q.changing {
-		q.next++
-		if f := q.changing[q.next%len(q.changing)]; f.turn.TryLock() {
+		if f := q.changing[int(q.next.Add(1))%len(q.changing)]; f.turn.TryLock() {
 			q.running.Go(func() {
 				time.Sleep(between(r, 0, pick(r, 10*time.Millisecond, time.Second)))
 				if q.alter(r, f, node); f.timedFrom.IsZero() {

@@ -21,6 +21,7 @@ import (
 type reader struct {
 	node  int
 	began time.Time
+	reads int
 	lists *lists
 	stop  func() // waits for its goroutine
 	left  bool   // before the run's end
@@ -30,10 +31,10 @@ type reader struct {
 
 // readers starts and remembers readers. Only the director may call its methods.
 type readers struct {
-	story     *story
-	namespace string
-	services  []string
-	all       []*reader
+	story    *story
+	services []service
+	inTurn   bool // a reader asks for only one of the services each second
+	all      []*reader
 
 	mu     sync.Mutex
 	probes []judge.Probe
@@ -104,8 +105,12 @@ func (r *reader) name() string { return nodeID(r.node) + " since " + judge.Clock
 
 // read returns the first status other than 200, which is 0 without a response.
 func (r *reader) read(ctx context.Context, client *http.Client) int {
-	for _, name := range r.lists.readers.services {
-		service := service{r.lists.readers.namespace, name}
+	services := r.lists.readers.services
+	if r.lists.readers.inTurn {
+		services = services[r.reads%len(services):][:1]
+	}
+	r.reads++
+	for _, service := range services {
 		status, body, err := request(ctx, client, http.MethodGet, r.node, "/nacos/v1/ns/instance/list?"+service.query())
 		if err != nil {
 			return 0

@@ -162,7 +162,7 @@ func (w *world) member(node int) []judge.Span {
 	if at, removed := w.timeline.removed[node]; removed {
 		spans = judge.Without(spans, judge.Span{From: at, To: judge.Never})
 	}
-	if node >= w.setup.size {
+	if node >= w.setup.first+w.setup.size {
 		i := slices.IndexFunc(w.readers.all, func(r *reader) bool { return r.node == node })
 		if i < 0 {
 			return nil

@@ -19,6 +19,7 @@ const keepsDrains = 17
 // setup is what a seed chooses for the whole run.
 type setup struct {
 	size, spares int // nodes at first, and those that may be added
+	first        int // the index of the first node
 	latency      time.Duration
 	faults       []fault
 	operations   []operation

@@ -22,13 +22,17 @@ import (
 var (
 	seedCount = flag.Uint64("seeds", 0, "how many consecutive seeds to play instead of the fixed ones")
 	firstSeed = flag.Uint64("first-seed", 1, "the first of -seeds, and the seed of the ordinary day")
+	siteCount = flag.Int("sites", 0, "play only seeds with 1 site or with 2; by default -seeds adds one with two sites for every five")
 	oneSeed   = flag.Uint64("seed", 0, "play only this seed, in this process")
 	nodeLogs  = flag.String("node-logs", "", "add the nodes' logs from this level on, such as info, and the clients' errors to the story of a seed")
 	result    = flag.String("result", "", "the file in which -seed leaves its figures")
 )
 
-// fixedSeeds are those of every test run.
-var fixedSeeds = []uint64{1, 2, 3, 4, 5, 6, 42}
+// The seeds above twoSites have two linked clusters.
+const twoSites = 1_000_000
+
+// fixedSeeds and fixedSiteSeeds are those of every test run.
+var fixedSeeds, fixedSiteSeeds = []uint64{1, 2, 3, 4, 5, 6, 42}, []uint64{twoSites + 1, twoSites + 2}
 
 // hung is the real time after which a seed is taken for a deadlock.
 const hung = 5 * time.Minute
@@ -39,8 +43,32 @@ func TestSimulation(t *testing.T) {
 		playSeed(t, *oneSeed)
 		return
 	}
+	single, linked := fixedSeeds, fixedSiteSeeds
+	if *seedCount > 0 {
+		single, linked = nil, nil
+	}
+	for i := range *seedCount {
+		single, linked = append(single, *firstSeed+i), append(linked, twoSites+*firstSeed+i)
+	}
+	switch {
+	case *siteCount < 0 || *siteCount > 2 || *firstSeed+*seedCount > twoSites+1:
+		t.Fatalf("-sites must be 1 or 2, and -seeds must end by %d", twoSites)
+	case *siteCount == 1:
+		linked = nil
+	case *siteCount == 2:
+		single = nil
+	case *seedCount > 0:
+		linked = linked[:len(linked)/5]
+	}
+	playAll(t, single, &tally{})
+	playAll(t, linked, &tally{linked: true})
+}
+
+func playAll(t *testing.T, all []uint64, total *tally) {
+	if len(all) == 0 {
+		return
+	}
 	seeds := make(chan uint64)
-	var total tally
 	var workers sync.WaitGroup
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() {
@@ -49,11 +77,8 @@ func TestSimulation(t *testing.T) {
 			}
 		})
 	}
-	for i := range *seedCount {
-		seeds <- *firstSeed + i
-	}
-	for i := 0; *seedCount == 0 && i < len(fixedSeeds); i++ {
-		seeds <- fixedSeeds[i]
+	for _, seed := range all {
+		seeds <- seed
 	}
 	close(seeds)
 	workers.Wait()
@@ -104,5 +129,11 @@ func playSeed(t *testing.T, seed uint64) {
 			}
 		}
 	}()
-	memnet.Test(t, func(t *testing.T) { play(t, seed, s) })
+	memnet.Test(t, func(t *testing.T) {
+		if seed > twoSites {
+			playSites(t, seed, s)
+		} else {
+			play(t, seed, s)
+		}
+	})
 }

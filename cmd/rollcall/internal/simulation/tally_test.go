@@ -29,6 +29,8 @@ type figures struct {
 
 // tally sums up seeds. add is safe for concurrent use.
 type tally struct {
+	linked bool // the seeds have two sites
+
 	mu    sync.Mutex
 	seeds []figures
 }
@@ -49,6 +51,21 @@ type row struct {
 // percent is the share of a rule's or a deadline's occasions that were judged.
 func (r row) percent() int { return 100 * r.times / max(1, r.times+r.waived) }
 
+// repertoire is what many seeds must have between them.
+type repertoire struct {
+	traffic    []traffic
+	faults     []fault
+	operations []operation
+	events     []string
+	rules      []judge.Rule
+	deadlines  []deadline
+}
+
+func singleRepertoire() repertoire {
+	return repertoire{traffic: append(traffics, withFallback), faults: faults, operations: operations, rules: judge.Rules, deadlines: deadlines,
+		events: slices.Concat(appEvents, quietEvents, configEvents, []string{longFault, shareRefused, unknownApplied, unknownAbsent, waitSucceeded, waitMeetsOldList})}
+}
+
 func (t *tally) rows() (rows []row) {
 	add := func(kind, name string, of func(figures) (times, waived int)) {
 		r := row{kind: kind, name: name}
@@ -59,25 +76,29 @@ func (t *tally) rows() (rows []row) {
 		rows = append(rows, r)
 	}
 	occurred := func(kind, name string) { add(kind, name, func(f figures) (int, int) { return f.Occurred[name], 0 }) }
-	for _, traffic := range append(traffics, withFallback) {
+	c := singleRepertoire()
+	if t.linked {
+		c = linkedRepertoire()
+	}
+	for _, traffic := range c.traffic {
 		occurred("traffic", string(traffic))
 	}
-	for _, f := range faults {
+	for _, f := range c.faults {
 		occurred("fault", f.name)
 	}
-	for _, o := range operations {
+	for _, o := range c.operations {
 		occurred("operation", o.name)
 	}
-	for _, event := range slices.Concat(appEvents, quietEvents, configEvents, []string{longFault, shareRefused, unknownApplied, unknownAbsent, waitSucceeded, waitMeetsOldList}) {
+	for _, event := range c.events {
 		occurred("event", event)
 	}
 	for _, a := range allowances {
 		occurred("allowance", a.name)
 	}
-	for _, rule := range judge.Rules {
+	for _, rule := range c.rules {
 		add("rule", string(rule), func(f figures) (int, int) { return f.Judged[rule], f.Waived[rule] })
 	}
-	for _, d := range deadlines {
+	for _, d := range c.deadlines {
 		add("deadline", string(d), func(f figures) (int, int) { return f.Occurred[d.key(true)], f.Occurred[d.key(false)] })
 	}
 	return rows

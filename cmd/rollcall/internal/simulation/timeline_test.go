@@ -62,6 +62,12 @@ type timeline struct {
 	removed                 map[int]time.Time // by node
 }
 
+func newTimeline(voters int) *timeline {
+	l := &timeline{began: time.Now(), far: map[netip.Addr][]judge.Span{}, removed: map[int]time.Time{}}
+	l.setVoters(voters)
+	return l
+}
+
 // begin records a trouble that lasts until end is called.
 func (l *timeline) begin(t trouble) (end func()) {
 	t.Span = judge.Span{From: time.Now(), To: judge.Never}

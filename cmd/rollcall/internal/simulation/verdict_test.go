@@ -10,7 +10,7 @@ import (
 func (w *world) judge() {
 	var report judge.Report
 	w.undoProtection()
-	w.judgeLists(&report)
+	w.judgeLists(&report, w.instances(), w.consumers(&report))
 	w.judgeStamps(&report)
 	w.judgeSeats(&report)
 	w.judgeDeaths(&report)
@@ -33,8 +33,8 @@ func (w *world) judgeNodes() {
 	w.story.report.Nodes(w.readers.probes, w.timeline.recoveries)
 }
 
-func (w *world) judgeLists(report *judge.Report) {
-	var consumers []judge.Consumer
+// consumers also checks that each of them has got lists.
+func (w *world) consumers(report *judge.Report) (consumers []judge.Consumer) {
 	for _, r := range w.readers.all {
 		c := judge.Consumer{Name: "the reader of " + r.name(), Lag: pushLag, Served: w.member(r.node), Lists: r.lists.sightings(nil), Left: r.left}
 		owed := slices.DeleteFunc(r.refused, func(s judge.Span) bool { return !within(c.Served, s) })
@@ -49,8 +49,12 @@ func (w *world) judgeLists(report *judge.Report) {
 			}
 		}
 	}
-	excused := report.Lists(w.instances(), consumers)
-	for reason, a := range map[judge.Reason]allowance{judge.Cut: providerCutOff, judge.Expired: providerCutOff, hungRequest: heartbeatsHeldUp, judge.Rewound: olderList} {
+	return consumers
+}
+
+func (w *world) judgeLists(report *judge.Report, instances []judge.Instance, consumers []judge.Consumer) {
+	excused := report.Lists(instances, consumers)
+	for reason, a := range map[judge.Reason]allowance{judge.Cut: providerCutOff, judge.Expired: providerCutOff, hungRequest: heartbeatsHeldUp, judge.Rewound: olderList, dataLost: siteRebuilt} {
 		for range excused[reason] {
 			w.story.allow(a)
 		}

@@ -53,7 +53,7 @@ func isOn(c apiv1.Subscriber, host netip.Addr) bool {
 // wait is a pipeline's wait for consumers, which it repeats after a timeout.
 type wait struct {
 	judge.Span
-	ignoresSilent bool
+	ignoresSilent, ignoresLinks bool
 	// weight is what consumers are to have for the instance, and 0 if they are to lack it.
 	weight float64
 	result apiv1.Rollout
@@ -80,7 +80,7 @@ func (w *wait) over() bool { return w.result.Done || w.result.Failure != "" }
 
 // beginWait returns nil if too many waits are under way.
 func (op *operator) beginWait(r *rand.Rand) *wait {
-	w := &wait{Span: since(time.Now()), ignoresSilent: r.IntN(4) > 0}
+	w := &wait{Span: since(time.Now()), ignoresSilent: r.IntN(4) > 0, ignoresLinks: op.linked && r.IntN(5) == 0}
 	select {
 	case op.waiting <- struct{}{}:
 		return w
@@ -126,6 +126,9 @@ func (op *operator) carryOutAndWait(r *rand.Rand, o *offer, node int, what order
 	args := append(o.commandLine(what.name, what.flags...), "--wait", "--wait-timeout", timeout.String(), "-o", "json")
 	if w.ignoresSilent {
 		args = append(args, "--ignore", "silent")
+	}
+	if w.ignoresLinks {
+		args = append(args, "--ignore", "links")
 	}
 	for ; ; node++ {
 		began := time.Now()
@@ -174,9 +177,12 @@ func (op *operator) askAt(target string, w *wait, node int, timeout time.Duratio
 	if w.ignoresSilent {
 		target += "&ignore=silent"
 	}
+	if w.ignoresLinks {
+		target += "&ignore=links"
+	}
 	for ; ; timeout = 0 {
 		w.result = apiv1.Rollout{}
-		status, body, err := request(op.ctx, op.hooks, http.MethodGet, node%len(op.nodes), fmt.Sprint(target, "&timeout=", timeout))
+		status, body, err := request(op.ctx, op.hooks, http.MethodGet, op.nodes[node%len(op.nodes)], fmt.Sprint(target, "&timeout=", timeout))
 		if err != nil || status != http.StatusOK || json.Unmarshal([]byte(body), &w.result) != nil {
 			node, body = node+1, fmt.Sprint(body, err)
 		}

@@ -11,9 +11,9 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
-	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
+	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // world is everything of one run.
@@ -24,6 +24,7 @@ type world struct {
 	timeline *timeline
 	network  *network
 	nodes    *nodes
+	site     *site // nil without a link
 
 	readers   *readers
 	writers   *writers
@@ -42,9 +43,9 @@ type world struct {
 func play(t *testing.T, seed uint64, story *story) {
 	r := rand.New(rand.NewPCG(seed, 0))
 	w := &world{t: t, setup: newSetup(r), story: story, readers: &readers{story: story, nodes: map[*reader]*server.Node{}}}
-	w.readers.namespace, w.readers.services = w.setup.namespace, busyServices
+	w.readers.services = servicesIn(w.setup.namespace, busyServices...)
 	if seed%2 == 0 && cmp.Or(w.setup.heldLevel, command.LevelFallbacks) >= command.LevelFallbacks {
-		w.setup.traffic, w.readers.services = append(w.setup.traffic, withFallback), append(busyServices, switchingService)
+		w.setup.traffic, w.readers.services = append(w.setup.traffic, withFallback), append(w.readers.services, service{w.setup.namespace, switchingService})
 	}
 	story.tell("%v", w.setup)
 	for _, traffic := range w.setup.traffic {
@@ -53,12 +54,12 @@ func play(t *testing.T, seed uint64, story *story) {
 	clitest.New(t, commands) // hides the settings of whoever runs the test
 	t.Setenv(cli.EnvName("timeout"), "")
 	w.network = newNetwork(w.setup.size+w.setup.spares, w.setup.latency)
-	w.nodes = startNodes(t, w.setup, story, w.network, w.readers)
+	w.nodes = newNodes(w.setup, story, w.network, w.readers)
+	w.nodes.adoptAll(cluster.Start(t, w.setup.size, w.nodes.configure))
 	w.network.origin = w.network.newHost()
 	w.network.wires.SetOrigin(w.network.origin)
 	w.createAccounts()
-	w.timeline = &timeline{began: time.Now(), far: map[netip.Addr][]judge.Span{}, removed: map[int]time.Time{}}
-	w.timeline.setVoters(w.setup.size)
+	w.timeline = newTimeline(w.setup.size)
 
 	ctx, cancel := context.WithTimeout(context.Background(), 15*time.Minute) // ends calls that never get through
 	end := time.Now().Add(active)
@@ -66,7 +67,7 @@ func play(t *testing.T, seed uint64, story *story) {
 	stop := sync.OnceFunc(inOrder(endChanges, cancel, w.stopClients))
 	defer stop()
 	w.startClients(ctx, changes, r)
-	d := &director{world: w, rand: branch(r)}
+	d := &director{world: w, rand: branch(r), calendar: &calendar{}}
 	defer d.repairAll()
 	d.direct(end)
 	time.Sleep(max(rest, time.Until(end.Add(rest))))
@@ -89,8 +90,8 @@ func (d *director) repairAll() {
 }
 
 func (w *world) everyNode() (all []int) {
-	for i := range w.network.nodes {
-		all = append(all, i)
+	for i := range w.setup.size + w.setup.spares {
+		all = append(all, w.setup.first+i)
 	}
 	return all
 }
@@ -122,6 +123,13 @@ func (w *world) startClients(ctx, changes context.Context, r *rand.Rand) {
 
 // stopClients ends the records of all lists first, since the applications' instances leave with them.
 func (w *world) stopClients() {
+	w.endRecords()
+	w.closeApps()
+	w.stopConfigs()
+	w.writers.client.CloseIdleConnections()
+}
+
+func (w *world) endRecords() {
 	for _, n := range w.nodes.all {
 		if n.reader != nil {
 			n.reader.stop()
@@ -136,12 +144,13 @@ func (w *world) stopClients() {
 			a.endRecords()
 		}
 	}
+}
+
+func (w *world) closeApps() {
 	for _, a := range w.fleet.apps {
 		if !a.gone() {
 			a.discovery.Close()
 		}
 	}
-	w.stopConfigs()
-	w.writers.client.CloseIdleConnections()
 	w.fleet.hooks.CloseIdleConnections()
 }

@@ -1,0 +1,207 @@
+package simulation
+
+import (
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/system/clock"
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+)
+
+// Each seed with two sites has one crisis, besides the short faults in and between them.
+const (
+	partitioned   = "the sites are parted"
+	lostForAWhile = "a site is lost, and returns with its data"
+	lostWithData  = "a site is lost, and returns without its data"
+
+	withinTTL  = "a crisis ends within the TTL"
+	beyondTTL  = "a crisis outlasts the TTL"
+	beyondLoan = "a crisis outlasts the loan"
+)
+
+// crises take turns, so that any ten consecutive seeds have all.
+var crises = [][2]string{
+	{lostForAWhile, withinTTL}, {partitioned, beyondLoan}, {lostWithData, withinTTL}, {partitioned, beyondTTL}, {partitioned, withinTTL},
+	{lostForAWhile, beyondLoan}, {partitioned, withinTTL}, {lostWithData, beyondTTL}, {partitioned, beyondTTL}, {lostForAWhile, beyondTTL},
+}
+
+// plot is what a seed with two sites chooses.
+type plot struct {
+	setup          setup // of both sites
+	crisis, length string
+	lead, lasts    time.Duration // before the crisis, and of it
+}
+
+func newPlot(r *rand.Rand, seed uint64) plot {
+	c := crises[seed%uint64(len(crises))]
+	p := plot{crisis: c[0], length: c[1], lead: between(r, 10*time.Second, 30*time.Second)}
+	restarts := r.IntN(2) == 0 // after one in either site, no wait succeeds for 90 s
+	for p.setup.size != siteSize || len(p.setup.faults) < 2 {
+		s := newSetup(r)
+		s.faults = slices.DeleteFunc(faultsInSites(s.faults), func(f fault) bool { return f.restarts && !restarts })
+		s.operations = slices.DeleteFunc(operationsInSites(s.operations), func(o operation) bool { return !o.keepsNodes && !restarts })
+		s.spares, s.traffic, s.namespace, s.longFault, s.heldLevel, s.smallShare = 0, nil, "", false, 0, false
+		p.setup = s
+	}
+	switch p.length {
+	case withinTTL:
+		p.lasts = between(r, 5*time.Second, pick(r, 30*time.Second, 50*time.Second))
+	case beyondTTL:
+		p.lasts = mirrorTTL + between(r, 5*time.Second, 40*time.Second)
+	case beyondLoan:
+		p.lasts = p.setup.loan() + between(r, 15*time.Second, 35*time.Second)
+	}
+	return p
+}
+
+func (p plot) active() time.Duration { return max(active, p.lead+p.lasts+15*time.Second) }
+
+// faultsInSites leaves out those of clients and memory, which do not meet the link.
+func faultsInSites(all []fault) []fault {
+	return slices.DeleteFunc(slices.Clone(all), func(f fault) bool { return f.hitsClient || f.fillsShare })
+}
+
+// operationsInSites leaves out those that add a node, which the other site's settings would lack.
+func operationsInSites(all []operation) []operation {
+	return slices.DeleteFunc(slices.Clone(all), func(o operation) bool { return o.adds })
+}
+
+func linkedRepertoire() repertoire {
+	c := repertoire{faults: faultsInSites(faults), operations: operationsInSites(operations), deadlines: []deadline{ofWaits, ofDeaths},
+		rules: slices.DeleteFunc(slices.Clone(judge.Rules), func(r judge.Rule) bool { return r == judge.Durable || r == judge.Harmless }),
+		events: []string{partitioned, lostForAWhile, lostWithData, withinTTL, beyondTTL, beyondLoan, drained, heldByRule, overridden, rolledOut, processKilled, hostDied,
+			sharedBorrowed, mirrorEmptied, waitSucceeded, waitCrossed, waitLeftLink}}
+	for _, f := range linkFaults {
+		c.faults = append(c.faults, fault{name: f.name})
+	}
+	return c
+}
+
+// direct plays the crisis, which hits west, and rounds of faults in both sites until end.
+func (p plot) direct(r *rand.Rand, east, west *site, end time.Time) {
+	east.story.count(p.crisis)
+	east.story.count(p.length)
+	at, own := time.Now().Add(p.lead), branch(r)
+	var link sync.WaitGroup
+	defer link.Wait()
+	link.Go(func() {
+		if p.crisis == partitioned {
+			time.Sleep(p.lead)
+			west.harmLink(own, pick(own, partitions...), p.lasts)
+		}
+		for clock.Sleep(east.fleet.changes, between(own, 5*time.Second, 50*time.Second)) {
+			lasts := between(own, 200*time.Millisecond, pick(own, 5*time.Second, 35*time.Second))
+			pick(own, east, west).harmLink(own, pick(own, linkFaults...), min(lasts, time.Until(end)))
+		}
+	})
+	if p.crisis != partitioned {
+		east.playRounds(r, at)
+		east.director.plan(pick(r, p.setup.faults...), time.Now().Add(between(r, 0, p.lasts+settle)), end)
+		west.lose(r, p.lasts, p.crisis == lostWithData)
+	}
+	east.playRounds(r, end)
+}
+
+// playRounds has each round in one site, and in half of them a fault in the other.
+func (s *site) playRounds(r *rand.Rand, end time.Time) {
+	for {
+		s.director.repairAll()
+		time.Sleep(min(between(r, time.Second, 30*time.Second), time.Until(end)))
+		if time.Until(end) < settle {
+			return
+		}
+		hit := pick(r, s, s.other)
+		if r.IntN(2) == 0 {
+			hit.other.director.plan(pick(r, s.setup.faults...), time.Now().Add(between(r, 0, settle)), end)
+		}
+		hit.director.round(end)
+	}
+}
+
+// lose takes the power from all nodes and from some applications. The others show whether a mirror keeps what still lives.
+func (s *site) lose(r *rand.Rand, lasts time.Duration, wipe bool) {
+	s.story.tell("%s is lost for %v, and its data: %t", s.name, lasts, wipe)
+	began, members := time.Now(), s.nodes.members()
+	var powerOn []func()
+	for _, n := range members {
+		powerOn = append(powerOn, s.powerOff(n))
+	}
+	for _, a := range s.fleet.everyApp() {
+		if !a.steady && r.IntN(2) == 0 {
+			urge([]*app{a}, hostDied)
+		}
+	}
+	s.director.wait(lasts)
+	s.lost = append(s.lost, since(began))
+	if !wipe {
+		inOrder(powerOn...)()
+		return
+	}
+	began = time.Now()
+	for _, n := range members {
+		n.Wipe()
+	}
+	s.timeline.recoveries = append(s.timeline.recoveries, began)
+	inOrder(powerOn...)()
+	s.director.await(inOrder(s.fallBack, s.anchor))
+	s.rebuilt = append(s.rebuilt, since(began))
+	s.fleet.doomed.Store(false)
+	s.director.wait(comeBackTime) // a further fault could keep clients away for longer than a mirror waits for them
+}
+
+// linkFault is something that goes wrong between a site and the other.
+type linkFault struct {
+	name   string
+	inject func(s *site, r *rand.Rand) (repair func())
+	// severs is set if the site cannot read the other, and mutual if the other cannot read it either. With impairs, both may fail to.
+	severs, mutual, impairs bool
+}
+
+var partitions = []linkFault{
+	{name: "drop all between the sites", severs: true, mutual: true, inject: betweenSites(dropping, both)},
+	{name: "drop what one site sends", severs: true, mutual: true, inject: betweenSites(dropping, outgoing)},
+	{name: "reset the connections between the sites", severs: true, mutual: true, inject: betweenSites(resetting, both)},
+	{name: "refuse the connections that one site opens", severs: true, inject: func(s *site, r *rand.Rand) func() {
+		defer betweenSites(resetting, both)(s, r)() // ends those that are open
+		return raise(&s.blocked)
+	}},
+}
+
+var linkFaults = slices.Concat(partitions, []linkFault{
+	{name: "delay the sites by 100 to 200 ms", inject: betweenSites(distant, both)},
+	{name: "delay what one site sends by 800 ms", impairs: true, inject: betweenSites(congested, outgoing)},
+	{name: "cut one node off the other site", impairs: true, inject: func(s *site, r *rand.Rand) func() {
+		return s.network.harm(both.damages(dropping, pick(r, s.hosts()...), s.other.everyNode())...)
+	}},
+})
+
+func betweenSites(l memnet.Link, d direction) func(*site, *rand.Rand) func() {
+	return func(s *site, _ *rand.Rand) func() {
+		var all []*damage
+		for _, host := range s.hosts() {
+			all = append(all, d.damages(l, host, s.other.everyNode())...)
+		}
+		return s.network.harm(all...)
+	}
+}
+
+// harmLink returns after the repair. Only one goroutine may call it, for both sites.
+func (s *site) harmLink(r *rand.Rand, f linkFault, lasts time.Duration) {
+	s.story.tell("%s (%s) for %v", f.name, s.name, lasts.Round(time.Millisecond))
+	s.story.count(f.name)
+	span, repair := after(time.Now(), lasts), f.inject(s, r)
+	for _, hit := range []*site{s, s.other} {
+		hit.quiet.change(branch(r), pick(r, hit.everyNode()...))
+		if f.severs && hit == s || f.mutual {
+			hit.severed = append(hit.severed, span)
+		} else if f.impairs {
+			hit.impaired = append(hit.impaired, span)
+		}
+	}
+	time.Sleep(lasts)
+	s.story.tell("end of: %s", f.name)
+	repair()
+}

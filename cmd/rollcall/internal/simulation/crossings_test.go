@@ -10,7 +10,7 @@ import (
 
 // This file judges a site's part in the waits of the other site, by docs/sites.md.
 const (
-	// linkedWaitLag is slowWaitLag with a request across the link.
+	// linkedWaitLag is slowWaitLag with the longer pause between attempts.
 	linkedWaitLag = slowWaitLag + linkLag
 	loanMargin    = 30 * time.Second
 

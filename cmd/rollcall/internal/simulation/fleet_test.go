@@ -28,7 +28,7 @@ type fleet struct {
 	setup   setup
 	readers *readers
 	network *network
-	// doomed is set until the cluster has lost its data, which would end drains and edits.
+	// doomed is set until the cluster has lost its data, which would end drains and edits, and its clients have returned.
 	doomed atomic.Bool
 
 	appsMu sync.Mutex

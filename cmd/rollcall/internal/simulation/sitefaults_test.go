@@ -57,7 +57,7 @@ func newPlot(r *rand.Rand, seed uint64) plot {
 	return p
 }
 
-func (p plot) active() time.Duration { return max(active, p.lead+p.lasts+15*time.Second) }
+func (p plot) active() time.Duration { return max(leastActive, p.lead+p.lasts+15*time.Second) }
 
 // faultsInSites leaves out those of clients and memory, which do not meet the link.
 func faultsInSites(all []fault) []fault {
@@ -148,8 +148,8 @@ func (s *site) lose(r *rand.Rand, lasts time.Duration, wipe bool) {
 	inOrder(powerOn...)()
 	s.director.await(inOrder(s.fallBack, s.anchor))
 	s.rebuilt = append(s.rebuilt, since(began))
-	s.fleet.doomed.Store(false)
 	s.director.wait(comeBackTime) // a further fault could keep clients away for longer than a mirror waits for them
+	s.fleet.doomed.Store(false)
 }
 
 // linkFault is something that goes wrong between a site and the other.

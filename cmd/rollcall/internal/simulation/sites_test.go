@@ -18,6 +18,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/link"
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/raftnode"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
@@ -28,6 +29,8 @@ const (
 	siteDistance = 30 * time.Millisecond
 	linkName     = "east-west"
 	mirrorTTL    = time.Minute
+	// Six idle nodes are most of the cost of a seed, so these are shorter than active and rest.
+	leastActive, leastRest = 80 * time.Second, 20 * time.Second
 	// sharedService has a provider in each site, so its lists switch.
 	sharedService = "orders"
 )
@@ -63,7 +66,7 @@ func playSites(t *testing.T, seed uint64, story *story) {
 	changes, endChanges := context.WithDeadline(ctx, end)
 	for _, s := range sites {
 		op := &operator{ctx: ctx, changes: changes, story: story, nodes: s.everyNode(), hooks: httpFrom(s.network.newHost(), 10*time.Second),
-			waiting: make(chan struct{}, 2), lastWait: end.Add(rest), linked: true}
+			waiting: make(chan struct{}, 2), lastWait: end.Add(leastRest), linked: true}
 		s.fleet = &fleet{operator: op, setup: s.setup, readers: s.readers, network: s.network}
 		s.quiet = &quiet{operator: op, holds: true}
 		s.fallBack()
@@ -76,8 +79,11 @@ func playSites(t *testing.T, seed uint64, story *story) {
 	defer east.director.repairAll()
 	p.direct(r, east, west, end)
 
-	time.Sleep(max(rest, time.Until(end.Add(rest))))
+	time.Sleep(max(leastRest, time.Until(end.Add(leastRest))))
 	for _, s := range sites {
+		for _, t := range s.timeline.troubles {
+			time.Sleep(time.Until(t.To.Add(rest)))
+		}
 		for _, hold := range s.holds() {
 			time.Sleep(time.Until(hold.To))
 		}
@@ -125,6 +131,11 @@ func (s *site) hosts() []netip.Addr { return s.network.nodes[s.setup.first:][:si
 
 func (s *site) configure(o *server.Options) {
 	s.nodes.configure(o)
+	attach := o.AdjustRaft
+	o.AdjustRaft = func(raft *raftnode.Options) {
+		attach(raft)
+		raft.CommitTimeout = raft.ElectionTimeout / 2 // fewer empty appends save CPU time
+	}
 	l := link.Link{Name: linkName, TTL: mirrorTTL, Mirror: []link.Mirror{{From: "public", To: s.other.name}}, Lend: []string{"public"}}
 	for _, node := range s.other.everyNode() {
 		l.Servers = append(l.Servers, "http://"+httpAddr(node))

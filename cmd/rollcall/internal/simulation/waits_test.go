@@ -102,7 +102,11 @@ func (op *operator) goesOn(w *wait, said string) bool {
 		return false
 	}
 	w.attempts = append(w.attempts, attempt{time.Now(), said})
-	return time.Now().Before(op.lastWait) && clock.Sleep(op.ctx, waitPause)
+	pause := waitPause
+	if op.linked && len(w.attempts) > 3 { // each attempt costs both clusters, and a partition lasts for minutes
+		pause += linkLag
+	}
+	return time.Now().Before(op.lastWait) && clock.Sleep(op.ctx, pause)
 }
 
 // carryOutAndWait runs a command with --wait, or follows it with a hook's wait.
@@ -120,7 +124,7 @@ func (op *operator) carryOutAndWait(r *rand.Rand, o *offer, node int, what order
 	defer op.endWait(o, w)
 	w.weight = what.change.Weight
 	timeout := shortTimeout
-	if r.IntN(12) == 0 {
+	if r.IntN(12) == 0 && (!op.linked || r.IntN(3) == 0) {
 		timeout = recipeTimeout
 	}
 	args := append(o.commandLine(what.name, what.flags...), "--wait", "--wait-timeout", timeout.String(), "-o", "json")

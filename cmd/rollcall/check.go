@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -16,9 +17,9 @@ import (
 	"github.com/rollcall-io/rollcall/server/peerauth"
 )
 
-// checkSettings is serve --check for valid options: it prints them and reads the files that a
-// start would read. It writes and locks no file and opens no port. refusal is what else would stop the start.
-func checkSettings(stdout, stderr io.Writer, flags *pflag.FlagSet, opts server.Options, warnings []string, refusal error) error {
+// checkSettings is serve --check for valid options: it prints them, reads the files that a start would read, and tries
+// the links. It writes and locks no file and listens on no port. refusal is what else would stop the start.
+func checkSettings(ctx context.Context, stdout, stderr io.Writer, flags *pflag.FlagSet, opts server.Options, warnings []string, refusal error) error {
 	table := output.Render(func(t *output.Text) {
 		t.Row("SETTING", "VALUE", "SOURCE")
 		flags.VisitAll(func(f *pflag.Flag) {
@@ -37,6 +38,9 @@ func checkSettings(stdout, stderr io.Writer, flags *pflag.FlagSet, opts server.O
 		fmt.Fprintln(stderr, "rollcall: warning:", output.Escape(warning))
 	}
 	if err := errors.Join(refusal, checkFiles(opts)); err != nil {
+		return err
+	}
+	if err := checkLinks(ctx, opts); err != nil {
 		return err
 	}
 	fmt.Fprintln(stderr, "The settings are valid.")

@@ -38,7 +38,7 @@ func (s *start) run(cmd *cobra.Command, _ []string) error {
 		if image.Reminder != "" {
 			warnings = append(warnings, image.Reminder)
 		}
-		return checkSettings(cmd.OutOrStdout(), stderr, flags, s.opts, warnings, refusal)
+		return checkSettings(cmd.Context(), cmd.OutOrStdout(), stderr, flags, s.opts, warnings, refusal)
 	} else if refusal != nil {
 		return refusal
 	}

@@ -26,10 +26,14 @@ func OnlyBorrows(s apiv1.Service) bool {
 	return s.Borrowed != nil && s.Instances == 0 && !s.Manual && s.MinInstances == nil
 }
 
-// OwnServices lists the services of some namespaces, or of all, without those that only borrow.
+// OwnServices lists the services of some namespaces, or of all, without those that only borrow and those of mirrors.
 func (c *Client) OwnServices(ctx context.Context, namespaces ...string) (keys []apiv1.ServiceKey, err error) {
 	all, err := ListIn[apiv1.Service](ctx, c, Path("services"), namespaces)
-	for _, s := range slices.DeleteFunc(all, OnlyBorrows) {
+	if err != nil {
+		return nil, err
+	}
+	mirrors, err := c.Mirrors(ctx)
+	for _, s := range slices.DeleteFunc(all, func(s apiv1.Service) bool { return OnlyBorrows(s) || mirrors[s.Namespace] != nil }) {
 		keys = append(keys, s.ServiceKey)
 	}
 	return keys, err

@@ -74,6 +74,11 @@ func unlessBorrowed(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) 
 	}
 	in := found[0]
 	there := serviceAt(in.BorrowedFrom, in.ServiceKey)
+	mirrors, _ := mirrorsAmong(ctx, s, there.Namespace) // only for the advice
+	if m := mirrors[there.Namespace]; m != nil {
+		return cli.Exitf(cli.ExitFailure, "%s is borrowed from the mirror %s: change it in the other cluster of link %s, as %s -n %s; a drain with -n %[2]s stops only this site's calls",
+			output.Escape(instanceName(in.InstanceKey)), m.Namespace, m.Link, output.Escape(serviceName(there)), m.Source)
+	}
 	return cli.Exitf(cli.ExitFailure, "%s is borrowed from %s: change it there, as %s -n %s",
 		output.Escape(instanceName(in.InstanceKey)), in.BorrowedFrom, output.Escape(serviceName(there)), there.Namespace)
 }

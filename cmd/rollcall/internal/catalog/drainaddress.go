@@ -43,6 +43,10 @@ func (d addressDrain) run(ctx context.Context, undoing bool) error {
 		return err
 	}
 	instances, err := listInstances(ctx, d.Session, api.InstanceQuery(d.scope))
+	mirrored := false
+	if err == nil && !undoing {
+		mirrored, err = noteMirrors(ctx, d.Session, mayServeElsewhere(instances)...)
+	}
 	if err != nil {
 		return err
 	}
@@ -80,12 +84,23 @@ func (d addressDrain) run(ctx context.Context, undoing bool) error {
 	if undoing {
 		return await(ctx, d.Session, undrain{host: true}, keys...)
 	}
+	return d.awaitDrain(ctx, keys, mirrored)
+}
+
+// awaitDrain also fails if the address gets calls that the drain cannot stop, because a pipeline would stop the host next.
+func (d addressDrain) awaitDrain(ctx context.Context, keys []apiv1.InstanceKey, mirrored bool) error {
 	borrowed := d.warnIfBorrowed(ctx)
-	err = await(ctx, d.Session, removal{}, keys...)
-	if _, waits := newWait(d.Session); err == nil && borrowed != nil && waits {
+	err := await(ctx, d.Session, removal{}, keys...)
+	switch _, waits := d.Wait(); {
+	case err != nil || !waits:
+		return err
+	case borrowed != nil:
 		return cli.Exitf(cli.ExitDiffers, "the namespace's own instances are drained, but its consumers may still call the address: %v", borrowed)
+	case mirrored && d.scope.Namespace == "" && !slices.Contains(ignored(d.Session), "links"):
+		return cli.Exitf(cli.ExitDiffers, "the address is drained in this cluster, but it is registered in a linked one, whose consumers may still call it: "+
+			"drain it there, or pass --ignore links")
 	}
-	return err
+	return nil
 }
 
 func (d addressDrain) warnIfBorrowed(ctx context.Context) error {

@@ -45,7 +45,7 @@ func newNamespaces() *cobra.Command {
 				return []any{n.ID, n.Name, n.Services, n.Instances, n.Unhealthy, n.Configs, n.Description}
 			},
 			Empty: "You may read no namespace.",
-		}.WithOptional("FALLBACK", all, fallbacksOf).Print(s, all)
+		}.WithOptional("FALLBACK", all, fallbacksOf).WithOptional("MIRROR OF", all, mirrorOf).Print(s, all)
 	})
 }
 

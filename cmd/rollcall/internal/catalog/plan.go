@@ -86,7 +86,7 @@ func downWarning(k apiv1.ServiceKey, plan apiv1.DrainPlan) string {
 // failoverOf is the source that a service has after the plan, or "".
 func failoverOf(k apiv1.ServiceKey, plan apiv1.DrainPlan) string {
 	if i := slices.IndexFunc(plan.Services, func(p apiv1.ServicePlan) bool { return p.ServiceKey == k }); i >= 0 {
-		return plan.Services[i].FallsBackTo
+		return api.SourceText(plan.Services[i].FallsBackTo, plan.Services[i].Stale)
 	}
 	return ""
 }

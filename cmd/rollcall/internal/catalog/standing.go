@@ -47,6 +47,7 @@ func (d standingDrain) run(ctx context.Context) error {
 		if plan, err = d.plan(ctx, namespaces); err != nil {
 			return err
 		}
+		_, _ = noteMirrors(ctx, d.Session, plan.namespaces()...) // a missing note must not stop a drain
 		if d.edit.dryRun {
 			return d.printPlan(plan)
 		}

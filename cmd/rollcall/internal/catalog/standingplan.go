@@ -69,6 +69,14 @@ func (all *standingPlan) onlyBorrowed() bool {
 	return all.Matched == 0 && strings.HasSuffix(all.Escapes, apiv1.BorrowedEscapes)
 }
 
+// namespaces are those in which the selector matches something.
+func (all *standingPlan) namespaces() (ids []string) {
+	for _, p := range all.Services {
+		ids = append(ids, p.Namespace)
+	}
+	return slices.Compact(ids)
+}
+
 // reasonIn is that of the rule which a namespace has already, or "".
 func (all *standingPlan) reasonIn(namespace string) string {
 	if i := slices.IndexFunc(all.Present, func(r apiv1.StandingDrain) bool { return r.Namespace == namespace }); i >= 0 {
@@ -130,11 +138,13 @@ func (d standingDrain) confirm(plan standingPlan) error {
 	if d.edit.limit == 0 && slices.ContainsFunc(plan.Present, func(r apiv1.StandingDrain) bool { return !r.Until.IsZero() }) {
 		d.Note("Without --for, the standing drain loses its time limit.")
 	}
-	warnings, down, failovers := d.doubts(plan), 0, 0
+	warnings, down, failovers, stale := d.doubts(plan), 0, 0, 0
 	byConsumers := slices.SortedStableFunc(slices.Values(plan.Services), func(a, b apiv1.ServicePlan) int { return b.Consumers - a.Consumers })
 	for _, p := range byConsumers {
 		switch {
 		case p.Serving == 0 || p.Remaining > 0:
+		case p.Stale:
+			stale++
 		case p.FallsBackTo != "":
 			failovers++
 		default:
@@ -149,6 +159,9 @@ func (d standingDrain) confirm(plan standingPlan) error {
 	}
 	if failovers > 0 {
 		warnings = append(warnings, "This starts a failover of "+output.Count(failovers, "service")+".")
+	}
+	if stale > 0 {
+		warnings = append(warnings, "This starts a failover of "+output.Count(stale, "service")+" to a stale mirror, whose instances may be gone.")
 	}
 	if len(warnings) == 0 {
 		return nil

@@ -3,6 +3,7 @@ package catalog
 import (
 	"fmt"
 
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -29,9 +30,9 @@ func switchLines(all apiv1.ListSwitches, limit int) (lines []string) {
 func switchText(v apiv1.ListSwitch) string {
 	switch {
 	case v.From == "":
-		return "borrow from " + v.To
+		return "borrow from " + api.SourceText(v.To, v.Stale)
 	case v.To != "":
-		return "switch from " + v.From + " to " + v.To
+		return "switch from " + v.From + " to " + api.SourceText(v.To, v.Stale)
 	case v.Serving > 0:
 		return "end its failover to " + v.From + " and use its own list"
 	}

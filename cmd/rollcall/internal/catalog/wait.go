@@ -31,6 +31,7 @@ const (
 	waitHelp = `--wait returns when no consumer's SDK has a drained or deregistered instance any more, and after
 other changes when each has the change. It fails if the change is undone meanwhile, and names the
 consumers that it leaves out. In a pipeline, use --wait-timeout 60s --ignore silent.
+It also covers the clusters that mirror the namespace; --ignore links limits it to this one.
 It cannot see DNS caches, or a cache behind the SDK: by default Spring Cloud LoadBalancer keeps
 lists for 35 s, and Dubbo delays a change by up to 5 s.`
 
@@ -40,8 +41,8 @@ lists for 35 s, and Dubbo delays a change by up to 5 s.`
 func addWait(cmd *cobra.Command) {
 	cmd.Long += "\n\n" + waitHelp
 	cli.AddWait(cmd, "every consumer holds a list with the change")
-	cmd.Flags().StringArray("ignore", nil, "with --wait, leave out these `consumers`: silent, app=NAME, agent=NAME or network=CIDR; a name may contain *; repeatable")
-	cli.CompleteFlag(cmd, "ignore", cli.Words("silent", "app=", "agent=", "network="))
+	cmd.Flags().StringArray("ignore", nil, "with --wait, leave out these `consumers`: silent, app=NAME, agent=NAME, network=CIDR, or those of other clusters with links or link=NAME; a name may contain *; repeatable")
+	cli.CompleteFlag(cmd, "ignore", cli.Words("silent", "app=", "agent=", "network=", "links", "link="))
 }
 
 // awaiting wraps an action that calls await. It checks the flags before any change, and prints the result for scripts

@@ -86,6 +86,9 @@ func failureOf(r apiv1.Rollout) error {
 			stuck = append(stuck, output.Escape(name))
 		}
 	}
+	if len(stuck) == 0 && slices.ContainsFunc(r.Links, func(link string) bool { return strings.HasPrefix(r.Failure, "link "+link+": ") }) {
+		return cli.Exitf(cli.ExitDiffers, "%s", output.Escape(r.Failure))
+	}
 	if len(stuck) == 0 {
 		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is no longer in force. Repeat the command if you still want it.", output.Escape(r.Failure))
 	}
@@ -93,7 +96,22 @@ func failureOf(r apiv1.Rollout) error {
 		output.Escape(subjectOf(r)+": "+r.Failure), cli.SomeOf(stuck, len(stuck), "\n  "))
 }
 
+// reportRollouts fails if a link has not confirmed the change, whatever the counts of consumers say.
 func reportRollouts(s *cli.Session, rollouts []apiv1.Rollout, timeout time.Duration) error {
+	err := reportConsumers(s, rollouts, timeout)
+	var links []string
+	for _, r := range rollouts {
+		links = append(links, r.Links...)
+	}
+	if len(links) == 0 {
+		return err
+	}
+	slices.Sort(links)
+	return cli.Exitf(cli.ExitDiffers, "%v\nNo confirmation came over link %s, so consumers there may lack the change. --ignore links limits the wait to this cluster.",
+		cmp.Or(err, errFailed), strings.Join(slices.Compact(links), ", "))
+}
+
+func reportConsumers(s *cli.Session, rollouts []apiv1.Rollout, timeout time.Duration) error {
 	leftOut := ""
 	if n := noteUnseen(s, rollouts); n > 0 {
 		leftOut = fmt.Sprintf("; %d left out", n)
@@ -145,6 +163,9 @@ func consumerName(c apiv1.Subscriber) string {
 	details := slices.DeleteFunc([]string{cmp.Or(c.Application, c.App), c.Agent, reported}, func(text string) bool {
 		return slices.Contains([]string{"", "-", "unknown", ip, c.IP}, text)
 	})
+	if c.Link != "" {
+		details = append(details, "behind link "+c.Link)
+	}
 	if len(details) == 0 {
 		return c.Address
 	}

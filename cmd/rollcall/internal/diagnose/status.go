@@ -34,6 +34,8 @@ type status struct {
 	apiv1.Status
 	Peers    []apiv1.Status `json:"peers"`
 	Problems []string       `json:"problems"`
+	// Links add no problem, because scripts judge this cluster by the exit code, also while another site is down.
+	Links *apiv1.Links `json:"links,omitempty"`
 
 	unreachable []string
 	passed      []apiv1.Status // nodes of --addr that the cluster goes on without
@@ -86,7 +88,7 @@ func refresh(ctx context.Context, s *cli.Session) error {
 
 // local is a read that needs no leader.
 func local(resource string, query ...string) api.Request {
-	return api.Request{Path: api.Path(resource), Query: api.Query(query...), Local: true}
+	return api.Request{Path: api.Path(strings.Split(resource, "/")...), Query: api.Query(query...), Local: true}
 }
 
 func readStatus(ctx context.Context, c *api.Client) (status, error) {
@@ -106,6 +108,9 @@ func readStatus(ctx context.Context, c *api.Client) (status, error) {
 		if overview.Leases.Leading {
 			st.Leases = overview.Leases
 		}
+	}
+	if st.Ready {
+		st.Links = readLinks(ctx, c)
 	}
 	st.findProblems()
 	return st, nil
@@ -185,6 +190,9 @@ func (s *status) render(t *output.Text) {
 		t.Row(m.ID, s.stateOf(m), role, m.Voter, term, applied, snapshot, lag, version, m.Address, m.PeerAddress)
 	}
 	t.Line("")
+	if s.Links != nil {
+		renderLinks(t, s.Links)
+	}
 	if len(s.LevelWaitsFor) > 0 {
 		t.Line("feature level %d; the next waits for %s", s.FeatureLevel, output.Cell(s.LevelWaitsFor))
 	}

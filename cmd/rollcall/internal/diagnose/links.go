@@ -1,0 +1,138 @@
+package diagnose
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+)
+
+const linksCheck = "links"
+
+// readLinks returns nil for a cluster without links, and for a node that is too old or not ready to tell.
+func readLinks(ctx context.Context, c *api.Client) *apiv1.Links {
+	var all apiv1.Links
+	err := c.Do(ctx, local("links"), &all)
+	if err != nil || len(all.Mirrors)+len(all.Loans) == 0 {
+		return nil
+	}
+	return &all
+}
+
+func renderLinks(t *output.Text, all *apiv1.Links) {
+	if len(all.Mirrors) > 0 {
+		t.Row("MIRROR", "LINK", "SOURCE", "STATE", "INSTANCES", "AGE", "TTL", "PROBLEM")
+		for _, m := range all.Mirrors {
+			var age any
+			if !m.Contact.IsZero() {
+				age = (time.Duration(m.AgeMs) * time.Millisecond).Round(time.Second)
+			}
+			t.Row(m.Namespace, m.Link, m.Source, m.State, m.Instances, age, time.Duration(m.TTLMs)*time.Millisecond, m.Problem)
+		}
+		t.Line("")
+	}
+	for _, l := range all.Loans {
+		if l.Expired {
+			t.Line("%s", expiredLoan(l))
+		}
+	}
+}
+
+func expiredLoan(l apiv1.Loan) string {
+	return fmt.Sprintf("link %s: the loan of namespace %s has expired, so waits leave the other cluster out", l.Link, l.Namespace)
+}
+
+// checkLinks has no finding for a cluster without links. state may be nil.
+func checkLinks(ctx context.Context, c *api.Client, state *apiv1.Links) []finding {
+	var tried apiv1.LinkFindings
+	err := c.Do(ctx, survey("links/check"), &tried)
+	switch {
+	case api.IsNotFound(err): // an earlier release
+		return nil
+	case err != nil:
+		return []finding{{linksCheck, "", warned, "not checked: " + err.Error(), ""}}
+	case state == nil && len(tried.Links) == 0:
+		return nil
+	case state == nil:
+		state = new(apiv1.Links)
+	}
+	findings := slices.Concat(mergeLinkFindings(tried, state.Mirrors), judgeLinks(state), unusedMirrors(ctx, c, state.Mirrors))
+	if len(findings) == 0 {
+		return []finding{{linksCheck, "", passed, "every member reaches the other cluster of " + strings.Join(tried.Links, ", "), ""}}
+	}
+	return findings
+}
+
+// mergeLinkFindings has one line for all members that found the same. A server that is down is only a warning while the link works without it.
+func mergeLinkFindings(tried apiv1.LinkFindings, mirrors []apiv1.Mirror) (findings []finding) {
+	for _, f := range tried.Findings {
+		next := finding{linksCheck, f.Node, failed, "link " + f.Link + ": " + f.Problem, "after a change of the settings, try them with rollcall serve --check and restart the node"}
+		if f.Unreachable {
+			next.Advice = "check the other site, the network to it, and servers in the settings"
+		}
+		if f.Unreachable && slices.ContainsFunc(mirrors, func(m apiv1.Mirror) bool { return m.Link == f.Link && m.State == apiv1.MirrorLive }) {
+			next.Result = warned
+		}
+		if i := slices.IndexFunc(findings, func(earlier finding) bool { return earlier.Detail == next.Detail }); i >= 0 {
+			findings[i].Node += "," + f.Node
+		} else {
+			findings = append(findings, next)
+		}
+	}
+	if len(tried.Unanswered) > 0 {
+		findings = append(findings, finding{linksCheck, strings.Join(tried.Unanswered, ","), warned, "not checked: no response, or a release without links", ""})
+	}
+	return findings
+}
+
+func judgeLinks(state *apiv1.Links) (findings []finding) {
+	for _, m := range state.Mirrors {
+		result := failed
+		switch m.State {
+		case apiv1.MirrorLive:
+			continue
+		case apiv1.MirrorHolding, apiv1.MirrorIncomplete:
+			result = warned
+		}
+		detail := fmt.Sprintf("link %s: mirror %s is %s: %s", m.Link, m.Namespace, m.State, m.Problem)
+		findings = append(findings, finding{linksCheck, "", result, strings.TrimSuffix(detail, ": "), ""})
+	}
+	for _, l := range state.Loans {
+		if l.Expired {
+			findings = append(findings, finding{linksCheck, "", warned, expiredLoan(l), "run rollcall doctor in the other cluster"})
+		}
+	}
+	return findings
+}
+
+func unusedMirrors(ctx context.Context, c *api.Client, mirrors []apiv1.Mirror) (findings []finding) {
+	if len(mirrors) == 0 {
+		return nil
+	}
+	var namespaces apiv1.Page[apiv1.Namespace]
+	err := c.Do(ctx, local("namespaces", "limit", "10000"), &namespaces)
+	if err != nil || namespaces.Next != "" { // a rule may be among those that are missing
+		return nil
+	}
+	used := map[string]bool{}
+	for _, n := range namespaces.Items {
+		for _, f := range n.Fallbacks {
+			for _, source := range f.Sources {
+				id, _, _ := strings.Cut(source, "/")
+				used[id] = true
+			}
+		}
+	}
+	for _, m := range mirrors {
+		if !used[m.Namespace] {
+			findings = append(findings, finding{linksCheck, "", warned, "no fallback uses mirror " + m.Namespace + ", so no consumer fails over to it",
+				fmt.Sprintf("add it to a fallback, as in rollcall namespaces set %s --fallback %s", m.Source, m.Namespace)})
+		}
+	}
+	return findings
+}

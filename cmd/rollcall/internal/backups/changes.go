@@ -14,12 +14,8 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// changesOf works out what the restore of a file would change. It downloads the present state.
-func changesOf(ctx context.Context, s *cli.Session, file *io.SectionReader, r outline.Restore) (changes outline.Changes, err error) {
-	backup, err := outline.Read(io.NewSectionReader(file, 0, file.Size()))
-	if err != nil {
-		return changes, err
-	}
+// changesOf works out what the restore of a backup would change. It downloads the present state.
+func changesOf(ctx context.Context, s *cli.Session, backup *outline.Outline, r outline.Restore) (changes outline.Changes, err error) {
 	err = withDownload(ctx, s, "comparing", func(from io.Reader) error {
 		live, err := outline.Read(from)
 		if err != nil {

@@ -23,6 +23,8 @@ import (
 type loaded struct {
 	described
 	state *registry.State
+	// outline is set by restorable.
+	outline *outline.Outline
 	// opener is the recipient whose key decrypted the file; none for a plain one.
 	opener agefile.Recipients
 }
@@ -56,6 +58,19 @@ func load(f *io.SectionReader) (loaded, error) {
 	}
 	state, err := file.Load()
 	return loaded{described: described{Manifest: file.Manifest}, state: state}, err
+}
+
+// restorable adds the outline, and takes the mirrors out of the counts, since a restore drops them.
+func (b loaded) restorable(file *io.SectionReader) (_ loaded, err error) {
+	b.outline, err = outline.Read(io.NewSectionReader(file, 0, file.Size()))
+	if err != nil {
+		return b, err
+	}
+	for id := range b.outline.Mirrors() {
+		dropped := tally{}.of(b.state.Services(id)...)
+		b.Services, b.Instances = b.Services-dropped.Services, b.Instances-dropped.Instances
+	}
+	return b, nil
 }
 
 func (b loaded) ownServices(namespace string) []*registry.Service {
@@ -111,6 +126,8 @@ type inspection struct {
 	// Fallbacks has the sources of each, and OnlyBorrowed counts the services that exist only by them.
 	Fallbacks    map[string][]string `json:"fallbacks,omitempty"`
 	OnlyBorrowed int                 `json:"onlyBorrowed,omitempty"`
+	// Mirrors has the link of each, by namespace.
+	Mirrors map[string]string `json:"mirrors,omitempty"`
 }
 
 func inspectCommand() *cobra.Command {
@@ -123,7 +140,7 @@ func inspectCommand() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		found := inspection{described: b.described, ByNamespace: []tally{}, Fallbacks: saved.Fallbacks(), OnlyBorrowed: b.onlyBorrowed()}
+		found := inspection{described: b.described, ByNamespace: []tally{}, Fallbacks: saved.Fallbacks(), OnlyBorrowed: b.onlyBorrowed(), Mirrors: saved.Mirrors()}
 		for _, id := range b.state.Namespaces() {
 			all := b.ownServices(id)
 			found.ByNamespace = append(found.ByNamespace, tally{Namespace: id}.of(all...))
@@ -153,6 +170,9 @@ func (i inspection) render(t *output.Text) {
 	t.Row("configurations", i.Configs)
 	for _, scope := range slices.Sorted(maps.Keys(i.Fallbacks)) {
 		t.Row("fallback", scope+" to "+strings.Join(i.Fallbacks[scope], ","))
+	}
+	for _, id := range slices.Sorted(maps.Keys(i.Mirrors)) {
+		t.Row("mirror", id+" by link "+i.Mirrors[id]+", which a restore leaves out")
 	}
 	if i.OnlyBorrowed > 0 {
 		t.Row("only borrowed", output.Count(i.OnlyBorrowed, "service")+", not counted below")

@@ -69,7 +69,7 @@ the key that opened the backup, unless --recipient names others.`,
 }
 
 // saveUndo asks for confirmation and saves the present state. It returns the name of that file.
-func (r *restorer) saveUndo(ctx context.Context, s *cli.Session, b loaded, file *io.SectionReader) (string, error) {
+func (r *restorer) saveUndo(ctx context.Context, s *cli.Session, b loaded) (string, error) {
 	recipients, err := recipientsOf(s)
 	if err != nil {
 		return "", err
@@ -85,7 +85,7 @@ func (r *restorer) saveUndo(ctx context.Context, s *cli.Session, b loaded, file 
 	if _, err := os.Lstat(undo); err == nil && !isStream(undo) {
 		return "", cli.Usagef("--undo-file %s exists: name a new file", undo)
 	}
-	if err := r.confirm(ctx, s, b, file); err != nil {
+	if err := r.confirm(ctx, s, b); err != nil {
 		return "", err
 	}
 	if _, err := save(ctx, s, undo, recipients); err != nil {
@@ -128,7 +128,11 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 	if yes, _ := s.Cmd.Flags().GetBool("yes"); !yes && (b.File == standard || b.File == "/dev/stdin") {
 		return cli.Usagef("the standard input holds the backup, so nobody can confirm: pass --yes")
 	}
-	undo, err := r.saveUndo(ctx, s, b, file)
+	b, err := b.restorable(file)
+	if err != nil {
+		return err
+	}
+	undo, err := r.saveUndo(ctx, s, b)
 	if err != nil {
 		return err
 	}
@@ -169,20 +173,23 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 	return done(s, undo, result, "restored %s: %s", b.File, b.summary())
 }
 
-func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded, file *io.SectionReader) error {
+func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error {
 	now, err := liveManifest(ctx, s)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(s.Cmd.ErrOrStderr(), comparison(withoutBorrowed(ctx, s, now, b)))
+	fmt.Fprintln(s.Cmd.ErrOrStderr(), comparison(ownCounts(ctx, s, now, b)))
 	if err := archive.CheckOrigin(b.BackupContents, now.BackupContents); err != nil && !r.allowForeign {
 		return err
 	}
 	r.onlyExact = now.Level < command.LevelLiveClients
 	exact := r.exact || r.onlyExact
-	changes, err := changesOf(ctx, s, file, outline.Restore{Exact: exact, KeepAccounts: r.keepAccounts, NowMs: now.Created.UnixMilli()})
+	changes, err := changesOf(ctx, s, b.outline, outline.Restore{Exact: exact, KeepAccounts: r.keepAccounts, NowMs: now.Created.UnixMilli()})
 	if err != nil {
 		return fmt.Errorf("nothing was restored, because the present state could not be compared: %w", err)
+	}
+	if changes.Refusal != nil {
+		return fmt.Errorf("nothing was restored: %w", changes.Refusal)
 	}
 	if !changes.None() || changes.Skips() || changes.ReplacesDrains() {
 		fmt.Fprint(s.Cmd.ErrOrStderr(), "\n", listChanges(changes), "\n")
@@ -222,12 +229,19 @@ func (r *restorer) warn(s *cli.Session, now archive.Manifest, b loaded, changes 
 	}
 }
 
-// withoutBorrowed takes the services that only borrow out of both counts, since a restore neither gains nor loses them.
-func withoutBorrowed(ctx context.Context, s *cli.Session, now archive.Manifest, b loaded) (live, backup archive.Manifest) {
+// ownCounts takes the services that only borrow out of both counts, and the cluster's mirrors out of its own, since a restore neither gains nor loses them.
+func ownCounts(ctx context.Context, s *cli.Session, now archive.Manifest, b loaded) (live, backup archive.Manifest) {
 	all, err := api.List[apiv1.Service](ctx, s.API, api.Path("services"), nil)
 	if err == nil { // otherwise both include them; a count must not stop a restore
 		now.Services -= len(all) - len(slices.DeleteFunc(all, api.OnlyBorrows))
 		b.Services -= b.onlyBorrowed()
+	}
+	namespaces, _ := api.List[apiv1.Namespace](ctx, s.API, api.Path("namespaces"), nil)
+	for _, n := range namespaces {
+		if n.Mirror != nil {
+			now.Services, now.Instances = now.Services-n.Services, now.Instances-n.Instances
+			s.Note("namespace %s is a mirror: a restore leaves its instances as they are, and they are not counted", n.ID)
+		}
 	}
 	return now, b.Manifest
 }

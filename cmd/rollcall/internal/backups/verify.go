@@ -46,19 +46,26 @@ func (v *verifier) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 	if now.Digest == b.Digest {
 		return s.Done(b.described, "the cluster holds exactly %s: %s", b.File, b.summary())
 	}
-	differences := comparison(withoutBorrowed(ctx, s, now, b))
+	own, err := b.restorable(file)
+	if err != nil {
+		return err
+	}
+	differences := comparison(ownCounts(ctx, s, now, own))
 	// Below that level a restore keeps no instance, so the digests are equal after one.
 	onlyExact := now.Level < command.LevelLiveClients
 	if !v.exact && (!onlyExact || v.keepAccounts) {
-		changes, err := changesOf(ctx, s, file, outline.Restore{Exact: onlyExact, KeepAccounts: v.keepAccounts, NowMs: now.Created.UnixMilli()})
+		changes, err := changesOf(ctx, s, own.outline, outline.Restore{Exact: onlyExact, KeepAccounts: v.keepAccounts, NowMs: now.Created.UnixMilli()})
 		if err != nil {
 			return err
+		}
+		if changes.Refusal != nil {
+			return cli.Exitf(cli.ExitDiffers, "%s is intact, but the cluster would refuse it: %v", b.File, changes.Refusal)
 		}
 		if changes.None() {
 			if changes.Skips() {
 				fmt.Fprintln(s.Cmd.ErrOrStderr(), listChanges(changes))
 			}
-			return s.Done(b.described, "the cluster holds %s, apart from what a restore keeps: %s", b.File, b.summary())
+			return s.Done(b.described, "the cluster holds %s, apart from what a restore keeps: %s", b.File, own.summary())
 		}
 		differences += "\n\n" + listChanges(changes)
 	}

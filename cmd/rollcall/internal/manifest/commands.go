@@ -40,8 +40,8 @@ func newExport() *cobra.Command {
 		GroupID: cli.GroupInspect,
 		Short:   "Print what operators have configured, as YAML for apply",
 		Long: `Print namespaces, quotas, service settings, persistent instances, overrides, standing drains, fallbacks,
-users and permissions. Passwords, ephemeral instances and what is borrowed are left out: for a full
-copy, use rollcall backup.`,
+users and permissions. Passwords, ephemeral instances and what is borrowed or mirrored are left out:
+for a full copy, use rollcall backup.`,
 		Example: "  rollcall export > registry.yaml\n  rollcall export -n prod | rollcall diff -f - --context staging",
 	}
 	scope := addScope(cmd)
@@ -124,7 +124,7 @@ func planned(cmd *cobra.Command, run func(context.Context, *cli.Session, []chang
 		}
 		want.resolveImplicit(l)
 		refusal := errors.Join(want.checkNewAddresses(l), want.checkNewNames(l), want.identifyPeople(l, signIn), want.checkPermissions(l, s.Note),
-			want.checkRoomForDrains(l), want.checkRoomForFallbacks(l))
+			want.checkRoomForDrains(l), want.checkRoomForFallbacks(l), want.checkMirrors(l))
 		if refusal == nil {
 			refusal, err = want.checkNewPeople(ctx, s.API)
 		}

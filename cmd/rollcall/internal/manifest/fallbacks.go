@@ -106,7 +106,7 @@ func planFallbacks(ctx context.Context, s *cli.Session, changes []change) error 
 func noteFallback(s *cli.Session, name string, plan apiv1.FallbackPlan) {
 	var switches, keepers []string
 	for _, v := range plan.Switches {
-		switches = append(switches, serviceName(v.ServiceKey)+" to "+cmp.Or(v.To, "its own list"))
+		switches = append(switches, serviceName(v.ServiceKey)+" to "+cmp.Or(api.SourceText(v.To, v.Stale), "its own list"))
 	}
 	for _, c := range plan.KeepOldList {
 		keepers = append(keepers, c.Address+" of "+serviceName(c.ServiceKey))

@@ -21,6 +21,8 @@ type live struct {
 	// namespaces has also those that nobody created, and people also those without a bound role.
 	namespaces []apiv1.Namespace
 	people     []user
+	// The services and instances of mirrors are left out. Drains and quotas there are this cluster's own.
+	mirrors api.Mirrors
 	// heldRoles are the roles that can get permissions.
 	heldRoles map[string]bool
 }
@@ -34,7 +36,7 @@ func readLive(ctx context.Context, c *api.Client, scope string) (*live, error) {
 	if err != nil {
 		return nil, err
 	}
-	l.namespaces = namespaces
+	l.namespaces, l.mirrors = namespaces, api.MirrorsAmong(namespaces)
 	for _, n := range namespaces {
 		if inScope(n.ID, scope) != nil {
 			continue
@@ -60,6 +62,7 @@ func readLive(ctx context.Context, c *api.Client, scope string) (*live, error) {
 
 func (l *live) readServices(ctx context.Context, c *api.Client, scope string) (err error) {
 	l.services, err = api.List[apiv1.Service](ctx, c, api.Path("services"), api.Query("namespace", scope))
+	l.services = slices.DeleteFunc(l.services, func(s apiv1.Service) bool { return l.mirrors[s.Namespace] != nil })
 	for _, s := range l.services {
 		for i := range s.Clusters {
 			s.Clusters[i].Checker = effective(s.Clusters[i].Checker)
@@ -97,6 +100,9 @@ func (l *live) readInstances(ctx context.Context, c *api.Client, scope string) e
 	filter := api.Query("namespace", scope, "owner", apiv1.OwnerPersistent)
 	instances, err := api.List[apiv1.Instance](ctx, c, api.Path("instances"), filter)
 	for _, in := range instances {
+		if l.mirrors[in.Namespace] != nil {
+			continue
+		}
 		own := cmp.Or(in.Registered, &in.Values)
 		l.Instances = append(l.Instances, instance{in.InstanceKey, &own.Weight, &own.Enabled, in.App, own.Metadata})
 		l.unhealthy[in.InstanceKey] = !in.Healthy

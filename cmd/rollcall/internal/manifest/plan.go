@@ -104,6 +104,9 @@ func withSurvivors(want manifest, l *live) manifest {
 		}
 	}
 	inUse := map[string]bool{}
+	for id := range l.mirrors {
+		inUse[id] = true
+	}
 	for key := range staying {
 		inUse[key.Namespace] = true
 	}

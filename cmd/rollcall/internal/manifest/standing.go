@@ -116,7 +116,7 @@ func planStandingDrains(ctx context.Context, s *cli.Session, changes []change) (
 			switch {
 			case p.Serving == 0 || p.Remaining > 0:
 			case p.FallsBackTo != "":
-				failovers = append(failovers, serviceName(p.ServiceKey)+" to "+p.FallsBackTo)
+				failovers = append(failovers, serviceName(p.ServiceKey)+" to "+api.SourceText(p.FallsBackTo, p.Stale))
 			default:
 				down = append(down, serviceName(p.ServiceKey))
 			}

@@ -20,6 +20,8 @@ type Restore struct {
 
 // Changes are what a restore would do. The lists are sorted.
 type Changes struct {
+	// Refusal, unless nil, is why the cluster would not take the backup.
+	Refusal error
 	// Changed, Deleted and Created are configurations.
 	Changed, Deleted, Created []config.Key
 	// Removed, Enabled and Disabled are persistent instances.
@@ -88,6 +90,7 @@ func Compare(live, backup *Outline, r Restore) Changes {
 	c.other("overrides", c.overrides())
 	c.standingDrains()
 	c.fallbacks()
+	c.Refusal = c.fitsMirrors()
 	if r.Exact {
 		c.replacedDrains()
 	}

@@ -8,7 +8,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io"
-	"maps"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/fsm/intern"
@@ -48,6 +47,7 @@ type Outline struct {
 
 	standing  standing.Rules
 	fallbacks map[fallback.Scope]*fallback.Rule
+	mirrors   map[string]string
 
 	texts intern.Table
 }
@@ -94,13 +94,13 @@ func Read(file io.Reader) (*Outline, error) {
 		services: map[registry.ServiceKey]*service{}, persistent: map[registry.InstanceKey]registration{},
 		ephemeral: map[registry.InstanceKey]bool{}, edits: map[registry.InstanceKey]overlay{}, overrides: map[registry.InstanceKey]overlay{},
 		contents: map[config.Key]map[string]checksum{}, mappings: map[config.Key]string{}, texts: intern.New(),
-		fallbacks: map[fallback.Scope]*fallback.Rule{},
+		fallbacks: map[fallback.Scope]*fallback.Rule{}, mirrors: map[string]string{},
 	}
 	unpacker := &codec.Unpacker{Level: header.Level}
 	for {
 		frame, block, err := r.Frame()
 		if err != nil || frame != snapshot.FrameBlock {
-			maps.DeleteFunc(o.services, func(_ registry.ServiceKey, s *service) bool { return s.onlyBorrows }) // they follow from the fallbacks
+			o.dropDerived()
 			return o, err
 		}
 		if err := o.addBlock(string(block), unpacker); err != nil {
@@ -150,6 +150,8 @@ func (o *Outline) add(r *codec.Record, text string) {
 	case codec.RecordFallback:
 		rule, _ := fallback.NewRule(*r.Fallback) // a node refuses a backup with an invalid one
 		o.fallbacks[rule.Scope] = rule
+	case codec.RecordMirror:
+		o.mirrors[o.texts.Get(r.Mirror.Namespace)] = o.texts.Get(r.Mirror.Link)
 	case codec.RecordConfigVersion:
 		o.addVersion(r.Config.Key.Clone(), &r.Config.Version)
 	}

@@ -21,9 +21,9 @@ type Rollcall struct {
 // Traits returns no limits.
 func (Rollcall) Traits() plan.Traits { return plan.Traits{} }
 
-// Read lists the instances of the namespaces in scope, or of all.
+// Read lists the instances of the namespaces in scope, or of all, without those that a link has copied.
 func (r Rollcall) Read(ctx context.Context, scope []string, _ ...string) (s plan.Snapshot, err error) {
-	all, err := api.ListIn[apiv1.Instance](ctx, r.API, api.Path("instances"), scope)
+	all, err := r.API.OwnInstances(ctx, scope...)
 	for _, in := range all {
 		s.Instances = append(s.Instances, plan.FromRollcall(in))
 	}

@@ -137,6 +137,24 @@ func selectContext(flag *pflag.Flag, addrs []string) (contexts.Context, error) {
 	return saved, err
 }
 
+// InContext returns a session with a second cluster, whose API the caller closes. Its addresses, certificates and token come only from
+// the saved context, because those in flags and variables belong to the first cluster.
+func (s *Session) InContext(name string) (*Session, error) {
+	file, err := contexts.Load()
+	if err != nil {
+		return nil, err
+	}
+	saved, err := file.Get(name)
+	if err != nil {
+		return nil, err
+	}
+	cfg := api.Config{Addrs: saved.Addrs, CAFile: saved.CAFile, CertFile: saved.CertFile, KeyFile: saved.KeyFile, Token: saved.Token}
+	cfg.Stale, _ = s.Cmd.Flags().GetBool("stale") // a Remote command has both flags
+	cfg.Timeout, _ = s.Cmd.Flags().GetDuration("timeout")
+	client, err := api.New(cfg)
+	return &Session{Printer: s.Printer, Cmd: s.Cmd, API: client, Saved: saved}, err
+}
+
 // CommandLine returns a rollcall command, quoted for a POSIX shell, with the connection flags
 // that this one was given, so that it reaches the same cluster.
 func (s *Session) CommandLine(args ...string) string {

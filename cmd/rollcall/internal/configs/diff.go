@@ -16,18 +16,21 @@ import (
 
 func newDiff() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "diff [NAME] [REVISION] [REVISION]", Short: "Compare revisions, namespaces, or the cluster with files",
+		Use: "diff [NAME] [REVISION] [REVISION]", Short: "Compare revisions, namespaces, clusters, or the cluster with files",
 		Long: "Print the differences of contents as a unified diff. The exit code is 7 if there are any.",
 		Example: `  rollcall configs diff shop.yaml                      # the last content that differs to the present one
   rollcall configs diff shop.yaml 120                  # revision 120 to the present one
   rollcall configs diff shop.yaml 120 135
   rollcall configs diff shop.yaml -f shop.yaml
   rollcall configs diff -f ./configs                   # what apply --prune would do
-  rollcall configs diff -n staging --to-namespace prod`,
+  rollcall configs diff -n staging --to-namespace prod
+  rollcall configs diff -n prod --context east --to-context west`,
 		ValidArgsFunction: cli.Positional(cli.Complete(completeNames)),
 	}
 	path := cmd.Flags().StringP("file", "f", "", "compare with this file, or without NAME with this folder")
 	other := cmd.Flags().String("to-namespace", "", "compare with the namespace of this `id`")
+	cluster := cmd.Flags().String("to-context", "", "compare with the saved cluster of this `name`; addresses and credentials in flags and variables do not apply to it")
+	cli.CompleteFlag(cmd, "to-context", cli.CompleteContexts)
 	addAllow(cmd, stopHiddenLink)
 	addShowSecrets(cmd)
 	cmd.PreRunE = exclusive("file", "to-namespace")
@@ -43,10 +46,14 @@ func newDiff() *cobra.Command {
 			}
 		}
 		switch {
+		case cmd.Flags().Changed("to-context") && (*cluster == "" || *path != "" || len(args) > 1):
+			return cli.Usagef("--to-context needs the name of a context, and does not go with --file or revisions")
+		case *cluster != "":
+			return s.diffClusters(ctx, *cluster, cmp.Or(*other, s.namespace), k)
 		case len(args) > 1 && *path+*other != "", len(args) == 0 && *path+*other == "":
-			return cli.Usagef("diff needs NAME with up to two revisions, or -f, or --to-namespace: see %s --help", cmd.CommandPath())
+			return cli.Usagef("diff needs NAME with up to two revisions, or -f, or --to-namespace, or --to-context: see %s --help", cmd.CommandPath())
 		case *other != "":
-			differences, err = s.compareNamespaces(ctx, *other, k)
+			differences, err = comparePlaces(ctx, place{s, s.namespace, ""}, place{s, *other, ""}, k)
 		case *path == "":
 			differences, err = s.compareRevisions(ctx, k, args[1:])
 		case len(args) == 0:
@@ -82,30 +89,6 @@ func (s session) printDiffs(differences []difference) error {
 	return nil
 }
 
-// compareNamespaces compares only one key unless that is zero.
-func (s session) compareNamespaces(ctx context.Context, other string, only apiv1.ConfigKey) ([]difference, error) {
-	if err := s.NoteNamespaceNames(ctx, other); err != nil {
-		return nil, err
-	}
-	var both [2]sides
-	for i, namespace := range []string{s.namespace, other} {
-		all, err := s.storedSides(ctx, namespace)
-		if err != nil {
-			return nil, err
-		}
-		if len(all) == 0 {
-			s.Note("Namespace %s has no configurations that you may read.", namespace)
-		}
-		maps.DeleteFunc(all, func(k apiv1.ConfigKey, _ side) bool { return only.DataID != "" && k != only })
-		both[i] = all
-		s.noteGrays(all)
-	}
-	if only.DataID != "" && len(both[0])+len(both[1]) == 0 {
-		return nil, cli.Exitf(cli.ExitNotFound, "%s exists in neither namespace", name(only))
-	}
-	return compare(both[0], both[1]), nil
-}
-
 func (s session) compareFile(ctx context.Context, k apiv1.ConfigKey, path string) ([]difference, error) {
 	content, err := s.readContent(ctx, path)
 	if err != nil {
@@ -114,7 +97,7 @@ func (s session) compareFile(ctx context.Context, k apiv1.ConfigKey, path string
 	now, err := s.get(ctx, k)
 	stored := storedSide(k, now.Version)
 	stored.grays = now.Grays
-	s.noteGrays(sides{k: stored})
+	s.noteGrays("", sides{k: stored})
 	return compare(sides{k: stored}, sides{k: fileSide(file{path: fileName(path), content: content})}), err
 }
 
@@ -149,7 +132,7 @@ func (s session) compareRevisions(ctx context.Context, k apiv1.ConfigKey, typed 
 	if len(typed) < 2 {
 		now := present(history)
 		delete(now, "")
-		s.noteGrays(sides{k: {key: k, grays: slices.SortedFunc(maps.Values(now), func(a, b apiv1.ConfigVersion) int { return cmp.Compare(a.Revision, b.Revision) })}})
+		s.noteGrays("", sides{k: {key: k, grays: slices.SortedFunc(maps.Values(now), func(a, b apiv1.ConfigVersion) int { return cmp.Compare(a.Revision, b.Revision) })}})
 	}
 	return compare(sides{k: both[0]}, sides{k: both[1]}), nil
 }

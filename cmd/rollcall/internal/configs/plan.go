@@ -1,6 +1,7 @@
 package configs
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -18,6 +19,8 @@ type side struct {
 	key      apiv1.ConfigKey
 	revision uint64
 	content  string
+	// cluster holds the revision. It is nil for the command's own.
+	cluster *session
 	// grays stay beside a formal content.
 	grays []apiv1.ConfigVersion
 }
@@ -105,16 +108,16 @@ func (s session) compareFolder(ctx context.Context, f *folder) ([]difference, er
 	for _, k := range s.withoutFile(f, stored) {
 		present[k] = stored[k]
 	}
-	s.noteGrays(present)
+	s.noteGrays("", present)
 	return compare(present, wanted), nil
 }
 
 // noteGrays names the gray contents beside the formal ones that are compared.
-func (s session) noteGrays(compared sides) {
+func (s session) noteGrays(prefix string, compared sides) {
 	for _, k := range slices.SortedFunc(maps.Keys(compared), compareKeys) {
 		for _, v := range compared[k].grays {
-			s.Note("%s also has the gray content %s, which is not compared: its clients (%s) get revision %d instead.",
-				compared[k].key, v.Gray.Name, audience(*v.Gray), v.Revision)
+			s.Note("%s%s also has the gray content %s, which is not compared: its clients (%s) get revision %d instead.",
+				prefix, compared[k].key, v.Gray.Name, audience(*v.Gray), v.Revision)
 		}
 	}
 }
@@ -125,7 +128,7 @@ func (s session) addDiffs(ctx context.Context, differences []difference) error {
 			if one.md5 == "" {
 				one.label = "/dev/null"
 			} else if one.revision != 0 {
-				c, err := s.get(ctx, one.key, "revision", fmt.Sprint(one.revision))
+				c, err := cmp.Or(one.cluster, &s).get(ctx, one.key, "revision", fmt.Sprint(one.revision))
 				if one.content = c.Content; err != nil {
 					return err
 				}

@@ -225,7 +225,7 @@ var allowed = map[string][]string{
 	cliTree + "members":  commandsMay("server/offline"),
 	cliTree + "output":   {"internal/text/printable"},
 	cliTree + "cli":      {"internal/text/input", "internal/protocol/apiv1", cliTree + "api", cliTree + "contexts", cliTree + "output"},
-	cliTree + "clitest":  {"internal/testkit/memnet", cliTree + "cli", cliTree + "contexts", "server", "test/cluster", "test/wait"},
+	cliTree + "clitest":  {"internal/link", "internal/testkit/memnet", cliTree + "cli", cliTree + "contexts", "server", "test/cluster", "test/wait"},
 
 	cliTree + "migrate":        commandsMay("registry", "internal/config", cliTree+"nacosdump", "internal/security/wildcard", cliTree+"manifest", cliTree+"migrate/..."),
 	cliTree + "migrate/plan":   {"registry", "internal/protocol/apiv1"},

@@ -196,6 +196,9 @@ func (q *requests) native(route gin.RouteInfo, a twogroups.Aim) (all []request) 
 	if route.Path == "/api/v1/application" {
 		stock["name"] = a.Service // the persistent instance gives no name
 	}
+	if route.Path == "/api/v1/link/changes" {
+		stock["namespace"] = twogroups.Secret + "-lent"
+	}
 	if route.Path == "/api/v1/ai/entry" {
 		stock["name"], stock["kind"] = a.DataID, "mcp"
 	}
@@ -237,6 +240,8 @@ func (q *requests) nativeBodies(op *openapi3.Operation, path string, a twogroups
 			twogroups.Mine, a.Group, a.DataID))
 	case strings.HasSuffix(path, "/fallback") && op.RequestBody != nil:
 		return asJSON, []string{`{"sources":["elsewhere"]}`}
+	case strings.HasSuffix(path, "/link/wait"):
+		return asJSON, []string{`{"link":"` + twogroups.Owner + `","namespace":"public","cluster":"other","index":1,"timeoutMs":0,"limit":1}`}
 	case op.RequestBody == nil || op.RequestBody.Value.Content[asJSON] == nil:
 		return "", []string{""}
 	}

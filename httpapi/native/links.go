@@ -81,7 +81,7 @@ type linkChangesQuery struct {
 
 func (h links) changes(c *rest.Call, q *linkChangesQuery) (iter.Seq[apiv1.LinkChange], error) {
 	if !mayReadAll(c, q.Namespace) {
-		return nil, rest.Errorf(apiv1.CodeForbidden, "%s may not read all of namespace %s: give the link a token that may", c.Request.Caller.Name, q.Namespace)
+		return nil, rest.Errorf(apiv1.CodeForbidden, "%s may not read all of that namespace: check mirror, or give the link a token that may", c.Request.Caller.Name)
 	}
 	if err := c.Request.CatchUp(c); err != nil {
 		return nil, err

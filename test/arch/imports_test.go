@@ -103,7 +103,7 @@ var allowed = map[string][]string{
 	"server/diagnostics":              {"server/gather", "internal/config", "registry", "internal/protocol/apiv1"},
 	"test/cluster":                    {"internal/testkit/memnet", "internal/system/sockets", "internal/testkit/longform", "registry", "raftnode", "raftnode/maintenance", "server", "test/freeport", "test/internal/retry", "test/wait", "raft"},
 	"test/grpcclient":                 {"internal/testkit/sdkmodel/light", "internal/system/sockets", "grpcapi/simclient", "test/wait", "grpcapi/payload"},
-	"test/twogroups":                  {"internal/traffic/...", "auth", "internal/config", "registry", "server", "test/cluster", "test/grpcclient"},
+	"test/twogroups":                  {"internal/link", "internal/traffic/...", "auth", "internal/config", "registry", "server", "test/cluster", "test/grpcclient"},
 	"test/arch":                       {},
 	"client":                          {"client/internal/...", "internal/system/sockets"},
 	"client/internal/backoff":         {},

@@ -13,6 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/link"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -59,10 +60,14 @@ func Start(t *testing.T) *World {
 	t.Helper()
 	probed := httptest.NewServer(http.NotFoundHandler())
 	t.Cleanup(probed.Close)
-	nodes := cluster.StartCalm(t, 1, func(o *server.Options) { o.Auth, o.Stdout = true, io.Discard })
+	nodes := cluster.StartCalm(t, 1, func(o *server.Options) {
+		o.Auth, o.Stdout = true, io.Discard
+		o.Links.Links = []link.Link{{Name: Owner, Servers: []string{probed.URL}, Lend: []string{Secret + "-lent"}, Mirror: []link.Mirror{{From: "public", To: Secret + "-mirror"}}}}
+	})
 	w := &World{Member: nodes.Leader(), Port: probed.Listener.Addr().(*net.TCPAddr).Port, t: t, tokens: map[string]string{}}
 	state := w.Node.State()
 	nodes.Until("accounts and configurations", func() bool { return state.Accounts().Key != "" && state.Configs() != nil })
+	nodes.Until("the mirror", func() bool { return len(state.Inspector().Mirrors()) > 0 })
 	for user, p := range map[string][2]string{Reader: {":MINE:*", "r"}, Writer: {":MINE:*", "rw"}, Auditor: {"*", "r"}, Owner: {"*", "rw"}} {
 		w.commit(command.UserCreate{User: account.User{Name: user, Hash: state.Accounts().Users[0].Hash}},
 			command.RoleAdd{Binding: account.RoleBinding{Role: user, User: user}},

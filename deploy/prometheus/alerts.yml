@@ -145,3 +145,19 @@ groups:
         annotations:
           summary: "a namespace uses {{ $value | humanizePercentage }} of its quota"
           runbook: deploy/prometheus/README.md#rollcallquotanearlyused
+      - alert: RollcallMirrorStale
+        # The age goes on growing when the mirror has expired, and is 0 before its first copy.
+        expr: max without (instance, pod) (rollcall_link_age_seconds) > 60
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "a mirror of the link {{ $labels.link }} has had no update for {{ $value | humanizeDuration }}"
+          runbook: deploy/prometheus/README.md#rollcallmirrorstale
+      - alert: RollcallMirrorIncomplete
+        # A first copy, and the hold after a source was rebuilt, end sooner.
+        expr: max without (instance, pod, state) (rollcall_link_mirrors{state=~"connecting|holding|incomplete"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "a mirror of the link {{ $labels.link }} differs from its source"
+          runbook: deploy/prometheus/README.md#rollcallmirrorincomplete

@@ -109,3 +109,22 @@ tests:
         exp_samples:
           - {labels: '{alertname="RollcallStateBudgetNearlyUsed",instance="small"}', value: 1}
           - {labels: '{alertname="RollcallQuotaNearlyUsed"}', value: 1}
+  - name: a stale mirror is reported once and within three minutes, but not a short break or a first copy
+    interval: 15s
+    input_series:
+      - {series: 'rollcall_link_age_seconds{instance="a",link="cut"}', values: 0+15x80}
+      - {series: 'rollcall_link_age_seconds{instance="b",link="cut"}', values: 0+15x80}
+      - {series: 'rollcall_link_age_seconds{instance="a",link="brief"}', values: 0x5 0+15x6 0x70}
+      - {series: 'rollcall_link_mirrors{link="well",state="connecting"}', values: 1x12 0x68}
+      - {series: 'rollcall_link_mirrors{link="well",state="live"}', values: 0x12 1x68}
+      - {series: 'rollcall_link_mirrors{link="full",state="connecting"}', values: 1x12 0x68}
+      - {series: 'rollcall_link_mirrors{link="full",state="incomplete"}', values: 0x12 1x68}
+    promql_expr_test:
+      - expr: count by (alertname, link) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples: [{labels: '{alertname="RollcallMirrorStale",link="cut"}', value: 1}]
+      - expr: count by (alertname, link) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="RollcallMirrorStale",link="cut"}', value: 1}
+          - {labels: '{alertname="RollcallMirrorIncomplete",link="full"}', value: 1}

@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/explain"
 )
 
 // HealthInspector is an Inspector that also asks the leader about health checks. Its methods bound their wait, and
@@ -58,12 +59,21 @@ func (a *API) describe(ctx *rest.Call, all ...placed) []apiv1.Instance {
 		return out
 	})
 	a.addShares(described, all)
-	names, rules := a.view(ctx), a.standingDrains()
+	names, rules, mirrors := a.view(ctx), a.standingDrains(), a.mirrorsByNamespace()
 	for i, p := range all {
 		described[i].Application = names.Provider(p.service, p.Instance).Text
+		described[i].Link = mirrors[p.service.Namespace].Link
 		described[i].HeldBy = rest.Map(rules.Holding(p.service, p.Instance), describeRule)
 	}
 	return described
+}
+
+func (a *API) mirrorsByNamespace() map[string]explain.Mirror {
+	all := map[string]explain.Mirror{}
+	for _, m := range a.mirrors() {
+		all[m.Namespace] = explain.Mirror{Link: m.Link, State: m.State, AgeMs: m.AgeMs}
+	}
+	return all
 }
 
 // addShares takes instances in the order of their services.

@@ -74,7 +74,7 @@ func (h events) explain(c *rest.Call, q *question) (apiv1.Explanation, error) {
 	q.AddressFilter = q.split()
 	asked := explain.Question{
 		Service: key, Cluster: q.Cluster, IP: q.IP, Port: q.Port, V2: q.Protocol == "v2" || h.V1Compat2, MayRead: mayRead,
-		Query: registry.Query{Clusters: q.Clusters, HealthyOnly: q.HealthyOnly}, Now: h.Now().UnixMilli(),
+		Query: registry.Query{Clusters: q.Clusters, HealthyOnly: q.HealthyOnly}, Now: h.Now().UnixMilli(), Mirrors: h.mirrorsByNamespace(),
 	}
 	answer := h.Inspector.Explain(asked)
 	h.addReconnection(c, &answer, asked)

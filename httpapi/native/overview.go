@@ -42,7 +42,7 @@ func (h overview) cluster(c *rest.Call, _ *struct{}) (apiv1.Cluster, error) {
 			out.Unreachable = append(out.Unreachable, m.ID)
 		}
 	}
-	services := h.servicesIn(c, Scope{})
+	services := h.view(c).LocalServices("")
 	if out.Partial = !c.May(auth.Read, auth.Namespace(auth.Any)); out.Partial {
 		out.Leases.Total, out.Leases.Unhealthy = countLeases(services)
 		out.Activity = view.Activity(h.readableActivity(c), h.Now())

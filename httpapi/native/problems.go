@@ -63,7 +63,10 @@ func (a *API) applications(c *rest.Call, namespace string) (*topology.Map, apiv1
 		}
 	}
 	for _, service := range s.view.Services(namespace) {
-		bytes += serviceBytes + instanceBytes*service.Len()
+		bytes += serviceBytes
+		if namespace != "" || !s.view.IsMirror(service.Key.Namespace) {
+			bytes += instanceBytes * service.Len()
+		}
 	}
 	if err := c.Request.Reserve(bytes); err != nil {
 		return nil, apiv1.Doubts{}, err
@@ -75,7 +78,7 @@ type troubles struct{ *API }
 
 func (h troubles) endpoints() []rest.Endpoint {
 	return rest.Tagged("problems",
-		rest.JSON(rest.Get("/problems", "listProblems", "List the services that are down, misdirected, degraded or behind", request.Shared), h.list),
+		rest.JSON(rest.Get("/problems", "listProblems", "List the services that are down, misdirected, degraded or behind, and the mirrors that are not live", request.Shared), h.list),
 		rest.JSON(rest.Get("/weak-spots", "listWeakSpots", "List single instances, services on one host or in one zone, and old SDKs", request.Shared), h.weakSpots),
 	)
 }
@@ -83,7 +86,7 @@ func (h troubles) endpoints() []rest.Endpoint {
 type problemQuery struct {
 	Scope
 	rest.Paging
-	Kind string `query:"kind" enum:"down,misdirected,degraded,behind"`
+	Kind string `query:"kind" enum:"down,misdirected,degraded,behind,mirror"`
 }
 
 func (h troubles) list(c *rest.Call, q *problemQuery) (apiv1.Problems, error) {
@@ -94,8 +97,12 @@ func (h troubles) list(c *rest.Call, q *problemQuery) (apiv1.Problems, error) {
 	out, visible := apiv1.Problems{Counts: map[string]int{}, Doubts: s.Doubts}, q.visible(c)
 	found := slices.DeleteFunc(s.problems.List(), func(p apiv1.Problem) bool {
 		// Who looks at the namespace of the providers wants to know of their lost consumers too.
-		return !fits(q.Kind, p.Kind) || !visible(keyOf(p.ServiceKey)) && (p.NearMiss == nil || !visible(keyOf(p.NearMiss.ServiceKey)))
+		return !visible(keyOf(p.ServiceKey)) && (p.NearMiss == nil || !visible(keyOf(p.NearMiss.ServiceKey)))
 	})
+	if fits(q.Kind, apiv1.ProblemMirror) {
+		out.Mirrors = h.ailingMirrors(c, q.Scope, found)
+	}
+	found = slices.DeleteFunc(found, func(p apiv1.Problem) bool { return !fits(q.Kind, p.Kind) })
 	for _, p := range found {
 		out.Counts[p.Kind]++
 	}

@@ -16,6 +16,7 @@ const labelPrefix = "__meta_rollcall_"
 
 // targets answers in the format of Prometheus' HTTP service discovery, which has no paging.
 // Unhealthy and disabled instances are included: a target that vanished could not raise an alert.
+// A mirror is left out unless the request names it, or both sites would scrape every instance.
 func (h instances) targets(c *rest.Call, f *InstanceFilter) (iter.Seq[apiv1.TargetGroup], error) {
 	scope := promsd.Scope{Namespace: f.Namespace, Group: f.Group, Service: f.Service}
 	if f.grouped() != "" {
@@ -25,8 +26,13 @@ func (h instances) targets(c *rest.Call, f *InstanceFilter) (iter.Seq[apiv1.Targ
 	if len(h.servicesIn(c, f.Scope)) == 0 && !promsd.MayReadSome(c.Request, h.State.Accounts(), scope) {
 		return nil, rest.Errorf(apiv1.CodeForbidden, "%s may read none of these services: ask an administrator", c.Request.Caller.Name)
 	}
+	mirrors := h.mirrorsByNamespace()
+	delete(mirrors, f.Namespace)
 	return func(yield func(apiv1.TargetGroup) bool) {
 		for p := range h.instancesIn(c, f) {
+			if _, foreign := mirrors[p.service.Namespace]; foreign {
+				continue
+			}
 			if !yield(targetOf(p)) {
 				return
 			}

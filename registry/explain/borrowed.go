@@ -37,7 +37,7 @@ func atSource(v View, q Question, source registry.ServiceKey) Answer {
 		q.Service = source
 		return explainOwn(*v.Source, q)
 	}
-	n := &inquiry{q: q, view: View{Service: v.Service.Served()}, Answer: Answer{Facts: make([]Fact, 2)}}
+	n := &inquiry{q: q, view: View{Service: v.Service.Served()}, Answer: Answer{Facts: make([]Fact, 2)}, link: q.Mirrors[source.Namespace].Link}
 	list := q.list(n.view.Service)
 	i := slices.IndexFunc(list.Hosts, func(h registry.Selected) bool { return q.names(h.Address) })
 	switch {

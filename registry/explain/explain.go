@@ -28,6 +28,8 @@ type Question struct {
 	Now int64
 	// MayRead is the caller's permission, nil for all. An answer says nothing of refused services.
 	MayRead func(registry.ServiceKey) bool
+	// Mirrors are by namespace. Their state depends on the clock, so they are not part of a View.
+	Mirrors map[string]Mirror
 }
 
 // View is the state that a question is answered from.
@@ -90,7 +92,7 @@ type Answer struct {
 
 // Fact is the outcome of one check.
 type Fact struct {
-	// Check is permission, service, fallback, instance, cluster, enabled, standing-drain, healthy, probe, threshold, weight, edit, override or connection.
+	// Check is permission, service, fallback, mirror, instance, cluster, enabled, standing-drain, healthy, probe, threshold, weight, edit, override or connection.
 	Check  string
 	OK     bool
 	Detail string
@@ -101,23 +103,28 @@ type inquiry struct {
 	Answer
 	q    Question
 	view View
+	// link, unless empty, copies the instances from another cluster.
+	link string
 }
 
 // Explain answers a question. Whether an instance is returned is decided by the functions that
 // make the lists, so the answer cannot disagree with them.
 func Explain(v View, q Question) Answer {
 	own := explainOwn(v, q)
-	if source, borrows := v.Service.Source(); borrows && own.Verdict != Forbidden {
-		return borrowed(own, v, q, source)
+	if own.Verdict == Forbidden {
+		return own
 	}
-	if len(v.Sources) > 0 && own.Verdict != Forbidden {
+	if source, borrows := v.Service.Source(); borrows {
+		own = borrowed(own, v, q, source)
+	} else if len(v.Sources) > 0 {
 		own.Facts = append(own.Facts, unusedFallback(v))
 	}
+	own.addMirrors(v, q)
 	return own
 }
 
 func explainOwn(v View, q Question) Answer {
-	n := &inquiry{q: q, view: v}
+	n := &inquiry{q: q, view: v, link: q.Mirrors[q.Service.Namespace].Link}
 	if !q.mayRead(q.Service) {
 		n.fact("permission", false, "no permission to read %s", q.Service)
 		n.conclude(Forbidden, "Nothing of %s is returned: the caller has no permission to read it.", q.Service)

@@ -77,7 +77,9 @@ func nearMisses(v View, q *Question) []NearMiss {
 					instances = addMiss(instances, q, in.Address.In(s.Key))
 				}
 			}
-			if len(instances) == before && (v.Service == nil || v.Service.Len() == 0) {
+			// An empty namesake in a mirror is nothing that the caller could have meant.
+			_, mirrored := q.Mirrors[namespace]
+			if len(instances) == before && (!mirrored || s.Len() > 0) && (v.Service == nil || v.Service.Len() == 0) {
 				services = addMiss(services, q, registry.InstanceKey{Service: s.Key})
 			}
 		}

@@ -68,6 +68,8 @@ func (n *inquiry) judge(list registry.Selection) (Verdict, string) {
 		return Overridden, "is not returned: an override sets " + n.override()
 	case !in.Enabled && e != nil && e.Enabled != nil:
 		return Disabled, "is not returned: an edit sets " + n.edit(e)
+	case !in.Enabled && n.link != "":
+		return Disabled, "is not returned: it is drained or disabled in the other cluster"
 	case !in.Enabled:
 		return Disabled, "is not returned: it is registered with enabled=false"
 	case !n.Returned:
@@ -147,6 +149,9 @@ func (n *inquiry) clusters() string {
 }
 
 func (n *inquiry) registration() string {
+	if n.link != "" {
+		return "copied from another cluster by link " + n.link
+	}
 	in, text := n.Instance, "persistent"
 	if in.Session != "" {
 		text = "kept by a gRPC connection"
@@ -163,6 +168,9 @@ func (n *inquiry) registration() string {
 func (n *inquiry) health() string {
 	if n.Instance.Healthy {
 		return "healthy"
+	}
+	if n.link != "" {
+		return "unhealthy in the other cluster"
 	}
 	if c, _ := n.view.Service.Cluster(n.Instance.Cluster); !n.Instance.Ephemeral && c.Checker.Type == registry.CheckNone {
 		return "unhealthy, and nothing probes it (PUT /nacos/v1/ns/health or a registration sets its health)"

@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/internal/jsonarray"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -56,7 +57,11 @@ func (h handler) readable(r *request.Context, scope Scope) (found []*registry.Se
 	if scope.Namespace == "" {
 		ids = h.state.NamespaceIDs()
 	}
+	state, linked := h.state.(topology.Linked)
 	for _, id := range ids {
+		if linked && scope.Namespace == "" && state.IsMirror(id) { // its own site scrapes it
+			continue
+		}
 		for _, s := range h.state.Services(id) {
 			if (scope.Service == "" || scope.Service == s.Key.FullName()) && mayRead(r, auth.Service(s.Key)) {
 				found = append(found, s)

@@ -7,7 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-const causeSourceDown = "source_down"
+const causeSourceDown, causeMirrorEmpty = "source_down", "mirror_empty"
 
 func (f *Facts) borrows(k registry.ServiceKey) bool {
 	_, borrows := f.View.Service(k).Source()
@@ -25,7 +25,7 @@ func (f *finder) provider(k registry.ServiceKey) registry.ServiceKey {
 	}
 	last := k
 	for source := range f.Fallbacks.Sources(k) {
-		if at := f.failedAt(source); at != 0 && at >= f.failedAt(last) {
+		if at := f.failedAt(source); at != 0 && at >= f.failedAt(last) && !f.retired(k, source) {
 			last = source
 		}
 	}
@@ -44,13 +44,16 @@ func (f *finder) failedAt(k registry.ServiceKey) int64 {
 }
 
 // starved is the problem of a service whose source fails. The client also counts at the source, which would otherwise be no
-// problem if only borrowers use it.
+// problem if only borrowers use it. A mirror is only a copy, so it gets no second problem.
 func (f *finder) starved(c *topology.Client, k, source registry.ServiceKey) *problem {
-	if f.View.MayRead(source) && f.isDown(source) {
+	cause := causeSourceDown
+	if f.View.IsMirror(source.Namespace) {
+		cause = causeMirrorEmpty
+	} else if f.View.MayRead(source) && f.isDown(source) {
 		f.affect(f.down(source), c, k)
 	}
 	if f.downs[k] == nil {
-		f.downs[k] = f.problem(key{apiv1.ProblemDown, k, causeSourceDown, ""}, f.failedAt(source))
+		f.downs[k] = f.problem(key{apiv1.ProblemDown, k, cause, ""}, f.failedAt(source))
 	}
 	return f.downs[k]
 }

@@ -39,7 +39,7 @@ func (m *misses) elsewhere(k registry.ServiceKey) (best *apiv1.NearMiss) {
 	const otherNamespace = 10
 	var least int
 	for _, s := range m.family(k.Name()) {
-		if s.Key == k || !outbox.Serves(s) || !m.mistakes(k, s.Key) {
+		if s.Key == k || !m.offers(s, k.Namespace) || !m.mistakes(k, s.Key) {
 			continue
 		}
 		var differs []string

@@ -242,7 +242,7 @@ func (f *finder) problem(k key, since int64) *problem {
 		p.Problem = apiv1.Problem{Kind: k.kind, ServiceKey: topology.Key(k.service), Cause: k.cause, Clusters: k.clusters, Serving: topology.Serving(f.View.Service(k.service))}
 		p.MinInstances, p.BorrowedFrom, f.found[k] = f.minimum(k.service), fallback.From(f.View.Service(k.service)), p
 	}
-	if at := apiv1.Time(since); since != 0 && (p.Since.IsZero() || at.Before(p.Since)) {
+	if at := apiv1.Time(since); since > longAgo && (p.Since.IsZero() || at.Before(p.Since)) {
 		p.Since = at
 	}
 	return p

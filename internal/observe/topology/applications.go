@@ -59,11 +59,14 @@ type Map struct {
 	serving   map[registry.ServiceKey]int // of the services that exist
 }
 
-// NewMap derives the applications of a namespace, or of all for "".
+// NewMap derives the applications of a namespace, or of all for "". It has those of a mirror only if that is the namespace.
 func NewMap(v *View, r *Report, namespace string, troubles Troubles) *Map {
 	m := &Map{v, troubles, map[appKey]*App{}, map[registry.ServiceKey][]*App{}, map[registry.ServiceKey][]*App{}, map[registry.ServiceKey]int{}}
 	for _, s := range v.Services(namespace) {
 		m.serving[s.Key] = Serving(s.Served())
+		if namespace == "" && v.IsMirror(s.Key.Namespace) {
+			continue
+		}
 		for _, in := range s.Instances() {
 			m.addInstance(s.Key, in)
 		}

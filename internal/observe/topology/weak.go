@@ -28,7 +28,7 @@ func Zone(in *registry.Instance) string {
 
 // WeakSpots lists those of a Map's namespace, in the order of apiv1.WeakSpots.
 func (m *Map) WeakSpots(namespace string) (spots []apiv1.WeakSpot) {
-	services := m.view.Services(namespace)
+	services := m.view.LocalServices(namespace)
 	zones := map[string]set[string]{} // by namespace
 	for _, s := range services {
 		of := zones[s.Key.Namespace]

@@ -57,6 +57,7 @@ type Instance struct {
 	Application  string          `json:"application,omitempty" doc:"As /applications names it."`
 	HeldBy       []StandingDrain `json:"heldBy,omitempty" doc:"The standing drains that keep it out of traffic."`
 	BorrowedFrom string          `json:"borrowedFrom,omitempty" doc:"The source of a borrowed instance, which has only what consumers get."`
+	Link         string          `json:"link,omitempty" doc:"The link that copies it from another cluster, which decides its health."`
 }
 
 // Lease tells how an instance beats.

@@ -10,6 +10,9 @@ const (
 	ProblemBehind      = "behind"
 )
 
+// ProblemMirror selects only Problems.Mirrors. No Problem has this kind.
+const ProblemMirror = "mirror"
+
 // ProblemKinds lists the kinds, the most severe first.
 func ProblemKinds() []string {
 	return []string{ProblemDown, ProblemMisdirected, ProblemDegraded, ProblemBehind}
@@ -19,7 +22,7 @@ func ProblemKinds() []string {
 type Problem struct {
 	Kind string `json:"kind" enum:"down,misdirected,degraded,behind"`
 	ServiceKey
-	Cause    string    `json:"cause" doc:"down: unhealthy, expired, disconnected, deregistered, disabled, standing_drain, source_down, borrowing_ended, restored or below_minimum. misdirected: near_miss, denied or refused. degraded: failed or below_minimum. behind: as a subscriber's reason."`
+	Cause    string    `json:"cause" doc:"down: unhealthy, expired, disconnected, deregistered, disabled, standing_drain, source_down, mirror_empty, borrowing_ended, restored or below_minimum. misdirected: near_miss, denied or refused. degraded: failed or below_minimum. behind: as a subscriber's reason."`
 	Since    time.Time `json:"since,omitzero" doc:"Absent if it is not known."`
 	Clusters string    `json:"clusters,omitempty" doc:"The clusters that misdirected consumers ask for."`
 	NearMiss *NearMiss `json:"nearMiss,omitempty" doc:"Where a service of that name, or of a similar one, has instances. It has no address."`
@@ -59,7 +62,8 @@ type Doubts struct {
 // Problems is a page of problems, the most severe first.
 type Problems struct {
 	Page[Problem]
-	Counts map[string]int `json:"counts" doc:"The problems of each kind, on all pages."`
+	Counts  map[string]int `json:"counts" doc:"The problems of each kind, on all pages."`
+	Mirrors []Mirror       `json:"mirrors,omitempty" doc:"The mirrors that are not live, in the scope or among its fallbacks. They are on every page, and not in total or counts."`
 	Doubts
 }
 

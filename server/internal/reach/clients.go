@@ -65,7 +65,8 @@ func (r *Reach) facts(view *topology.View, clients *topology.Report) problems.Fa
 		return len(slices.Collect(f.Fallbacks.Borrowers(k))) > 0
 	})
 	open, covered, ended := switches.Unserved(f.Outages, f.Gaps)
-	f.Outages, f.Gaps = append(covered, open...), ended
+	mirrored := problems.MirrorOutages(topology.NewView(r.opts.State, nil), f.Timeline, f.Fallbacks)
+	f.Outages, f.Gaps = slices.Concat(mirrored, covered, open), ended
 	return f
 }
 

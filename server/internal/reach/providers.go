@@ -29,7 +29,7 @@ func (ps *providers) has(id *consumers.Identity, state topology.State) bool {
 // find needs mu.
 func (ps *providers) find(state topology.State) {
 	ps.all = map[consumers.Process][]string{}
-	for _, s := range topology.NewView(state, nil).Services("") {
+	for _, s := range topology.NewView(state, nil).LocalServices("") {
 		for _, in := range s.Instances() {
 			if in.Session != "" {
 				continue

@@ -6,7 +6,6 @@ import { Redirect, Route, Switch } from 'wouter';
 import { Link, useLocation } from 'wouter';
 import { closeDialog, DialogOutlet } from '../change/ChangeDialog';
 import { t } from '../i18n';
-import { ApplicationPage } from '../pages/applications/ApplicationPage';
 import { ClientPage } from '../pages/clients/ClientPage';
 import { ConfigPage } from '../pages/config/ConfigPage';
 import { InstancesPage } from '../pages/instances/InstancesPage';
@@ -64,6 +63,10 @@ export function Shell() {
   );
 }
 
+const ApplicationPage = pageOnDemand(
+  'application',
+  async () => (await import('../pages/applications/ApplicationPage')).ApplicationPage,
+);
 const HostPage = pageOnDemand('host', async () => (await import('../pages/HostPage')).HostPage);
 const OverridesPage = pageOnDemand(
   'overrides',

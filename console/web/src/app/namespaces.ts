@@ -6,6 +6,9 @@ import { defaultNamespace, useParam } from './location';
 /** The namespaces that the caller may read, wholly or in part; undefined while they load. */
 export const useNamespaces = () => useApi('/namespaces', { limit: maxRows }).data?.items;
 
+/** Undefined unless a link writes the namespace. */
+export const useMirror = (namespace: string) => useNamespaces()?.find(({ id }) => id === namespace)?.mirror;
+
 /** Returns the function that spells a namespace for people: its name with the id beside it. */
 export function useNamespaceLabel() {
   const namespaces = useNamespaces();

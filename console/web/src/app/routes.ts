@@ -21,12 +21,10 @@ import type { Message } from '../i18n';
 import '../pages/ai/ai.css';
 import { ApplicationsPage } from '../pages/applications/ApplicationsPage';
 import { ChangesPage } from '../pages/changes/ChangesPage';
-import { ClientsPage } from '../pages/clients/ClientsPage';
 import { ConfigsPage } from '../pages/configs/ConfigsPage';
 import { NodesPage } from '../pages/nodes/NodesPage';
 import { OverviewPage } from '../pages/overview/OverviewPage';
 import { ServicesPage } from '../pages/services/ServicesPage';
-import { WeakSpotsPage } from '../pages/WeakSpotsPage';
 import { pageOnDemand } from '../ui/OnDemand';
 import { link, useParam } from './location';
 
@@ -49,6 +47,8 @@ const AccessPage = pageOnDemand('access', async () => (await import('../pages/ac
 const AuditPage = pageOnDemand('audit', async () => (await import('../pages/AuditPage')).AuditPage);
 const ExplainPage = pageOnDemand('explain', async () => (await import('../pages/ExplainPage')).ExplainPage);
 const SettingsPage = pageOnDemand('settings', async () => (await import('../pages/SettingsPage')).SettingsPage);
+const ClientsPage = pageOnDemand('clients', async () => (await import('../pages/clients/ClientsPage')).ClientsPage);
+const WeakSpotsPage = pageOnDemand('weak-spots', async () => (await import('../pages/WeakSpotsPage')).WeakSpotsPage);
 const NamespacesPage = pageOnDemand(
   'namespaces',
   async () => (await import('../pages/namespaces/NamespacesPage')).NamespacesPage,

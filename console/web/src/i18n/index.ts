@@ -19,7 +19,7 @@ export function toggleLanguage() {
 }
 
 /** Translates a message and fills in its {placeholders}. */
-export function t(message: Message, values: Record<string, string | number> = {}): string {
+export function t(message: Message, values: Record<string, string | number | boolean> = {}): string {
   const text = language.get() === 'en' ? message : zh[message];
   return text.replace(/\{(\w+)\}/g, (_, name: string) => String(values[name]));
 }

@@ -41,6 +41,7 @@ const rulesOf = (detail = '') =>
 
 function healthOf({ instance, events }: Answer, english = '') {
   if (instance?.healthy) return '健康';
+  if (instance?.link) return '在另一集群中不健康';
   if (english.includes('nothing probes it'))
     return '不健康，且没有探测（由 PUT /nacos/v1/ns/health 或重新注册设置健康状态）';
   const last = events.find(({ kind }) => ['unhealthy', 'registered', 'updated', 'recovered'].includes(kind));
@@ -80,7 +81,10 @@ function instanceSummary(answer: Answer, instance: Schemas['Instance'], question
     ],
     ['failed-over', '不会返回：它不健康或权重为 0'],
     ['overridden', `不会返回：已${adjusted}`],
-    ['disabled', `不会返回：${edited('enabled') ? '它被编辑为禁用' : '它注册时设置了 enabled=false'}`],
+    [
+      'disabled',
+      `不会返回：${instance.link ? '它在另一集群中被下线或禁用' : edited('enabled') ? '它被编辑为禁用' : '它注册时设置了 enabled=false'}`,
+    ],
     ['unhealthy', `不会返回：${health}；而调用方只查询健康实例`],
     [
       'zero-weight',
@@ -147,6 +151,14 @@ function valueOf(instance: Schemas['Instance'], field: 'weight' | 'enabled') {
   return `${spell(instance[field])}${edited?.includes(field) ? '（经过编辑）' : ''}`;
 }
 
+function mirrorOf(detail: string) {
+  const [, namespace, link, state = '', age] =
+    /^mirror (\S+) comes from link (\S+), and is (\w+)(?:.* (\S+) ago)?/.exec(detail) ?? [];
+  return link
+    ? `镜像 ${namespace} 来自链路 ${link}，${fields(state)}${age ? `；最近同步于 ${duration(age)}前` : ''}`
+    : detail;
+}
+
 function detailOf({ check, ok, detail }: Schemas['Fact'], answer: Answer, question: Question) {
   const { instance, override } = answer;
   const figure = figureOf(answer, check);
@@ -155,12 +167,15 @@ function detailOf({ check, ok, detail }: Schemas['Fact'], answer: Answer, questi
     case 'fallback':
       if (!sourceOf(answer)) return ok ? '自有实例可用，因此不借用实例' : '借用来源中也没有可用实例';
       return `没有可用的自有实例，因此实例列表借自 ${sourceOf(answer)}`;
+    case 'mirror':
+      return mirrorOf(detail);
     case 'permission':
       return `调用方${ok ? '可以' : '无权'}读取 ${question.service}`;
     case 'service':
       return `${question.service} ${ok ? `存在，实例数：${/\d+$/.exec(detail)?.[0] ?? '–'}` : '不存在'}`;
     case 'instance':
       if (!instance) return `${addressOf(question)} 未注册`;
+      if (instance.link) return `由链路 ${instance.link} 从另一集群复制而来`;
       return (
         owners[instance.owner] +
         (instance.registeredAt ? `，注册于 ${timeOf(instance.registeredAt)}${origin(instance.origin)}` : '')
@@ -205,6 +220,9 @@ function detailOf({ check, ok, detail }: Schemas['Fact'], answer: Answer, questi
 
 export const explanationInChinese = (answer: Answer, question: Question) => ({
   summary:
-    summaryOf(answer, question)?.concat(sourceOf(answer) ? `实例列表借自 ${sourceOf(answer)}。` : '') || answer.summary,
+    summaryOf(answer, question)?.concat(
+      sourceOf(answer) ? `实例列表借自 ${sourceOf(answer)}。` : '',
+      ...answer.facts.filter(({ check }) => check === 'mirror').map(({ detail }) => `${mirrorOf(detail)}。`),
+    ) || answer.summary,
   facts: answer.facts.map((fact) => ({ ...fact, detail: detailOf(fact, answer, question) || fact.detail })),
 });

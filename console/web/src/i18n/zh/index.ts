@@ -3,6 +3,7 @@ import ai from './ai';
 import common from './common';
 import configs from './configs';
 import fallback from './fallback';
+import mirrors from './mirrors';
 import nacosimage from './nacosimage';
 import oncall from './oncall';
 import registry from './registry';
@@ -22,5 +23,6 @@ export const zh = {
   ...nacosimage,
   ...standing,
   ...fallback,
+  ...mirrors,
   ...states,
 };

@@ -91,6 +91,7 @@ export function event({ kind, ip, cause, silent, origin: by, detail }: Schemas['
   const why = silent ? `${duration(silent)}未收到心跳，` : kind === 'cleaned-up' ? '持续没有实例，' : causes.get(cause);
   if (!kinds.has(kind) || why === undefined) return;
   const who = cause === 'connection' || cause === 'node-lost' ? '' : origin(by);
+  if (detail === 'instances changed by its link') return `实例已由链路同步${who}`;
   const switched = switchOf({ kind, detail });
   if (switched) return switched + (who && `，因为回退规则已变更${who}`);
   if (isOfRule({ kind, ip }))
@@ -107,6 +108,7 @@ const outages = table({
   disabled: '最后一个实例被下线或禁用',
   standing_drain: '没有可用实例',
   source_down: '自身没有可用实例，借用来源也失去了最后一个实例',
+  mirror_empty: '本站点没有可用实例，另一集群的镜像中也已没有',
   borrowing_ended: '自身没有可用实例，且不再借用实例',
   restored: '恢复备份时移除了它的实例',
 });
@@ -297,6 +299,11 @@ const patterns: [RegExp, string][] = [
   [/.*?(\S+) has a fallback: remove it first.*/, '$1 还有回退规则：请先移除'],
   [/.*service is borrowed from (.+) by a fallback.*/, '该服务借自 $1，没有可删除的自有内容'],
   [/^(\S+) is borrowed from namespace (\S+), group (.+): change it there$/, '$1 借自 $2 / $3：请在来源处修改'],
+  [/^Link (\S+) was left out: .*/, '已跳过链路 $1：对端集群长时间未读取，其镜像必已清空。'],
+  [/^the change has not reached the mirror there yet$/, '变更尚未到达对端的镜像'],
+  [/^consumers there can still call the instances$/, '对端的消费者仍可能调用这些实例'],
+  [/^the first copy is under way$/, '正在进行首次复制'],
+  [/.*namespace (\S+) is a mirror, and takes no writes.*/, '命名空间 $1 是镜像，只能下线实例：请在来源集群中修改'],
   [/^the fallback of (.+) has the sources (.+), not (.+)/, '$1 的回退来源现为 $2，而不是 $3'],
 ];
 
@@ -305,7 +312,9 @@ function reworded(text: string, wordings: typeof patterns) {
   return pattern && text.replace(pattern, chinese);
 }
 
-export function sentence(text: string) {
+export function sentence(text: string): string | undefined {
+  const [, link, remote = ''] = /^link (\S+): (.*)/s.exec(text) ?? [];
+  if (link) return `链路 ${link}：${sentence(remote) ?? remote}`;
   const [, borrowed] = /^borrowed instances match and go on serving: (.*); a standing drain/.exec(text) ?? [];
   if (borrowed) {
     const named = borrowed

@@ -13,9 +13,12 @@ import { formatBytes, formatCount } from '../../i18n/format';
 import type { Column } from '../../ui/DataTable';
 import { Page } from '../../ui/layout';
 import { ListPanel } from '../../ui/ListPanel';
+import { mirrorTone } from '../../ui/mirrors';
 import { HealthStatus } from '../../ui/registry';
+import { Status } from '../../ui/status';
 import { Hint, maxName, UserText } from '../../ui/text';
 import { Fallbacks } from './Fallbacks';
+import { Mirrors } from './Mirrors';
 import { QuotaDialog, Usage } from './quotas';
 
 type Namespace = Schemas['Namespace'];
@@ -40,7 +43,12 @@ export function NamespacesPage() {
     },
     {
       title: 'Status',
-      cell: (row) => <HealthStatus {...row} borrows={row.fallbacks?.some(({ borrowing }) => borrowing > 0)} />,
+      cell: (row) =>
+        row.mirror ? (
+          <Status tone={mirrorTone(row.mirror)}>{`${t('mirror')} · ${t(row.mirror.state)}`}</Status>
+        ) : (
+          <HealthStatus {...row} borrows={row.fallbacks?.some(({ borrowing }) => borrowing > 0)} />
+        ),
     },
     {
       title: 'Actions',
@@ -65,6 +73,7 @@ export function NamespacesPage() {
         columns={columns}
         rowKey={({ id }) => id}
       />
+      <Mirrors />
       {namespaces.data && <Fallbacks namespaces={namespaces.data.items} />}
     </Page>
   );
@@ -114,7 +123,7 @@ function Actions({ namespace, quota }: { namespace: Namespace; quota?: Schemas['
           <ChangeButton label={t('Edit')}>
             <NamespaceDialog {...namespace} />
           </ChangeButton>
-          <ConfirmButton action={t('Delete')} subject={label} danger apply={remove} />
+          {!namespace.mirror && <ConfirmButton action={t('Delete')} subject={label} danger apply={remove} />}
         </>
       )}
     </Group>

@@ -12,6 +12,7 @@ import { Page, Panel } from '../../ui/layout';
 import { ListPanel } from '../../ui/ListPanel';
 import { ErrorNotice, Notice } from '../../ui/status';
 import { Captioned, UserText } from '../../ui/text';
+import { Mirrors } from '../namespaces/Mirrors';
 import { ClusterPicture, NodeState } from './ClusterPicture';
 
 type Member = Schemas['Member'];
@@ -64,6 +65,7 @@ export function NodesPage() {
         columns={columnsOf(cluster?.nodes ?? [], admin)}
         rowKey={({ id }) => id}
       />
+      <Mirrors />
       {cluster && <ClusterPicture {...cluster} />}
       {admin && <Backup />}
     </Page>

@@ -6,6 +6,7 @@ import { formatCount } from '../../i18n/format';
 import { useCursors } from '../../ui/cursors';
 import { pageSize } from '../../ui/DataTable';
 import { Panel } from '../../ui/layout';
+import { MirrorNotices } from '../../ui/mirrors';
 import { Doubts, ProblemList, problemTone } from '../../ui/problems';
 import { Loading, Notice, Status } from '../../ui/status';
 import { UserText } from '../../ui/text';
@@ -44,6 +45,7 @@ export function Problems({ cluster }: { cluster: Answer<Schemas['Cluster']> }) {
           {t('It is not known whether there are problems now.')} <UserText text={error.message} max={600} />
         </Notice>
       )}
+      <MirrorNotices ailing={data?.mirrors} />
       {data && data.total > 0 && (
         <Panel title={t('Problems')} actions={counts}>
           <ProblemList problems={data.items} />

@@ -88,7 +88,7 @@ function useRollouts(services: Awaited[]) {
 /** Follows the consumers until the wait for each service has succeeded or failed. */
 export function ConsumerProgress({ services }: { services: Awaited[] }) {
   const { rollouts, error } = useRollouts(services);
-  const { done, current, total, behind, incomplete, lost, warnings, failures, leftOut, leftOutTotal } = sumUp(
+  const { done, current, total, behind, incomplete, lost, links, warnings, failures, leftOut, leftOutTotal } = sumUp(
     rollouts ?? [],
   );
   const named = behind.slice(0, maxNamed);
@@ -121,6 +121,14 @@ export function ConsumerProgress({ services }: { services: Awaited[] }) {
       ))}
       {unnamed > 0 && <Hint>{t('Others that are behind: {n}', { n: formatCount(unnamed) })}</Hint>}
       <LeftOut consumers={leftOut} total={leftOutTotal} withService={several} />
+      {links.length > 0 && (
+        <Notice tone="warn">
+          <UserText
+            text={t('Links whose other cluster has not confirmed the change: {names}', { names: links.join(', ') })}
+            max={600}
+          />
+        </Notice>
+      )}
       <Incomplete reasons={incomplete} />
       {lost.length > 0 && (
         <Notice tone="warn">
@@ -144,12 +152,13 @@ export function ConsumerProgress({ services }: { services: Awaited[] }) {
 }
 
 function Named({ consumer, withService, why }: { consumer: Subscriber; withService: boolean; why: string }) {
-  const { address, application, app, agent, service } = consumer;
+  const { address, application, app, agent, service, link } = consumer;
   // An application without a name is named by its host, which stands here already.
   const name = application && application !== hostOf(address) ? application : (app ?? agent);
   return (
     <>
       <UserText text={address} /> <UserText text={name} max={40} />
+      {link && <UserText text={` · ${t('link {link}', { link })}`} />}
       {withService && <UserText text={` · ${service}`} />} · {why}
     </>
   );

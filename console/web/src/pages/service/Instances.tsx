@@ -3,6 +3,7 @@ import { Link } from 'wouter';
 import type { Schemas } from '../../api/client';
 import { maxRows, useApi } from '../../api/queries';
 import { link, serviceKey } from '../../app/location';
+import { useMirror } from '../../app/namespaces';
 import { ChangeButton } from '../../change/ChangeButton';
 import { t, term } from '../../i18n';
 import { formatAddress, formatCount, formatDuration, formatShare, formatTime, parseDuration } from '../../i18n/format';
@@ -87,6 +88,7 @@ function ClusterPanel({
   cluster: Schemas['ServiceCluster'];
   rows: Instance[];
 }) {
+  const mirror = useMirror(service.namespace);
   const checker = t('Checker: {type}', { type: cluster.checker.type });
   const applications = [...new Set(rows.map(({ application }) => application))];
   const anchor = (name?: string) => <ApplicationAnchor name={name} namespace={service.namespace} />;
@@ -107,7 +109,7 @@ function ClusterPanel({
       cell: (instance) => <InstanceState {...instance} />,
     },
     {
-      title: rows.every(({ ephemeral }) => !ephemeral) ? 'Last probe' : 'Last heartbeat',
+      title: mirror ? 'Source' : rows.every(({ ephemeral }) => !ephemeral) ? 'Last probe' : 'Last heartbeat',
       width: 150,
       cell: (instance) => <Liveness {...instance} />,
     },
@@ -142,7 +144,7 @@ function ClusterPanel({
               {t('Application')} {anchor(applications[0])}
             </Box>
           )}
-          {service.writable ? (
+          {mirror ? null : service.writable ? (
             <ChangeButton label={checker}>
               <CheckerDialog service={service} cluster={cluster} />
             </ChangeButton>
@@ -199,6 +201,7 @@ export function InstanceState({ healthy, enabled, override, heldBy }: Instance) 
 /** What decides the health of an instance: probes, a connection or heartbeats. */
 function Liveness(instance: Instance) {
   const { owner, probe, client } = instance;
+  if (instance.link) return <Hint>{t('link {link}', { link: instance.link })}</Hint>;
   if (owner === 'lease') return <LeaseBar {...instance} />;
   if (owner === 'session')
     return <Hint>{client ? <ClientAnchor id={client} text={t('connected')} /> : t('connected')}</Hint>;
@@ -247,7 +250,7 @@ function Actions({ instance, writable }: { instance: Instance; writable: boolean
   return (
     <Group className="one-line" gap={4}>
       {writable && <OverrideButtons instance={instance} />}
-      {writable && instance.owner === 'persistent' && (
+      {writable && !instance.link && instance.owner === 'persistent' && (
         <ChangeButton label={t('Remove')}>
           <TrafficDialog
             action={t('Remove')}

@@ -26,6 +26,8 @@ const hidesEdit = ({ override, ephemeral, edited }: Props['instance'], field: 'w
   Boolean(override && !ephemeral && edited?.includes(field));
 
 export function OverrideButtons({ instance }: Props) {
+  // Only its own cluster can enable a mirrored instance that it has disabled.
+  if (instance.link && !instance.enabled && !isDrained(instance)) return null;
   return (
     <>
       {!instance.heldBy && (
@@ -33,9 +35,11 @@ export function OverrideButtons({ instance }: Props) {
           {instance.enabled ? <DrainDialog instance={instance} /> : <EnableDialog instance={instance} />}
         </ChangeButton>
       )}
-      <ChangeButton label={t('Edit')}>
-        <EditDialog instance={instance} />
-      </ChangeButton>
+      {!instance.link && (
+        <ChangeButton label={t('Edit')}>
+          <EditDialog instance={instance} />
+        </ChangeButton>
+      )}
     </>
   );
 }
@@ -57,11 +61,15 @@ export function useExpiry(label: string, until?: string, unlimited = t('Until it
 function EnableDialog({ instance }: Props) {
   const { host, field } = useWholeAddress(instance, isDrained);
   // Ending a drain is not enough for an instance that its client has disabled.
-  const force = !ownValues(instance).enabled || hidesEdit(instance, 'enabled');
+  const force = !instance.link && (!ownValues(instance).enabled || hidesEdit(instance, 'enabled'));
   return (
     <TrafficDialog
       action={t('Enable')}
-      effect={t('Consumers will receive this instance again.')}
+      effect={t(
+        instance.link
+          ? 'This site no longer holds the instance back. It serves if its own cluster has enabled it.'
+          : 'Consumers will receive this instance again.',
+      )}
       instance={instance}
       host={host}
       planned={{ enabled: force ? 'true' : 'own' }}

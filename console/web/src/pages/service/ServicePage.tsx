@@ -4,10 +4,12 @@ import { api, hasStatus, withQuery } from '../../api/client';
 import { maxRows, useApi } from '../../api/queries';
 import { useMayUseServices } from '../../api/session';
 import { link, serviceLink, useServiceKey, type ServiceKey, type ServiceTab } from '../../app/location';
+import { useMirror } from '../../app/namespaces';
 import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
 import { t } from '../../i18n';
 import { Empty, Page, Panel } from '../../ui/layout';
 import { MetadataChips } from '../../ui/Metadata';
+import { MirrorNotices } from '../../ui/mirrors';
 import { PageTabs } from '../../ui/PageTabs';
 import { problemKey, ProblemList } from '../../ui/problems';
 import { CompleteSince, Place, ServiceAnchor, Timeline } from '../../ui/registry';
@@ -26,11 +28,12 @@ export function ServicePage() {
 
 function ServiceView({ name }: { name: ServiceKey }) {
   const query = useApi('/service', name);
-  const problems = useApi('/problems', { ...name, limit: maxRows }).data?.items;
+  const { items: problems, mirrors } = useApi('/problems', { ...name, limit: maxRows }).data ?? {};
+  const mirror = useMirror(name.namespace);
   const absent = hasStatus(query.error, 404);
   const down = problems?.some((problem) => problem.kind === 'down' && serviceLink(problem) === serviceLink(name));
-  const mayWrite = useMayUseServices('w', name.namespace);
-  const writable = !absent && query.data?.writable;
+  const mayWrite = useMayUseServices('w', name.namespace) && !mirror;
+  const writable = !absent && !mirror && query.data?.writable;
   const { borrowed, instances: own, manual, minInstances } = (!absent && query.data) || {};
   const onlyBorrows = borrowed && !own && !manual && minInstances === undefined;
   const actions = (
@@ -70,6 +73,7 @@ function ServiceView({ name }: { name: ServiceKey }) {
       subtitle={<Place of={name} />}
       actions={actions}
     >
+      <MirrorNotices ailing={mirrors} shown={mirror} />
       {problems && problems.length > 0 && (
         <section className="panel" aria-label={t('Problems')}>
           <ProblemList problems={problems} />

@@ -9,9 +9,11 @@ import { HostAnchor, Several } from '../../ui/anchors';
 import type { Column } from '../../ui/DataTable';
 import { ListPanel } from '../../ui/ListPanel';
 import { MetadataChips } from '../../ui/Metadata';
+import { StaleSource } from '../../ui/mirrors';
 import { Place } from '../../ui/registry';
 import { Notice, Status } from '../../ui/status';
 import { Hint, UserText } from '../../ui/text';
+import { staleSources } from './verdicts';
 
 const columns: Column<Schemas['Instance']>[] = [
   { title: 'Instance', cell: (instance) => <HostAnchor address={formatAddress(instance)} /> },
@@ -58,9 +60,10 @@ function switchText({ from, to, serving }: Schemas['ListSwitch']) {
 const maxSwitches = 50;
 
 /** What fallbacks make of a planned change. Services that get nothing come first. */
-export function Switches({ plan = {} }: { plan?: Omit<Schemas['DrainPlan'], 'services'> }) {
+export function Switches({ plan = {} }: { plan?: Partial<Schemas['DrainPlan']> }) {
   const { switches = [], switchesTotal = 0, keepOldList = [], keepOldListTotal = 0 } = plan;
-  if (switchesTotal + keepOldListTotal === 0) return null;
+  const stale = staleSources(plan).map((source) => <StaleSource key={source} source={source} />);
+  if (switchesTotal + keepOldListTotal === 0) return stale;
   const shown = switches.toSorted((a, b) => Math.sign(a.serving) - Math.sign(b.serving)).slice(0, maxSwitches);
   return (
     <>
@@ -77,6 +80,7 @@ export function Switches({ plan = {} }: { plan?: Omit<Schemas['DrainPlan'], 'ser
         ))}
         {switchesTotal > shown.length && t('and {n} more', { n: formatCount(switchesTotal - shown.length) })}
       </Box>
+      {stale}
       {keepOldListTotal > 0 && (
         <Notice tone="warn">
           {t('Consumers ({n}) that keep calling the old instances, since their SDK ignores an empty list:', {

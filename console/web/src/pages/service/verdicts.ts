@@ -8,6 +8,14 @@ export const emptiedBy = (plan?: Schemas['DrainPlan']) => [
   ...(plan?.switches ?? []).filter(({ serving }) => serving === 0),
 ];
 
+/** The stale mirrors from which consumers would get their lists after a plan. */
+export const staleSources = ({ services = [], switches = [] }: Partial<Schemas['DrainPlan']>) => [
+  ...new Set([
+    ...services.filter(({ stale }) => stale).map(({ fallsBackTo }) => fallsBackTo),
+    ...switches.filter(({ stale }) => stale).map(({ to }) => to),
+  ]),
+];
+
 /** Being behind is ordinary for a while, as between two polls. The server says when it no longer is. */
 export const toneOfConsumer = ({ state, overdue }: Schemas['Subscriber']) =>
   overdue ? 'bad' : state === 'current' ? 'good' : 'plain';
@@ -24,7 +32,7 @@ export const hasEnded = (rollout?: Schemas['Rollout']) => Boolean(rollout?.done 
 
 /** The progress of several services as one. Counts that agree do not make it done: consumers may be missing. */
 export function sumUp(rollouts: Schemas['Rollout'][]) {
-  const distinct = (field: 'incomplete' | 'lost' | 'warnings') => [
+  const distinct = (field: 'incomplete' | 'lost' | 'warnings' | 'links') => [
     ...new Set(rollouts.flatMap((rollout) => rollout[field] ?? [])),
   ];
   return {
@@ -36,6 +44,7 @@ export function sumUp(rollouts: Schemas['Rollout'][]) {
     leftOut: rollouts.flatMap(({ leftOut = [] }) => leftOut),
     leftOutTotal: rollouts.reduce((sum, { leftOutTotal = 0 }) => sum + leftOutTotal, 0),
     incomplete: distinct('incomplete'),
+    links: distinct('links'),
     lost: distinct('lost'),
     warnings: distinct('warnings').map((text) => ({
       text,

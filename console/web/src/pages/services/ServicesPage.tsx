@@ -4,12 +4,14 @@ import type { Schemas } from '../../api/client';
 import { maxRows, useApi } from '../../api/queries';
 import { useMayUseServices } from '../../api/session';
 import { useLink, useParam } from '../../app/location';
+import { useMirror } from '../../app/namespaces';
 import { OtherNamespaces } from '../../app/OtherNamespaces';
 import { ChangeButton } from '../../change/ChangeButton';
 import { t, term } from '../../i18n';
 import { Several } from '../../ui/anchors';
 import { HealthFilter, NamespaceFilter, SearchFilter, useHealth, useSearchText } from '../../ui/filters';
 import { Page } from '../../ui/layout';
+import { MirrorNotices } from '../../ui/mirrors';
 import { Doubts, problemTone } from '../../ui/problems';
 import { ServiceAnchor } from '../../ui/registry';
 import { Notice } from '../../ui/status';
@@ -25,13 +27,15 @@ export function ServicesPage() {
   const sort = (Object.keys(sorts) as Sort[]).find((one) => one === wanted) ?? 'name';
   const filter = { namespace, q: useSearchText('q'), health: useHealth(healthChoices), sort };
   const problems = useApi('/problems', { namespace, limit: maxRows }).data;
+  const mirror = useMirror(namespace);
   const create = (
     <ChangeButton label={t('New service')}>
       <NewServiceDialog namespace={namespace} />
     </ChangeButton>
   );
   return (
-    <Page title={t('Services')} actions={useMayUseServices('w', namespace) && create}>
+    <Page title={t('Services')} actions={useMayUseServices('w', namespace) && !mirror && create}>
+      <MirrorNotices ailing={problems?.mirrors} shown={mirror} />
       {problems && <Troubled {...problems} />}
       <Doubts incomplete={problems?.incomplete} />
       <Group gap="xs">

@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -75,7 +76,7 @@ func lend(t *txn.Tx, c mirror.Lend) command.Result {
 		case err != nil:
 			return t.Refuse(err)
 		case !l.Expired:
-			l.Renewed = t.Index
+			l.Renewed, l.FirstReader = t.Index, cmp.Or(before.FirstReader, l.FirstReader)
 			next = mirror.With(next, l)
 		case !found || before.Renewed != l.Renewed:
 		case c.Forget:

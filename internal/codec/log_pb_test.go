@@ -6460,6 +6460,7 @@ type Loan struct {
 	DurationMs    int64                  `protobuf:"varint,3,opt,name=duration_ms,json=durationMs,proto3" json:"duration_ms,omitempty"`
 	Renewed       uint64                 `protobuf:"varint,4,opt,name=renewed,proto3" json:"renewed,omitempty"`
 	Expired       bool                   `protobuf:"varint,5,opt,name=expired,proto3" json:"expired,omitempty"`
+	FirstReader   string                 `protobuf:"bytes,6,opt,name=first_reader,json=firstReader,proto3" json:"first_reader,omitempty"` // a renewal keeps an earlier one
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6527,6 +6528,13 @@ func (x *Loan) GetExpired() bool {
 		return x.Expired
 	}
 	return false
+}
+
+func (x *Loan) GetFirstReader() string {
+	if x != nil {
+		return x.FirstReader
+	}
+	return ""
 }
 
 var File_log_proto protoreflect.FileDescriptor
@@ -7062,14 +7070,15 @@ const file_log_proto_rawDesc = "" +
 	"\aproblem\x18\x0e \x01(\tR\aproblem\"K\n" +
 	"\x04Lend\x12+\n" +
 	"\x05loans\x18\x01 \x03(\v2\x15.rollcall.log.v1.LoanR\x05loans\x12\x16\n" +
-	"\x06forget\x18\x02 \x01(\bR\x06forget\"\x8d\x01\n" +
+	"\x06forget\x18\x02 \x01(\bR\x06forget\"\xb0\x01\n" +
 	"\x04Loan\x12\x12\n" +
 	"\x04link\x18\x01 \x01(\tR\x04link\x12\x1c\n" +
 	"\tnamespace\x18\x02 \x01(\tR\tnamespace\x12\x1f\n" +
 	"\vduration_ms\x18\x03 \x01(\x03R\n" +
 	"durationMs\x12\x18\n" +
 	"\arenewed\x18\x04 \x01(\x04R\arenewed\x12\x18\n" +
-	"\aexpired\x18\x05 \x01(\bR\aexpiredb\x06proto3"
+	"\aexpired\x18\x05 \x01(\bR\aexpired\x12!\n" +
+	"\ffirst_reader\x18\x06 \x01(\tR\vfirstReaderb\x06proto3"
 
 var (
 	file_log_proto_rawDescOnce sync.Once

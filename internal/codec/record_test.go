@@ -197,7 +197,7 @@ var sampleChunk = codec.StagedChunk{RestoreChunk: command.RestoreChunk{ID: "r1",
 
 var (
 	sampleFallback = fallback.Rule{Scope: fallback.Scope{Namespace: "laptop", Group: "g"}, Sources: []fallback.Scope{{Namespace: "dev"}, {Namespace: "public", Group: "shared"}}}
-	sampleLoan     = mirror.Loan{Link: "sites", Namespace: "public", DurationMs: 9, Renewed: 8, Expired: true}
+	sampleLoan     = mirror.Loan{Link: "sites", Namespace: "public", DurationMs: 9, Renewed: 8, Expired: true, FirstReader: "id"}
 	sampleMirror   = mirror.Mirror{
 		Namespace: "west", Link: "sites", Source: "public", Cluster: "id", Index: 7, Contact: 6, TTLMs: 5, Stale: true, HoldUntil: 4,
 		Gaps: mirror.Gaps{Missing: 3, Outdated: 2, Held: 1, In: mirror.Bit("g@@pay")}, Problem: "no response",

@@ -3,6 +3,7 @@ package perf
 import (
 	"bytes"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -85,7 +86,7 @@ func (s *linkedSite) await(what string, wanted func(apiv1.Mirror) bool) time.Tim
 // copy starts the link, and returns the time from its first request until the mirror is whole.
 func (s *linkedSite) copy() time.Duration {
 	var asked time.Time
-	s.must(s.fallBack("other"))
+	s.must(s.send(http.MethodDelete, "/fallback?namespace=other", `"changed":true`))
 	done := s.await("the first copy", func(m apiv1.Mirror) bool {
 		asked = m.Contact
 		return m.State == apiv1.MirrorLive && m.Instances == int64(s.services*linkedClients)
@@ -173,7 +174,7 @@ func BenchmarkLink(b *testing.B) {
 	const small, large = 10_000, 100_000
 	copies, p99, memory := map[int]turns.Series{}, map[int]turns.Series{}, map[int]turns.Series{}
 	for _, size := range turns.Alternate(3, small, large) {
-		b.Run(fmt.Sprint("instances=", size), func(b *testing.B) {
+		passed := b.Run(fmt.Sprint("instances=", size), func(b *testing.B) {
 			sites := newLinkedSites(b, size)
 			alone := sites[0].rssMiB()
 			copies[size] = append(copies[size], max(sites[0].copy(), sites[1].copy()).Seconds())
@@ -190,6 +191,9 @@ func BenchmarkLink(b *testing.B) {
 			}
 			b.ReportMetric(0, "ns/op")
 		})
+		if !passed {
+			return
+		}
 	}
 	for name, of := range map[string]map[int]turns.Series{"first copy, s": copies, "removal at p99, ms": p99, "resident memory, MiB": memory} {
 		figure(name, "%s with 100,000 instances; %s times that with 10,000", of[large].Text(1), of[large].Over(of[small]).Text(1))

@@ -42,11 +42,12 @@ func WriteLoan(e *wire.Encoder, l *mirror.Loan) {
 	e.Int(3, l.DurationMs)
 	e.Uint(4, l.Renewed)
 	e.Bool(5, l.Expired)
+	e.Str(6, l.FirstReader)
 }
 
 // ReadLoan is the inverse of WriteLoan.
 func ReadLoan(d *wire.Decoder) mirror.Loan {
-	return mirror.Loan{Link: d.Str(1), Namespace: d.Str(2), DurationMs: d.Int(3), Renewed: d.Uint64(4), Expired: d.Bool(5)}
+	return mirror.Loan{Link: d.Str(1), Namespace: d.Str(2), DurationMs: d.Int(3), Renewed: d.Uint64(4), Expired: d.Bool(5), FirstReader: d.Str(6)}
 }
 
 // WriteMirrorUpdate writes the fields of that command.

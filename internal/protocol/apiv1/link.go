@@ -100,6 +100,8 @@ type LinkWait struct {
 	Index     uint64 `json:"index" doc:"The source's changes up to this must have arrived."`
 	Revision  uint64 `json:"revision,omitempty" doc:"An earlier index, if consumers need only the changes up to it."`
 
+	FirstReader string `json:"firstReader,omitempty" doc:"The id of the first cluster that has read the namespace."`
+
 	Services  []string       `json:"services,omitempty" maxItems:"256" doc:"GROUP@@NAME."`
 	Instances []string       `json:"instances,omitempty" maxItems:"64"`
 	InCluster string         `json:"inCluster,omitempty" doc:"The cluster name of the instances."`

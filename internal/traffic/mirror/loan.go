@@ -17,11 +17,13 @@ type Loan struct {
 	// Renewed is the index of the last renewal.
 	Renewed uint64
 	Expired bool
+	// FirstReader is the id of the first cluster that has read it. Any other has been rebuilt, and may not know its consumers yet.
+	FirstReader string
 }
 
 // Checked returns a copy that shares no memory with a log entry. The error is an ErrInvalid.
 func (l Loan) Checked() (Loan, error) {
-	err := ownTexts(2, &l.Link, &l.Namespace)
+	err := ownTexts(2, &l.Link, &l.Namespace, &l.FirstReader)
 	return l, err
 }
 

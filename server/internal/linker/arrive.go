@@ -42,6 +42,10 @@ func (l *Linker) MirrorFor(w *apiv1.LinkWait) (string, error) {
 
 // Arrive waits briefly until a mirror has the changes of a wait. It returns a local index that has them, or why there is none.
 func (l *Linker) Arrive(ctx context.Context, namespace string, w *apiv1.LinkWait) (revision uint64, lacks string) {
+	rebuilt := w.FirstReader != "" && w.FirstReader != l.opts.State.ClusterID()
+	if left := l.opts.ComeBack - time.Since(*cmp.Or(l.serving.Load(), new(time.Now()))); rebuilt && left > 0 {
+		return 0, fmt.Sprintf("the node there has just started, and consumers may need another %v to come back", left.Round(time.Second))
+	}
 	ctx, cancel := context.WithTimeout(ctx, arrivalTimeout)
 	defer cancel()
 	for {

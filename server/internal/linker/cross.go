@@ -49,11 +49,12 @@ func (l *Linker) Cross(ctx context.Context, w apiv1.LinkWait) (last apiv1.Rollou
 	defer cancel()
 	last.Incomplete = []string{"the other cluster may still have a mirror, but the settings of " + l.opts.Node.ID() + " lack the link"}
 	for attempt := 1; ; attempt++ {
-		if loan, _ := l.opts.Records.Loans().Get(w.Link, w.Namespace); loan.Expired {
+		loan, _ := l.opts.Records.Loans().Get(w.Link, w.Namespace)
+		if loan.Expired {
 			return apiv1.Rollout{Done: true}, true
 		}
 		if p != nil {
-			w.SpentMs = min(time.Since(began), timeout).Milliseconds()
+			w.FirstReader, w.SpentMs = loan.FirstReader, min(time.Since(began), timeout).Milliseconds()
 			r, failure := p.Wait(ctx, w)
 			if failure != nil {
 				r = apiv1.Rollout{Incomplete: []string{failure.Problem}}

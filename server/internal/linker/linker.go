@@ -81,6 +81,8 @@ type Linker struct {
 	crossings atomic.Int32
 	loans     loanClock
 	arrivals  arrivals
+	// serving is since when this node takes clients, or nil.
+	serving atomic.Pointer[time.Time]
 }
 
 // New makes a Linker for valid settings.

@@ -36,6 +36,9 @@ func (c *loanClock) overdue(present mirror.Loans) (due []mirror.Loan) {
 func (l *Linker) Run(ctx context.Context) error {
 	for clock.Sleep(ctx, time.Second) {
 		l.loans.overdue(l.opts.Records.Loans())
+		if l.opts.Node.Ready() == nil {
+			l.serving.CompareAndSwap(nil, new(time.Now()))
+		}
 	}
 	for _, p := range l.peers {
 		p.CloseIdle()
@@ -50,7 +53,7 @@ func (l *Linker) loanUpkeep() (commands []mirror.Lend) {
 	for _, p := range l.peers {
 		for _, id := range p.Lend {
 			if _, found := present.Get(p.Name, id); !found {
-				commands = append(commands, mirror.Lend{Loans: []mirror.Loan{l.newLoan(p, id)}})
+				commands = append(commands, mirror.Lend{Loans: []mirror.Loan{l.newLoan(p, id, "")}})
 			}
 		}
 	}

@@ -26,8 +26,8 @@ func newBorrower() *borrower {
 	return &borrower{turn: make(chan struct{}, 1), read: map[string]time.Time{}, renewed: map[string]time.Time{}}
 }
 
-func (l *Linker) newLoan(p *link.Peer, namespace string) mirror.Loan {
-	return mirror.Loan{Link: p.Name, Namespace: namespace, DurationMs: (renewEvery + p.MirrorTTL() + l.opts.ComeBack).Milliseconds()}
+func (l *Linker) newLoan(p *link.Peer, namespace, reader string) mirror.Loan {
+	return mirror.Loan{Link: p.Name, Namespace: namespace, FirstReader: reader, DurationMs: (renewEvery + p.MirrorTTL() + l.opts.ComeBack).Milliseconds()}
 }
 
 // renew makes sure that a loan outlasts the response that follows. The link's other loans that are in use share the entry.
@@ -45,13 +45,13 @@ func (l *Linker) renew(ctx context.Context, p *link.Peer, namespace, caller stri
 	began := time.Now()
 	b.read[namespace] = began
 	have, _ := l.opts.Records.Loans().Get(p.Name, namespace)
-	if !have.Expired && have.DurationMs >= l.newLoan(p, namespace).DurationMs && began.Sub(b.renewed[namespace]) < renewEvery {
+	if !have.Expired && have.DurationMs >= l.newLoan(p, namespace, caller).DurationMs && began.Sub(b.renewed[namespace]) < renewEvery {
 		return nil
 	}
 	var renewal mirror.Lend
 	for _, id := range p.Lend {
 		if began.Sub(b.read[id]) < 2*link.Hold {
-			renewal.Loans = append(renewal.Loans, l.newLoan(p, id))
+			renewal.Loans = append(renewal.Loans, l.newLoan(p, id, caller))
 		}
 	}
 	if _, err := l.opts.Node.Propose(ctx, renewal); err != nil {

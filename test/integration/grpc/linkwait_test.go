@@ -106,3 +106,14 @@ func TestLinkWait_DoesNotMissAnInstanceThatComesAndGoes(t *testing.T) {
 		east.wait("5s", toggled, "waiting 1/1")
 	})
 }
+
+func TestLinkWait_GivesTheConsumersOfARebuiltSiteTimeToReturn(t *testing.T) {
+	inTwoSites(t, 1, func(t *testing.T, east, west *site) {
+		west.Stop()
+		west.found(t)
+		east.toggle()
+		west.holds(comeBack-5*time.Second, "10.0.0.2")
+		east.wait("1s", toggled, "waiting 0/0")
+		east.wait("7s", toggled, "done 0/0")
+	})
+}

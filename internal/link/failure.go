@@ -78,7 +78,7 @@ func refusal(response *http.Response, hasToken bool) *Failure {
 	case status == http.StatusUnauthorized && !hasToken:
 		f.Problem = "it has accounts: create an API token there, and name its file in token-file"
 	case status == http.StatusUnauthorized:
-		f.Problem = "it refuses the token in token-file: " + f.Problem
+		f.Problem = "it refuses the token in token-file as wrong, expired or revoked: create an API token in that cluster"
 	}
 	return f
 }

@@ -26,11 +26,11 @@ type Receiver struct {
 func (h Hook) Load() (*Receiver, error) {
 	r := &Receiver{format: formats[h.FormatName()]}
 	if err := r.loadURL(h.URLFile); err != nil {
-		return nil, &FieldError{"url-file", err.Error()}
+		return nil, &FieldError{Key: "url-file", Problem: err.Error()}
 	}
 	if h.SecretFile != "" {
 		if err := r.loadSecrets(h.SecretFile); err != nil {
-			return nil, &FieldError{"secret-file", err.Error()}
+			return nil, &FieldError{Key: "secret-file", Problem: err.Error()}
 		}
 	}
 	return r, nil

@@ -1,25 +1,36 @@
-package main
+package clitest_test
 
 import (
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/backups"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/catalog"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/configs"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/contexts"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/diagnose"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/manifest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/bridge"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 const withoutBeats = " -m preserved.heart.beat.timeout=600000 -m preserved.ip.delete.timeout=900000"
+
+func commands() []*cobra.Command {
+	return slices.Concat(catalog.Commands(), diagnose.Commands(), manifest.Commands(), []*cobra.Command{configs.Command(), backups.Command()})
+}
 
 // twoSites has pay in both sites and tax in west.
 type twoSites struct {
@@ -196,36 +207,5 @@ func TestConfigsDiff_KeepsCredentialsApart(t *testing.T) {
 	t.Setenv(cli.EnvPassword, "p")
 	for _, rest := range []string{"west", "open", "west --user ann", "open --user ann"} {
 		s.Must("configs diff --to-context " + rest)
-	}
-}
-
-func TestCheck_TriesTheLinks(t *testing.T) {
-	inTwoSites(t, func(t *testing.T, s twoSites) {
-		check := func(keys, flags string, code int, pattern string) {
-			t.Helper()
-			s.write("rc.yaml", "links: [{name: l, "+keys+"}]")
-			s.says(strings.TrimSpace("serve --check --config rc.yaml "+flags), code, pattern)
-		}
-		check("lend: public, servers: "+s.west.HTTP, "", 0, "links +l +rc.yaml")
-		check("lend: public, token-file: none, servers: "+s.west.HTTP, "", 1, "link l: token-file")
-		check("lend: prod, servers: "+s.west.HTTP, "", 1, "does not mirror namespace prod")
-		check("lend: public, servers: http://127.0.0.1:1", "", 1, "can start.*\n.*connection refused")
-		check("lend: public, servers: http://localhost:1", "--http-addr :1", 1, "itself")
-		check("lend: public, servers: "+s.east.HTTP, "--http-addr :1 --data-dir "+s.east.Dir, 1, "itself")
-	})
-}
-
-func TestIsOwnServer(t *testing.T) {
-	for _, c := range []struct {
-		listening, server string
-		own               bool
-	}{
-		{":8848", "http://N2:8848", true}, {"0.0.0.0:443", "https://n1", true}, {"[::]:8848", "http://[::1]:8848/", true},
-		{"127.0.0.1:8848", "http://localhost:8848", true},
-		{":8848", "http://n1:8858", false}, {":8848", "http://n4:8848", false}, {"127.0.0.1:8848", "http://127.0.0.2:8848", false},
-	} {
-		if isOwnServer(c.server, server.Options{HTTPAddr: c.listening, Advertise: "n1:7848", Join: []string{"n2:7848"}}) != c.own {
-			t.Errorf("want %+v", c)
-		}
 	}
 }

@@ -29,6 +29,7 @@ async function link(cluster, other, to) {
   await node.start();
 }
 
+// eslint-disable-next-line no-empty-pattern -- Playwright reads the dependencies of a fixture from this pattern
 const site = ({}, use) => withCluster({ size: 1, auth: true }, use);
 
 const test = base.extend({

@@ -12,7 +12,7 @@ import (
 const (
 	// linkedWaitLag is slowWaitLag with the longer pause between attempts.
 	linkedWaitLag = slowWaitLag + linkLag
-	loanMargin    = 30 * time.Second
+	loanMargin    = time.Minute
 
 	waitCrossed  = "a wait succeeds in both sites"
 	waitLeftLink = "a wait goes on after its loan has expired"

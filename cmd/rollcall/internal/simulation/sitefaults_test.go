@@ -42,9 +42,12 @@ func newPlot(r *rand.Rand, seed uint64) plot {
 	for p.setup.size != siteSize || len(p.setup.faults) < 2 {
 		s := newSetup(r)
 		s.faults = slices.DeleteFunc(faultsInSites(s.faults), func(f fault) bool { return f.restarts && !restarts })
-		s.operations = slices.DeleteFunc(operationsInSites(s.operations), func(o operation) bool { return !o.keepsNodes && !restarts })
+		s.operations = slices.DeleteFunc(operationsInSites(operations), func(o operation) bool { return !o.keepsNodes && !restarts })
 		s.spares, s.traffic, s.namespace, s.longFault, s.heldLevel, s.smallShare = 0, nil, "", false, 0, false
 		p.setup = s
+	}
+	if restarts {
+		p.setup.faults = append(p.setup.faults, faults[0]) // which kills a node
 	}
 	switch p.length {
 	case withinTTL:
@@ -109,7 +112,7 @@ func (p plot) direct(r *rand.Rand, east, west *site, end time.Time) {
 func (s *site) playRounds(r *rand.Rand, end time.Time) {
 	for {
 		s.director.repairAll()
-		time.Sleep(min(between(r, time.Second, 30*time.Second), time.Until(end)))
+		time.Sleep(min(between(r, time.Second, 15*time.Second), time.Until(end)))
 		if time.Until(end) < settle {
 			return
 		}

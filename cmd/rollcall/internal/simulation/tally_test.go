@@ -111,7 +111,7 @@ func (t *tally) gaps() (gaps []string) {
 		case r.kind == "deadline" && !t.linked && len(t.seeds) >= manySeeds && r.percent() < leastJudged:
 			gaps = append(gaps, fmt.Sprintf("only %d%% of the %s were judged against a deadline", r.percent(), r.name))
 		case r.kind == "allowance":
-			a := allowances[slices.IndexFunc(allowances, func(a allowance) bool { return a.name == r.name })]
+			a := allowances[slices.IndexFunc(allowances, func(a allowance) bool { return a.name == r.name })].capped(t.linked)
 			if len(t.seeds) >= manySeeds && r.times*manySeeds > a.inMany*len(t.seeds) {
 				gaps = append(gaps, fmt.Sprintf("the allowance %q applied %d times in %d seeds, and may %d times in %d", r.name, r.times, len(t.seeds), a.inMany, manySeeds))
 			}

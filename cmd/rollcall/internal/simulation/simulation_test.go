@@ -32,7 +32,7 @@ var (
 const twoSites = 1_000_000
 
 // fixedSeeds and fixedSiteSeeds are those of every test run.
-var fixedSeeds, fixedSiteSeeds = []uint64{1, 2, 3, 4, 5, 6, 42}, []uint64{twoSites + 1, twoSites + 3}
+var fixedSeeds, fixedSiteSeeds = []uint64{1, 2, 3, 4, 5, 6, 42}, []uint64{twoSites + 1, twoSites + 2}
 
 // hung is the real time after which a seed is taken for a deadlock.
 const hung = 5 * time.Minute

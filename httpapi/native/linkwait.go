@@ -69,7 +69,7 @@ func (x *crossing) join(out *apiv1.Rollout) {
 	if out.Failure != "" {
 		return
 	}
-	if x.inMirror {
+	if x.inMirror && out.Revision != 0 { // otherwise nothing there has matched
 		out.Warnings = append(out.Warnings, "This namespace is a mirror, so the consumers in the cluster of its source are not covered. To stop an instance, drain it there.")
 	}
 	x.running.Wait()
@@ -78,7 +78,8 @@ func (x *crossing) join(out *apiv1.Rollout) {
 		case part.ignored:
 			out.Warnings = append(out.Warnings, "Link "+part.link+" was left out on request, so consumers in its other cluster may lack the change.")
 		case part.lost:
-			out.Warnings = append(out.Warnings, "Link "+part.link+" was left out: its other cluster has not read for so long that it has emptied its mirror, or has no leader.")
+			out.Warnings = append(out.Warnings, "Link "+part.link+" was left out: its other cluster has not read for so long that it has emptied its mirror, or has no leader. "+
+				"Go, Python and Node.js clients there may still call the instances that they had.")
 		default:
 			x.add(out, part)
 		}

@@ -44,7 +44,7 @@ func (p *Peer) check(ctx context.Context, ownCluster string) (findings []apiv1.L
 	first := slices.Index(failures, nil)
 	for i, f := range failures {
 		if f != nil {
-			findings = append(findings, apiv1.LinkFinding{Link: p.Name, Problem: f.Problem, Unreachable: f.Unreachable})
+			findings = append(findings, apiv1.LinkFinding{Link: p.Name, Problem: f.Problem, Unreachable: f.Unreachable, OthersRespond: first >= 0})
 			continue
 		}
 		problem := p.mismatch(&ends[i], ownCluster)

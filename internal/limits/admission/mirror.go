@@ -10,7 +10,7 @@ import (
 )
 
 // Mirrors grow only while the state is below mirrorPercent of the budget, or neededPercent for what local consumers depend on. They shrink
-// to the former when it passes giveWayPercent. All lie below the reserve, where local clients begin to be refused.
+// to the same marks when it passes giveWayPercent. All lie below the reserve, where local clients begin to be refused.
 const mirrorPercent, neededPercent, giveWayPercent = 70, 75, 76
 
 // MirrorRoom is that of a namespace.
@@ -35,11 +35,11 @@ func (g *Gate) MirrorRoom(namespace string) (r usage.MirrorRoom) {
 	return r
 }
 
-// MirrorExcess is how many bytes all mirrors together must free for local clients.
-func (g *Gate) MirrorExcess() int64 {
+// MirrorExcess is how many bytes all mirrors together should free for local clients, and how many of them even if local consumers depend on those.
+func (g *Gate) MirrorExcess() (wanted, required int64) {
 	used, budget := g.state.Summary().Bytes, g.budget.Load()
 	if budget.Bytes == 0 || used <= budget.percent(giveWayPercent) {
-		return 0
+		return 0, 0
 	}
-	return used - budget.percent(mirrorPercent)
+	return used - budget.percent(mirrorPercent), used - budget.percent(neededPercent)
 }

@@ -47,10 +47,11 @@ type LinkFindings struct {
 
 // LinkFinding is one thing that is wrong with a link.
 type LinkFinding struct {
-	Link        string `json:"link"`
-	Node        string `json:"node,omitempty" doc:"The member that found it."`
-	Problem     string `json:"problem"`
-	Unreachable bool   `json:"unreachable,omitempty" doc:"A server did not respond or was not ready, so the settings may be right."`
+	Link          string `json:"link"`
+	Node          string `json:"node,omitempty" doc:"The member that found it."`
+	Problem       string `json:"problem"`
+	Unreachable   bool   `json:"unreachable,omitempty" doc:"A server did not respond or was not ready, so the settings may be right."`
+	OthersRespond bool   `json:"othersRespond,omitempty" doc:"The member reaches another server of the link."`
 }
 
 // The rest travels between linked clusters.

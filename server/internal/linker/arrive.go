@@ -44,7 +44,7 @@ func (l *Linker) MirrorFor(w *apiv1.LinkWait) (string, error) {
 func (l *Linker) Arrive(ctx context.Context, namespace string, w *apiv1.LinkWait) (revision uint64, lacks string) {
 	rebuilt := w.FirstReader != "" && w.FirstReader != l.opts.State.ClusterID()
 	if left := l.opts.ComeBack - time.Since(*cmp.Or(l.serving.Load(), new(time.Now()))); rebuilt && left > 0 {
-		return 0, fmt.Sprintf("the node there has just started, and consumers may need another %v to come back", left.Round(time.Second))
+		return 0, fmt.Sprintf("the node there has just started or been restored, and consumers may need another %v to come back", left.Round(time.Second))
 	}
 	ctx, cancel := context.WithTimeout(ctx, arrivalTimeout)
 	defer cancel()

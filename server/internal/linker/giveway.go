@@ -13,38 +13,27 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// giveWay removes mirrored instances while local clients are running out of the state budget. Each mirror frees its share. Services
-// that nobody borrows go first, and the largest before others. The last serving instance of a borrowed service goes last.
+// giveWay removes mirrored instances while local clients are running out of the state budget. Each mirror frees its share, first
+// from the services that nobody borrows.
 func (k *keeper) giveWay(ctx context.Context) error {
-	excess := k.shareOf(k.opts.Limits.MirrorExcess())
-	if excess <= 0 {
+	wanted, required := k.excess()
+	if required == 0 {
 		return nil
 	}
-	services, _ := k.opts.State.ServicesAt(k.namespace)
-	keeps := map[*registry.Service]int{}
-	for _, svc := range services {
-		if k.needs(svc.Key) {
-			keeps[svc] = 1
+	b, freed := k.newBatch(), int64(0)
+	leaving := k.candidates()
+	for i, c := range leaving {
+		if freed >= wanted || c.needed && freed >= required {
+			leaving = leaving[:i]
+			break
 		}
+		freed += usage.Instance(&c.Registered().Spec)
 	}
-	slices.SortStableFunc(services, func(a, b *registry.Service) int { return cmp.Or(keeps[a]-keeps[b], b.Len()-a.Len()) })
-	b := k.newBatch()
-	for _, spare := range []bool{true, false} {
-		for _, svc := range services {
-			kept := -1
-			if keeps[svc] > 0 {
-				kept = slices.IndexFunc(svc.Instances(), outbox.Usable)
-			}
-			for i, in := range svc.Instances() {
-				if excess <= 0 || spare == (i == kept) {
-					continue
-				}
-				excess -= usage.Instance(&in.Registered().Spec)
-				k.record.Add(mirror.Gaps{Missing: 1, In: mirror.Bit(svc.Key.Grouped)})
-				if err := b.remove(ctx, svc, in); err != nil {
-					return err
-				}
-			}
+	slices.SortStableFunc(leaving, func(a, b candidate) int { return a.service.Key.Compare(b.service.Key) })
+	for _, c := range leaving {
+		k.record.Add(mirror.Gaps{Missing: 1, In: mirror.Bit(c.service.Key.Grouped)})
+		if err := b.remove(ctx, c.service, c.Instance); err != nil {
+			return err
 		}
 	}
 	if b.changes == 0 {
@@ -53,6 +42,34 @@ func (k *keeper) giveWay(ctx context.Context) error {
 	k.log.Warn("mirrored instances give way to local clients: raise --state-budget", "instances", b.changes)
 	k.record.Problem = cmp.Or(k.record.Problem, "there is no room under "+b.room.Limit)
 	return b.commit(ctx)
+}
+
+// candidate is a mirrored instance. others is how many serving ones its service keeps when its turn has come.
+type candidate struct {
+	*registry.Instance
+	service *registry.Service
+	needed  bool
+	others  int
+}
+
+// candidates are in the order in which they give way. The longest lists shrink first, so that no service is left to one instance before it must be.
+func (k *keeper) candidates() []candidate {
+	byNeed := map[bool][]candidate{}
+	services, _ := k.opts.State.ServicesAt(k.namespace)
+	for _, svc := range services {
+		needed, serving := k.needs(svc.Key), 0
+		for _, in := range svc.Instances() {
+			c := candidate{in, svc, needed, registry.MaxInstances}
+			if outbox.Usable(in) {
+				c.others, serving = serving, serving+1
+			}
+			byNeed[needed] = append(byNeed[needed], c)
+		}
+	}
+	for _, all := range byNeed {
+		slices.SortFunc(all, func(a, b candidate) int { return b.others - a.others })
+	}
+	return append(byNeed[false], byNeed[true]...)
 }
 
 // needs reports whether a mirrored service has a borrower without a serving instance of its own.
@@ -73,7 +90,7 @@ func (k *keeper) untilPressed(ctx context.Context) (_ context.Context, stop func
 		defer cancel()
 		for clock.Sleep(ctx, lookPause) {
 			applied := k.opts.State.Applied()
-			if k.shareOf(k.opts.Limits.MirrorExcess()) > 0 || k.opts.State.WaitApplied(ctx, applied+1) != nil {
+			if _, required := k.excess(); required > 0 || k.opts.State.WaitApplied(ctx, applied+1) != nil {
 				return
 			}
 		}
@@ -84,10 +101,11 @@ func (k *keeper) untilPressed(ctx context.Context) (_ context.Context, stop func
 	}
 }
 
-// shareOf is this mirror's part of some bytes, by its size among all mirrors.
-func (k *keeper) shareOf(bytes int64) int64 {
-	if bytes <= 0 {
-		return 0
+// excess is this mirror's part of Limits.MirrorExcess, by its size among all mirrors.
+func (k *keeper) excess() (wanted, required int64) {
+	wanted, required = k.opts.Limits.MirrorExcess()
+	if required == 0 {
+		return 0, 0
 	}
 	var own, all int64
 	for _, m := range k.opts.Records.Mirrors() {
@@ -97,5 +115,6 @@ func (k *keeper) shareOf(bytes int64) int64 {
 			own = held.Bytes
 		}
 	}
-	return int64(float64(bytes) * float64(own) / float64(max(all, 1)))
+	share := float64(own) / float64(max(all, 1))
+	return int64(share * float64(wanted)), int64(share * float64(required))
 }

@@ -122,8 +122,8 @@ func (k *keeper) round(ctx context.Context, p *link.Peer) error {
 		}
 		k.failures++
 		pause, err = retryPause, nil
-		// One dead server must not empty the mirror of a cluster that has just started.
-		if k.failures >= len(p.Servers) || time.Since(began) >= heartbeat {
+		// One dead server must not make the mirror stale under a new leader.
+		if k.failures >= len(p.Servers) || time.Since(k.contact) >= millis(k.record.TTLMs) {
 			err = k.age(ctx, failure.Problem)
 		}
 		if !failure.Unreachable && k.failures%len(p.Servers) == 0 {

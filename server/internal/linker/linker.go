@@ -27,6 +27,7 @@ type State interface {
 	Service(registry.ServiceKey) *registry.Service
 	ServicesAt(namespace string) ([]*registry.Service, uint64)
 	Applied() uint64
+	IndexOffset() uint64
 	WaitApplied(ctx context.Context, index uint64) error
 }
 
@@ -55,7 +56,7 @@ type Events interface {
 // Limits says what a mirror holds and how far it may grow; see admission.Gate.
 type Limits interface {
 	MirrorRoom(namespace string) usage.MirrorRoom
-	MirrorExcess() int64
+	MirrorExcess() (wanted, required int64)
 }
 
 // Options configure a Linker. All are required.
@@ -81,7 +82,7 @@ type Linker struct {
 	crossings atomic.Int32
 	loans     loanClock
 	arrivals  arrivals
-	// serving is since when this node takes clients, or nil.
+	// serving is since when this node takes clients, or nil. It begins again with a restore, which brings back their accounts.
 	serving atomic.Pointer[time.Time]
 }
 

@@ -25,7 +25,7 @@ func (k *keeper) pull(ctx, reading context.Context, p *link.Peer) error {
 	}
 	// A response that trickles must not keep the mirror beyond its TTL.
 	left := millis(k.record.TTLMs) - asked.Sub(k.contact)
-	if left <= 0 {
+	if k.record.Cluster == "" {
 		left = millis(k.record.TTLMs)
 	}
 	reading, cancel := context.WithTimeout(reading, max(left, 2*link.Hold))

@@ -30,11 +30,7 @@ func (c *Client) Mirrors(ctx context.Context) (Mirrors, error) {
 // OwnInstances lists the instances of some namespaces, or of all, without those of mirrors.
 func (c *Client) OwnInstances(ctx context.Context, namespaces ...string) ([]apiv1.Instance, error) {
 	all, err := ListIn[apiv1.Instance](ctx, c, Path("instances"), namespaces)
-	if !slices.ContainsFunc(all, func(in apiv1.Instance) bool { return !in.Ephemeral }) { // mirrored instances show as persistent
-		return all, err
-	}
-	mirrors, err := c.Mirrors(ctx)
-	return slices.DeleteFunc(all, func(in apiv1.Instance) bool { return mirrors[in.Namespace] != nil }), err
+	return slices.DeleteFunc(all, func(in apiv1.Instance) bool { return in.Link != "" }), err
 }
 
 // SourceText names the source of a fallback in a plan.

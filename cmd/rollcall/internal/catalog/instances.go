@@ -97,7 +97,7 @@ func instanceRow(in apiv1.Instance) []any {
 		override = append(override, "standing drain "+ruleLabels(in.HeldBy...))
 	}
 	return []any{
-		address(in.IP, in.Port), in.Cluster, state(in.Healthy, in.Enabled), in.Weight, share, age, beat, left, in.Owner,
+		address(in.IP, in.Port), in.Cluster, state(in.Healthy, in.Enabled), in.Weight, share, age, beat, left, ownerOf(in),
 		cmp.Or(in.Application, in.App), version, strings.Join(override, "; "),
 	}
 }

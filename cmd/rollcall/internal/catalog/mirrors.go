@@ -41,12 +41,47 @@ func noteMirrors(ctx context.Context, s *cli.Session, namespaces ...string) (fou
 	return len(mirrors) > 0, err
 }
 
-// mayServeElsewhere has the namespaces of those instances that, if they are mirrored, their own site has not drained.
+// mayServeElsewhere has the namespaces of those mirrored instances that their own site has not drained.
 func mayServeElsewhere(instances []apiv1.Instance) (namespaces []string) {
 	for _, in := range instances {
-		if !in.Ephemeral && cmp.Or(in.Registered, &in.Values).Enabled {
+		if in.Link != "" && cmp.Or(in.Registered, &in.Values).Enabled {
 			namespaces = append(namespaces, in.Namespace)
 		}
 	}
 	return namespaces
+}
+
+// unlessServedElsewhere fails the wait of a standing drain in all namespaces that matches instances of a linked cluster. The command
+// may have gone to the wrong site, and a pipeline would stop them next.
+func (d standingDrain) unlessServedElsewhere(ctx context.Context, plan standingPlan) error {
+	if _, waits := d.Wait(); !waits || d.selector.Namespace != "" || slices.Contains(ignored(d.Session), "links") {
+		return nil
+	}
+	mirrors, err := mirrorsAmong(ctx, d.Session, plan.namespaces()...)
+	var mirrored []apiv1.Instance
+	if len(mirrors) > 0 {
+		mirrored, err = api.ListIn[apiv1.Instance](ctx, d.API, api.Path("instances"), slices.Sorted(maps.Keys(mirrors)))
+	}
+	if err != nil {
+		return cli.Exitf(cli.ExitDiffers, "the drain is in force, but it is unknown whether it matches instances of a linked cluster: %v", err)
+	}
+	selected := map[apiv1.InstanceKey]bool{}
+	for _, p := range plan.Services {
+		for _, in := range p.Instances {
+			selected[apiv1.InstanceKey{ServiceKey: p.ServiceKey, Cluster: in.Cluster, IP: in.IP, Port: in.Port}] = in.Selected
+		}
+	}
+	if serving := mayServeElsewhere(slices.DeleteFunc(mirrored, func(in apiv1.Instance) bool { return !selected[in.InstanceKey] })); len(serving) > 0 {
+		return cli.Exitf(cli.ExitDiffers, "the drain is in force in this cluster, but some of its instances are registered in a linked one, whose consumers "+
+			"may still call them: drain them there too, or pass --ignore links")
+	}
+	return nil
+}
+
+// ownerOf names the link of a mirrored instance, which the API calls persistent.
+func ownerOf(in apiv1.Instance) string {
+	if in.Link != "" {
+		return "link " + in.Link
+	}
+	return in.Owner
 }

@@ -67,7 +67,10 @@ func (d standingDrain) run(ctx context.Context) error {
 	if err := d.report(results); err != nil {
 		return err
 	}
-	return d.await(ctx, results)
+	if err := d.await(ctx, results); err != nil {
+		return err
+	}
+	return d.unlessServedElsewhere(ctx, plan)
 }
 
 func (d standingDrain) in(namespace string) apiv1.DrainSelector {
@@ -95,11 +98,16 @@ func (d standingDrain) namespaces(ctx context.Context) (ids []string, err error)
 	if err != nil || d.undoing && len(ids) > 0 {
 		return ids, err
 	}
-	existing, err := cli.Names(ctx, d.Session, "namespaces", nil, func(n apiv1.Namespace) string { return n.ID })
-	if err == nil && len(ids)+len(existing) == 0 {
+	existing, err := api.List[apiv1.Namespace](ctx, d.API, api.Path("namespaces"), nil)
+	for _, n := range existing {
+		if n.Mirror == nil || d.selector.Terms[0] != standing.All { // a drain of everything is how a site fails over to its mirrors
+			ids = append(ids, n.ID)
+		}
+	}
+	if err == nil && len(ids) == 0 {
 		err = cli.Exitf(cli.ExitDenied, "you may read no namespace: name one with --namespace")
 	}
-	return slices.Compact(slices.Sorted(slices.Values(append(ids, existing...)))), err
+	return slices.Compact(slices.Sorted(slices.Values(ids))), err
 }
 
 func (d standingDrain) send(ctx context.Context, namespace, oldReason string) (out standingResult) {

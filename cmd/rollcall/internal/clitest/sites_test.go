@@ -104,7 +104,8 @@ func TestLinks_AMirrorTakesOnlyDrains(t *testing.T) {
 			s.says(line+" -n west", cli.ExitUsage, "mirror")
 		}
 		s.says("drain tax 127.2.0.2", 1, "change it in the other cluster of link l, as tax -n public; a drain with -n west stops only this site's calls\n")
-		s.says("drain --all -A --dry-run", 0, "west is a mirror")
+		s.says("drain --inside 127.2.0.0/16 -A --dry-run", 0, "west is a mirror")
+		s.says("drain --all -A --dry-run", 0, "failover")
 		s.says("drain pay 127.2.0.1 -n west -y --wait", 0, "west is a mirror")
 		s.says("drain --ip 127.2.0.2 -A -y --wait", cli.ExitDiffers, "registered in a linked one")
 		s.Must("drain --ip 127.2.0.2 -A -y --wait --ignore links")
@@ -208,4 +209,15 @@ func TestConfigsDiff_KeepsCredentialsApart(t *testing.T) {
 	for _, rest := range []string{"west", "open", "west --user ann", "open --user ann"} {
 		s.Must("configs diff --to-context " + rest)
 	}
+}
+
+func TestLinks_AnEvacuationOfTheWrongSiteFails(t *testing.T) {
+	inTwoSites(t, func(t *testing.T, s twoSites) {
+		const evacuate = "drain -A --inside 127.2.0.0/16 -y --wait"
+		for range 2 {
+			s.says(evacuate, cli.ExitDiffers, "registered in a linked one")
+		}
+		s.Must(evacuate + " --context west")
+		s.Must(evacuate)
+	})
 }

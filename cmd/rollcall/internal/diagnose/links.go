@@ -61,24 +61,24 @@ func checkLinks(ctx context.Context, c *api.Client, state *apiv1.Links) []findin
 	case state == nil:
 		state = new(apiv1.Links)
 	}
-	findings := slices.Concat(mergeLinkFindings(tried, state.Mirrors), judgeLinks(state), unusedMirrors(ctx, c, state.Mirrors))
+	findings := slices.Concat(mergeLinkFindings(tried), judgeLinks(state), unusedMirrors(ctx, c, state.Mirrors))
 	if len(findings) == 0 {
 		return []finding{{linksCheck, "", passed, "every member reaches the other cluster of " + strings.Join(tried.Links, ", "), ""}}
 	}
 	return findings
 }
 
-// mergeLinkFindings has one line for all members that found the same. A server that is down is only a warning while the link works without it.
-func mergeLinkFindings(tried apiv1.LinkFindings, mirrors []apiv1.Mirror) (findings []finding) {
+// mergeLinkFindings has one line for all members that found the same. A server that is down is only a warning while that member reaches another.
+func mergeLinkFindings(tried apiv1.LinkFindings) (findings []finding) {
 	for _, f := range tried.Findings {
 		next := finding{linksCheck, f.Node, failed, "link " + f.Link + ": " + f.Problem, "after a change of the settings, try them with rollcall serve --check and restart the node"}
 		if f.Unreachable {
 			next.Advice = "check the other site, the network to it, and servers in the settings"
 		}
-		if f.Unreachable && slices.ContainsFunc(mirrors, func(m apiv1.Mirror) bool { return m.Link == f.Link && m.State == apiv1.MirrorLive }) {
+		if f.Unreachable && f.OthersRespond {
 			next.Result = warned
 		}
-		if i := slices.IndexFunc(findings, func(earlier finding) bool { return earlier.Detail == next.Detail }); i >= 0 {
+		if i := slices.IndexFunc(findings, func(earlier finding) bool { return earlier.Detail == next.Detail && earlier.Result == next.Result }); i >= 0 {
 			findings[i].Node += "," + f.Node
 		} else {
 			findings = append(findings, next)

@@ -160,10 +160,9 @@ func (s *site) mayBeExpired() (spans []judge.Span) {
 	return spans
 }
 
-// emptiedBy is when the mirror must be empty if its source cannot be read from some time on. A new leader first tries each server.
+// emptiedBy is when the mirror must be empty if its source cannot be read from some time on. A leader first finishes one request.
 func (s *site) emptiedBy(cut time.Time) time.Time {
-	const round = siteSize * linkLag
-	return unbroken(s.timeline.working(), cut.Add(mirrorTTL+linkLag-round), round)
+	return unbroken(s.timeline.working(), cut.Add(mirrorTTL), linkLag)
 }
 
 // behindLink gives consumers the deadlines for changes in the other site.

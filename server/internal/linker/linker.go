@@ -18,6 +18,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/notify"
 	"github.com/rollcall-io/rollcall/registry/report"
+	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
 // State is this node's replicated state.
@@ -47,6 +48,11 @@ type Node interface {
 	ProposeAsLeader(ctx context.Context, term uint64, c command.Command) (command.Result, error)
 }
 
+// Members transfers the leadership.
+type Members interface {
+	Change(ctx context.Context, c roster.Change) (roster.Plan, error)
+}
+
 // Events are the last changes of instances that this node has applied; see push.Watches.
 type Events interface {
 	ChangesIn(namespace string, after uint64) (events []notify.ServiceEvent, upTo uint64, complete bool)
@@ -65,6 +71,7 @@ type Options struct {
 	State    State
 	Records  Records
 	Node     Node
+	Members  Members
 	Events   Events
 	Limits   Limits
 	// ComeBack is how long clients may need to find a node again.

@@ -71,12 +71,16 @@ func (l *Linker) nobodyWants(ctx context.Context, stored mirror.Mirror) bool {
 	})
 }
 
+func (l *Linker) checkOthers(ctx context.Context) map[string]memberLinks {
+	return gather.Others[memberLinks](ctx, l.opts.Node.QueryPeers, Topic, question{true}, link.CheckTimeout+time.Second/2)
+}
+
 // Check has each member try its own settings and files, since any of them can become the leader or carry a wait.
 func (l *Linker) Check(ctx context.Context) apiv1.LinkFindings {
 	var own memberLinks
 	var local sync.WaitGroup
 	local.Go(func() { own = l.own(ctx, question{true}) })
-	responses := gather.Others[memberLinks](ctx, l.opts.Node.QueryPeers, Topic, question{true}, link.CheckTimeout+time.Second/2)
+	responses := l.checkOthers(ctx)
 	local.Wait()
 	responses[l.opts.Node.ID()] = own
 

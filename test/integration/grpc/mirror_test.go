@@ -1,9 +1,13 @@
 package grpc
 
 import (
+	"context"
 	"fmt"
+	"net"
 	"net/http"
 	"strings"
+	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -197,5 +201,40 @@ func TestMirror_IsNotLentToAThirdCluster(t *testing.T) {
 		}
 		east.toggle()
 		west.holds(soon, "10.0.0.2")
+	})
+}
+
+func TestMirror_IsKeptByAMemberThatReachesItsSource(t *testing.T) {
+	inTwoSites(t, 3, func(t *testing.T, east, west *site) {
+		var walled atomic.Value
+		west.restart(func(o *server.Options) {
+			dial := o.Links.Dial
+			o.Links.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
+				if walled.Load() == o.NodeID {
+					return nil, syscall.ECONNREFUSED
+				}
+				return dial(ctx, network, address)
+			}
+		})
+		time.Sleep(5 * time.Second)
+		leader, before := west.Leader(), west.served().Revision
+		walled.Store(leader.ID)
+		west.reaches(false) // ends the open connection
+		time.Sleep(5 * time.Second)
+		west.reaches(true)
+		west.holds(2*link.MinTTL, "10.0.0.1 10.0.0.2")
+		west.mirrorIs(apiv1.MirrorLive, "")
+		if west.Leader() == leader || west.served().Revision != before {
+			t.Errorf("%s leads, and the list has the revision %d after %d", west.Leader().ID, west.served().Revision, before)
+		}
+
+		term := west.via.Node.Raft().Status().Term
+		west.reaches(false)
+		time.Sleep(link.MinTTL)
+		west.reaches(true)
+		west.holds(20*time.Second, "10.0.0.1 10.0.0.2")
+		if west.via.Node.Raft().Status().Term != term {
+			t.Error("a partition of the sites has caused an election")
+		}
 	})
 }

@@ -52,6 +52,8 @@ func (a *API) mirrors() []apiv1.Mirror {
 	return slices.DeleteFunc(a.Links.Status().Mirrors, func(m apiv1.Mirror) bool { return !a.Links.IsMirror(m.Namespace) })
 }
 
+func (a *API) isMirror(namespace string) bool { return a.Links != nil && a.Links.IsMirror(namespace) }
+
 func mayReadAll(c *rest.Call, namespace string) bool {
 	return c.May(auth.Read, auth.Namespace(namespace))
 }

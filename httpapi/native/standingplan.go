@@ -78,6 +78,9 @@ func (h standingDrains) changeSources(c *rest.Call, f *forecast, s standing.Sele
 			continue
 		}
 		for _, lender := range r.Lenders() {
+			if !end && s.Terms[0] == standing.All && h.isMirror(lender.Namespace) { // a drain of everything fails over to it
+				continue
+			}
 			s.Namespace = lender.Namespace
 			after := standing.Rules{{Selector: s}}
 			if end {

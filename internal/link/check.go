@@ -42,9 +42,10 @@ func (p *Peer) check(ctx context.Context, ownCluster string) (findings []apiv1.L
 	}
 	calls.Wait()
 	first := slices.Index(failures, nil)
+	works := slices.ContainsFunc(ends, func(end apiv1.LinkEnd) bool { return p.mismatch(&end, ownCluster) == "" })
 	for i, f := range failures {
 		if f != nil {
-			findings = append(findings, apiv1.LinkFinding{Link: p.Name, Problem: f.Problem, Unreachable: f.Unreachable, OthersRespond: first >= 0})
+			findings = append(findings, apiv1.LinkFinding{Link: p.Name, Problem: f.Problem, Unreachable: f.Unreachable, OthersRespond: works})
 			continue
 		}
 		problem := p.mismatch(&ends[i], ownCluster)
@@ -52,7 +53,7 @@ func (p *Peer) check(ctx context.Context, ownCluster string) (findings []apiv1.L
 			problem = "it belongs to another cluster than " + p.Servers[first]
 		}
 		if problem != "" {
-			findings = append(findings, apiv1.LinkFinding{Link: p.Name, Problem: p.Servers[i] + ": " + problem})
+			findings = append(findings, apiv1.LinkFinding{Link: p.Name, Problem: p.Servers[i] + ": " + problem, OthersRespond: works})
 		}
 	}
 	return findings

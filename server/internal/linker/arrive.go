@@ -43,7 +43,7 @@ func (l *Linker) MirrorFor(w *apiv1.LinkWait) (string, error) {
 // Arrive waits briefly until a mirror has the changes of a wait. It returns a local index that has them, or why there is none.
 func (l *Linker) Arrive(ctx context.Context, namespace string, w *apiv1.LinkWait) (revision uint64, lacks string) {
 	rebuilt := w.FirstReader != "" && w.FirstReader != l.opts.State.ClusterID()
-	if left := l.opts.ComeBack - time.Since(*cmp.Or(l.serving.Load(), new(time.Now()))); rebuilt && left > 0 {
+	if left := l.opts.ComeBack - l.servingFor(); rebuilt && left > 0 {
 		return 0, fmt.Sprintf("the node there has just started or been restored, and consumers may need another %v to come back", left.Round(time.Second))
 	}
 	ctx, cancel := context.WithTimeout(ctx, arrivalTimeout)
@@ -60,6 +60,24 @@ func (l *Linker) Arrive(ctx context.Context, namespace string, w *apiv1.LinkWait
 			return 0, "the change has not reached the mirror there yet"
 		}
 	}
+}
+
+// serving is since when a node takes clients, with the state's index offset then.
+type serving struct {
+	since  time.Time
+	offset uint64
+}
+
+// servingFor begins again with a restore, which may have brought back the accounts of those clients.
+func (l *Linker) servingFor() time.Duration {
+	offset := l.opts.State.IndexOffset()
+	if s := l.serving.Load(); s != nil && s.offset == offset {
+		return time.Since(s.since)
+	}
+	if l.opts.Node.Ready() == nil {
+		l.serving.Store(&serving{time.Now(), offset})
+	}
+	return 0
 }
 
 // covers reports whether a mirror has what a wait is for. Nobody can call an instance that found no room, but a selector

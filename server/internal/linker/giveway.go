@@ -16,6 +16,16 @@ import (
 // giveWay removes mirrored instances while local clients are running out of the state budget. Each mirror frees its share, first
 // from the services that nobody borrows.
 func (k *keeper) giveWay(ctx context.Context) error {
+	if err := k.shed(ctx, false); err != nil {
+		return err
+	}
+	if _, required := k.excess(); required > 0 && len(k.opts.Records.Mirrors()) > 1 {
+		clock.Sleep(ctx, retryPause) // the other mirrors may free enough
+	}
+	return k.shed(ctx, true)
+}
+
+func (k *keeper) shed(ctx context.Context, evenNeeded bool) error {
 	wanted, required := k.excess()
 	if required == 0 {
 		return nil
@@ -23,7 +33,7 @@ func (k *keeper) giveWay(ctx context.Context) error {
 	b, freed := k.newBatch(), int64(0)
 	leaving := k.candidates()
 	for i, c := range leaving {
-		if freed >= wanted || c.needed && freed >= required {
+		if freed >= wanted || c.needed && (!evenNeeded || freed >= required) {
 			leaving = leaving[:i]
 			break
 		}

@@ -28,6 +28,7 @@ type keeper struct {
 	journal   *journal
 	namespace string
 	log       hclog.Logger
+	started   time.Time
 
 	// record is ahead of the state by what the journal has only noted.
 	record mirror.Mirror
@@ -122,8 +123,8 @@ func (k *keeper) round(ctx context.Context, p *link.Peer) error {
 		}
 		k.failures++
 		pause, err = retryPause, nil
-		// One dead server must not make the mirror stale under a new leader.
-		if k.failures >= len(p.Servers) || time.Since(k.contact) >= millis(k.record.TTLMs) {
+		// One dead server must not make a new leader empty the mirror, or call it stale.
+		if k.failures >= len(p.Servers) || time.Since(k.contact) >= millis(k.record.TTLMs) && time.Since(k.started) >= 2*link.Hold {
 			err = k.age(ctx, failure.Problem)
 		}
 		if !failure.Unreachable && k.failures%len(p.Servers) == 0 {

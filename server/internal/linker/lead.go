@@ -27,7 +27,7 @@ func (l *Linker) Lead(ctx context.Context, term uint64) {
 	var keepers sync.WaitGroup
 	defer keepers.Wait()
 	for _, m := range mirrors {
-		k := &keeper{Linker: l, journal: j, namespace: m.Namespace, log: l.opts.Log.With("link", m.Link, "mirror", m.Namespace)}
+		k := &keeper{Linker: l, journal: j, namespace: m.Namespace, started: time.Now(), log: l.opts.Log.With("link", m.Link, "mirror", m.Namespace)}
 		keepers.Go(func() { k.run(ctx) })
 	}
 	keepers.Go(func() { l.handOver(ctx) })

@@ -89,8 +89,9 @@ type Linker struct {
 	crossings atomic.Int32
 	loans     loanClock
 	arrivals  arrivals
-	// serving is since when this node takes clients, or nil. It begins again with a restore, which brings back their accounts.
-	serving atomic.Pointer[time.Time]
+	serving   atomic.Pointer[serving]
+	// handedOver is when this node last gave the leadership away. Only the job of a term uses it.
+	handedOver time.Time
 }
 
 // New makes a Linker for valid settings.

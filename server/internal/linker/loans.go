@@ -34,13 +34,9 @@ func (c *loanClock) overdue(present mirror.Loans) (due []mirror.Loan) {
 
 // Run times the loans on every node, so that a new leader need not begin again. It returns the error of ctx.
 func (l *Linker) Run(ctx context.Context) error {
-	var offset uint64
 	for clock.Sleep(ctx, time.Second) {
 		l.loans.overdue(l.opts.Records.Loans())
-		if now := l.opts.State.IndexOffset(); l.opts.Node.Ready() == nil && (l.serving.Load() == nil || now != offset) {
-			offset = now
-			l.serving.Store(new(time.Now()))
-		}
+		l.servingFor()
 	}
 	for _, p := range l.peers {
 		p.CloseIdle()

@@ -23,12 +23,12 @@ func (k *keeper) pull(ctx, reading context.Context, p *link.Peer) error {
 	if k.record.Gaps != (mirror.Gaps{}) && asked.After(k.recopy) || k.record.Held > 0 && asked.After(k.holdUntil) {
 		k.position = link.Position{}
 	}
-	// A response that trickles must not keep the mirror beyond its TTL.
+	// A response that trickles must not keep the mirror beyond its TTL. A new leader has time for one copy.
 	left := millis(k.record.TTLMs) - asked.Sub(k.contact)
 	if k.record.Cluster == "" {
 		left = millis(k.record.TTLMs)
 	}
-	reading, cancel := context.WithTimeout(reading, max(left, 2*link.Hold))
+	reading, cancel := context.WithTimeout(reading, max(left, 2*link.Hold, staleAfter-asked.Sub(k.started)))
 	defer cancel()
 	changes, err := p.Changes(reading, k.record.Source, k.opts.State.ClusterID(), k.position)
 	if err != nil {

@@ -238,3 +238,18 @@ func TestMirror_IsKeptByAMemberThatReachesItsSource(t *testing.T) {
 		}
 	})
 }
+
+func TestMirror_OutlastsALongStopOfItsClusterDespiteADeadServer(t *testing.T) {
+	inTwoSites(t, 1, func(t *testing.T, _, west *site) {
+		before := west.served().Revision
+		west.via.Stop()
+		time.Sleep(2 * link.MinTTL)
+		west.restart(func(o *server.Options) {
+			o.Links.Links[0].Servers = append([]string{"http://127.9.0.1:1"}, o.Links.Links[0].Servers...)
+		})
+		west.holds(5*time.Second, "10.0.0.1 10.0.0.2")
+		if after := west.served().Revision; after != before {
+			t.Errorf("the list has changed at %d", after)
+		}
+	})
+}

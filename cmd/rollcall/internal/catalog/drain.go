@@ -123,7 +123,7 @@ func (e *edit) drainOne(ctx context.Context, s *cli.Session, old apiv1.Override)
 	if e.limit > 0 {
 		values += " for " + e.limit.String()
 	}
-	_, _ = noteMirrors(ctx, s, old.Namespace) // a missing note must not fail a drain
+	noteMirrors(ctx, s, old.Namespace)
 	verb := "Set"
 	if e.drains {
 		verb = "Drained"

@@ -43,9 +43,8 @@ func (d addressDrain) run(ctx context.Context, undoing bool) error {
 		return err
 	}
 	instances, err := listInstances(ctx, d.Session, api.InstanceQuery(d.scope))
-	mirrored := false
 	if err == nil && !undoing {
-		mirrored, err = noteMirrors(ctx, d.Session, mayServeElsewhere(instances)...)
+		noteMirrors(ctx, d.Session, mayServeElsewhere(instances)...)
 	}
 	if err != nil {
 		return err
@@ -84,7 +83,7 @@ func (d addressDrain) run(ctx context.Context, undoing bool) error {
 	if undoing {
 		return await(ctx, d.Session, undrain{host: true}, keys...)
 	}
-	return d.awaitDrain(ctx, keys, mirrored)
+	return d.awaitDrain(ctx, keys, servedBehindLink(d.Session, instances))
 }
 
 // awaitDrain also fails if the address gets calls that the drain cannot stop, because a pipeline would stop the host next.
@@ -96,7 +95,7 @@ func (d addressDrain) awaitDrain(ctx context.Context, keys []apiv1.InstanceKey, 
 		return err
 	case borrowed != nil:
 		return cli.Exitf(cli.ExitDiffers, "the namespace's own instances are drained, but its consumers may still call the address: %v", borrowed)
-	case mirrored && d.scope.Namespace == "" && !slices.Contains(ignored(d.Session), "links"):
+	case mirrored && d.scope.Namespace == "":
 		return cli.Exitf(cli.ExitDiffers, "the address is drained in this cluster, but it is registered in a linked one, whose consumers may still call it: "+
 			"drain it there, or pass --ignore links")
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -31,14 +32,13 @@ func mirrorsAmong(ctx context.Context, s *cli.Session, namespaces ...string) (ap
 	return mirrors, err
 }
 
-// noteMirrors says of each mirror among some namespaces that a drain there does not cross the link. It reports whether there is one.
-func noteMirrors(ctx context.Context, s *cli.Session, namespaces ...string) (found bool, err error) {
-	mirrors, err := mirrorsAmong(ctx, s, namespaces...)
+// noteMirrors says of each mirror among some namespaces that a drain there does not cross the link. A missing note must not fail the drain.
+func noteMirrors(ctx context.Context, s *cli.Session, namespaces ...string) {
+	mirrors, _ := mirrorsAmong(ctx, s, namespaces...)
 	for _, id := range slices.Sorted(maps.Keys(mirrors)) {
 		s.Note("Namespace %s is a mirror: a drain there stops only this site's calls, also those of a failover. "+
 			"To stop all calls, drain in namespace %s of the other cluster of link %s.", id, mirrors[id].Source, mirrors[id].Link)
 	}
-	return len(mirrors) > 0, err
 }
 
 // mayServeElsewhere has the namespaces of those mirrored instances that their own site has not drained.
@@ -51,10 +51,21 @@ func mayServeElsewhere(instances []apiv1.Instance) (namespaces []string) {
 	return namespaces
 }
 
+// servedBehindLink reports whether one of those instances is in a cluster that the wait does not ignore.
+func servedBehindLink(s *cli.Session, instances []apiv1.Instance) bool {
+	ignore, _ := waits.ParseIgnore(ignored(s)) // it was checked before the change
+	return len(mayServeElsewhere(slices.DeleteFunc(slices.Clone(instances), func(in apiv1.Instance) bool { return ignore.Link(in.Link) }))) > 0
+}
+
+// holds reports whether an instance is under this rule.
+func (d standingDrain) holds(in *apiv1.Instance) bool {
+	return slices.ContainsFunc(in.HeldBy, func(r apiv1.StandingDrain) bool { return r.Name == d.selector.String() })
+}
+
 // unlessServedElsewhere fails the wait of a standing drain in all namespaces that matches instances of a linked cluster. The command
 // may have gone to the wrong site, and a pipeline would stop them next.
 func (d standingDrain) unlessServedElsewhere(ctx context.Context, plan standingPlan) error {
-	if _, waits := d.Wait(); !waits || d.selector.Namespace != "" || slices.Contains(ignored(d.Session), "links") {
+	if _, wanted := d.Wait(); !wanted || d.selector.Namespace != "" {
 		return nil
 	}
 	mirrors, err := mirrorsAmong(ctx, d.Session, plan.namespaces()...)
@@ -65,13 +76,7 @@ func (d standingDrain) unlessServedElsewhere(ctx context.Context, plan standingP
 	if err != nil {
 		return cli.Exitf(cli.ExitDiffers, "the drain is in force, but it is unknown whether it matches instances of a linked cluster: %v", err)
 	}
-	selected := map[apiv1.InstanceKey]bool{}
-	for _, p := range plan.Services {
-		for _, in := range p.Instances {
-			selected[apiv1.InstanceKey{ServiceKey: p.ServiceKey, Cluster: in.Cluster, IP: in.IP, Port: in.Port}] = in.Selected
-		}
-	}
-	if serving := mayServeElsewhere(slices.DeleteFunc(mirrored, func(in apiv1.Instance) bool { return !selected[in.InstanceKey] })); len(serving) > 0 {
+	if servedBehindLink(d.Session, slices.DeleteFunc(mirrored, func(in apiv1.Instance) bool { return !d.holds(&in) })) {
 		return cli.Exitf(cli.ExitDiffers, "the drain is in force in this cluster, but some of its instances are registered in a linked one, whose consumers "+
 			"may still call them: drain them there too, or pass --ignore links")
 	}

@@ -47,7 +47,7 @@ func (d standingDrain) run(ctx context.Context) error {
 		if plan, err = d.plan(ctx, namespaces); err != nil {
 			return err
 		}
-		_, _ = noteMirrors(ctx, d.Session, plan.namespaces()...) // a missing note must not stop a drain
+		noteMirrors(ctx, d.Session, plan.namespaces()...)
 		if d.edit.dryRun {
 			return d.printPlan(plan)
 		}
@@ -102,6 +102,8 @@ func (d standingDrain) namespaces(ctx context.Context) (ids []string, err error)
 	for _, n := range existing {
 		if n.Mirror == nil || d.selector.Terms[0] != standing.All { // a drain of everything is how a site fails over to its mirrors
 			ids = append(ids, n.ID)
+		} else {
+			ids = slices.DeleteFunc(ids, func(id string) bool { return id == n.ID })
 		}
 	}
 	if err == nil && len(ids) == 0 {

@@ -105,6 +105,7 @@ func TestLinks_AMirrorTakesOnlyDrains(t *testing.T) {
 		}
 		s.says("drain tax 127.2.0.2", 1, "change it in the other cluster of link l, as tax -n public; a drain with -n west stops only this site's calls\n")
 		s.says("drain --inside 127.2.0.0/16 -A --dry-run", 0, "west is a mirror")
+		s.Must("namespaces create second")
 		s.says("drain --all -A --dry-run", 0, "failover")
 		s.says("drain pay 127.2.0.1 -n west -y --wait", 0, "west is a mirror")
 		s.says("drain --ip 127.2.0.2 -A -y --wait", cli.ExitDiffers, "registered in a linked one")
@@ -217,6 +218,7 @@ func TestLinks_AnEvacuationOfTheWrongSiteFails(t *testing.T) {
 		for range 2 {
 			s.says(evacuate, cli.ExitDiffers, "registered in a linked one")
 		}
+		s.Must(evacuate + " --ignore link=l")
 		s.Must(evacuate + " --context west")
 		s.Must(evacuate)
 	})

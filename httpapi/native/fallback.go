@@ -91,7 +91,7 @@ func (h fallbacks) plan(c *rest.Call, q *apiv1.SourcesQuery) (out apiv1.Fallback
 		return out, err
 	}
 	for i, lender := range rule.Lenders() {
-		if !slices.ContainsFunc(h.State.Services(lender.Namespace), func(s *registry.Service) bool { return lender.Covers(s.Key) && !s.OnlyBorrows() }) {
+		if !h.isMirror(lender.Namespace) && !slices.ContainsFunc(h.State.Services(lender.Namespace), func(s *registry.Service) bool { return lender.Covers(s.Key) && !s.OnlyBorrows() }) {
 			out.Unknown = append(out.Unknown, out.Sources[i])
 		}
 	}

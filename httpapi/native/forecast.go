@@ -88,7 +88,7 @@ func (f *forecast) complete(c *rest.Call, plan *apiv1.DrainPlan) error {
 			}
 		}
 	}
-	plan.ListSwitches, plan.Incomplete = f.switches(c, keys, audience), audience.incomplete
+	plan.ListSwitches, plan.Incomplete = f.switches(c, keys, audience), append(audience.incomplete, f.api.uncounted(plan.Services)...)
 	return nil
 }
 

@@ -123,7 +123,7 @@ func (r waitReport) aboutServices(consumers int) (warnings []string) {
 			warning = "This service does not exist: check its name, group and namespace."
 		case service == nil && consumers == 0:
 			warning = "This service does not exist, and nobody asks for it: check its name, group and namespace."
-		case consumers == 0, !leavesNothing(service):
+		case consumers == 0, !r.emptied(key):
 			continue
 		case r.request.Removes():
 			warning = mayKeepOldList
@@ -140,11 +140,19 @@ func (r waitReport) aboutServices(consumers int) (warnings []string) {
 
 // aboutSelected has one warning for all services, since there may be thousands.
 func (r waitReport) aboutSelected(consumers int) []string {
-	emptied := func(key registry.ServiceKey) bool { return leavesNothing(r.api.State.Service(key)) }
-	if consumers == 0 || !r.request.Removes() && !r.request.Switched || !slices.ContainsFunc(r.request.Services, emptied) {
+	if consumers == 0 || !r.request.Removes() && !r.request.Switched || !slices.ContainsFunc(r.request.Services, r.emptied) {
 		return nil
 	}
 	return []string{strings.Replace(mayKeepOldList, "the service", "some service", 1)}
+}
+
+// emptied goes by the borrowers of a mirror, since consumers ask for those.
+func (r waitReport) emptied(key registry.ServiceKey) bool {
+	empty := func(k registry.ServiceKey) bool { return leavesNothing(r.api.State.Service(k)) }
+	if borrowers := slices.Collect(r.api.fallbacks().Borrowers(key)); len(borrowers) > 0 && r.api.isMirror(key.Namespace) {
+		return slices.ContainsFunc(borrowers, empty)
+	}
+	return empty(key)
 }
 
 // unseen says which consumers may hide from this wait.

@@ -81,5 +81,10 @@ func (l *Link) mismatch(other *apiv1.LinkEnd, ownCluster string) string {
 			return fmt.Sprintf("it does not mirror namespace %s, but %q: correct lend here, or mirror there", id, other.Mirrors)
 		}
 	}
+	for _, id := range other.Mirrors {
+		if !slices.Contains(l.Lend, id) {
+			return "it mirrors namespace " + id + ", which is not lent here: add it to lend, or correct mirror there"
+		}
+	}
 	return ""
 }

@@ -26,6 +26,7 @@ func TestCheck_NamesTheMistake(t *testing.T) {
 		"no link called l":            {status: 200, body: but(`"configured":true,`, "")},
 		"may not read 1":              {status: 200, body: but("0", "1")},
 		"does not lend":               {status: 200, body: but("public", "prod")},
+		"not lent here":               {status: 200, body: but(`"mirrors":[`, `"mirrors":["prod",`)},
 		"release without links":       {status: 404, body: refused},
 		"it has accounts":             {status: 401, body: refused},
 		"refuses the token":           {status: 401, body: refused, token: "secret"},

@@ -47,7 +47,7 @@ func describe(err error) *Failure {
 	op, isOp := errors.AsType[*net.OpError](err)
 	switch {
 	case isOp && op.Op == "remote error":
-		return &Failure{Problem: fmt.Sprintf("it refuses the TLS connection (%v): check cert-file and key-file", op.Err)}
+		return &Failure{Problem: fmt.Sprintf("it refuses the TLS connection (%v): check that this is its HTTP port, and cert-file and key-file", op.Err)}
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return &Failure{"connection refused: the node is down, or the address is wrong", true}
 	case errors.Is(err, context.DeadlineExceeded), isOp && op.Timeout():

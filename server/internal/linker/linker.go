@@ -132,7 +132,7 @@ func (l *Linker) admit(name, caller string) error {
 	case caller == own:
 		return registry.ErrInvalid.Because(link.Itself)
 	case l.peer(name) == nil:
-		return registry.Invalid("link", name, "is not in the settings of this node: add it, under the same name in both clusters")
+		return registry.Invalid("link", name, "is not in the settings of that server: add it, under the same name in both clusters")
 	}
 	return nil
 }

@@ -107,7 +107,7 @@ func reportRollouts(s *cli.Session, rollouts []apiv1.Rollout, timeout time.Durat
 		return err
 	}
 	slices.Sort(links)
-	return cli.Exitf(cli.ExitDiffers, "%v\nNo confirmation came over link %s, so consumers there may lack the change. --ignore links limits the wait to this cluster.",
+	return cli.Exitf(cli.ExitDiffers, "%v\nConsumers behind link %s may lack the change. --ignore links limits the wait to this cluster.",
 		cmp.Or(err, errFailed), strings.Join(slices.Compact(links), ", "))
 }
 

@@ -223,3 +223,11 @@ func TestLinks_AnEvacuationOfTheWrongSiteFails(t *testing.T) {
 		s.Must(evacuate)
 	})
 }
+
+func TestLinks_PlansAndDoctorNameWhatTheyCannotSee(t *testing.T) {
+	inTwoSites(t, func(t *testing.T, s twoSites) {
+		s.says("drain --all --dry-run", 0, "does not count those behind link l")
+		s.Must("drain --all -n west -y")
+		s.says("doctor", 0, "warn +mirror west is drained")
+	})
+}

@@ -61,7 +61,7 @@ func checkLinks(ctx context.Context, c *api.Client, state *apiv1.Links) []findin
 	case state == nil:
 		state = new(apiv1.Links)
 	}
-	findings := slices.Concat(mergeLinkFindings(tried), judgeLinks(state), unusedMirrors(ctx, c, state.Mirrors))
+	findings := slices.Concat(mergeLinkFindings(tried), judgeLinks(state), unusedMirrors(ctx, c, state.Mirrors), drainedMirrors(ctx, c, state.Mirrors))
 	if len(findings) == 0 {
 		return []finding{{linksCheck, "", passed, "every member reaches the other cluster of " + strings.Join(tried.Links, ", "), ""}}
 	}
@@ -71,7 +71,7 @@ func checkLinks(ctx context.Context, c *api.Client, state *apiv1.Links) []findin
 // mergeLinkFindings has one line for all members that found the same. A server that is down is only a warning while that member reaches another.
 func mergeLinkFindings(tried apiv1.LinkFindings) (findings []finding) {
 	for _, f := range tried.Findings {
-		next := finding{linksCheck, f.Node, failed, "link " + f.Link + ": " + f.Problem, "after a change of the settings, try them with rollcall serve --check and restart the node"}
+		next := finding{linksCheck, f.Node, failed, "link " + f.Link + ": " + f.Problem, "a new token or certificate file works at once; other settings need a restart, after rollcall serve --check"}
 		if f.Unreachable {
 			next.Advice = "check the other site, the network to it, and servers in the settings"
 		}
@@ -132,6 +132,20 @@ func unusedMirrors(ctx context.Context, c *api.Client, mirrors []apiv1.Mirror) (
 		if !used[m.Namespace] {
 			findings = append(findings, finding{linksCheck, "", warned, "no fallback uses mirror " + m.Namespace + ", so no consumer fails over to it",
 				fmt.Sprintf("add it to a fallback, as in rollcall namespaces set %s --fallback %s", m.Source, m.Namespace)})
+		}
+	}
+	return findings
+}
+
+// drainedMirrors finds the drain that was set while a site was lost, and then forgotten.
+func drainedMirrors(ctx context.Context, c *api.Client, mirrors []apiv1.Mirror) (findings []finding) {
+	for _, m := range mirrors {
+		var rules apiv1.Page[apiv1.CountedDrain]
+		if m.State != apiv1.MirrorLive || c.Do(ctx, local("standing-drains", "namespace", m.Namespace), &rules) != nil {
+			continue
+		}
+		if slices.ContainsFunc(rules.Items, func(r apiv1.CountedDrain) bool { return r.Name == "all" }) {
+			findings = append(findings, finding{linksCheck, "", warned, "mirror " + m.Namespace + " is drained, so no consumer fails over to it", "rollcall undrain --all -n " + m.Namespace})
 		}
 	}
 	return findings

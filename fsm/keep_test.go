@@ -247,7 +247,15 @@ func TestKeepLive_AnyBackupLeavesAnyClientAsItIs(t *testing.T) {
 		var first, again strings.Builder
 		_ = captured.Write(&first)
 
-		n.restoreLive(save(t, source))
+		if source.state.FitsMirrors(n.state.Mirrors) == nil {
+			n.restoreLive(save(t, source))
+		} else {
+			steps := keepingLive(restoreSteps("refused", save(t, source), false))
+			n.all(steps[:len(steps)-1]...)
+			if err := n.do(steps[len(steps)-1]).Err; err == nil {
+				rt.Fatal("a backup has replaced a mirror")
+			}
+		}
 		after := clientsOf(t, n.FSM)
 		for _, line := range before {
 			if !slices.Contains(after, line) {

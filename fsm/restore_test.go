@@ -92,7 +92,13 @@ func TestRestoreSwitch_TakesEveryReleasedFormatAndKeepsTheCluster(t *testing.T) 
 		result := n.all(restoreSteps("r", fixture(t, level), false)...)
 
 		services, instances := n.Counts()
-		if wantServices, wantInstances := backup.Counts(); services != wantServices || instances != wantInstances || n.Service(key("live")) != nil {
+		wantServices, wantInstances := backup.Counts()
+		for _, m := range backup.state.Mirrors { // a restore drops them
+			for _, svc := range backup.Services(m.Namespace) {
+				wantServices, wantInstances = wantServices-1, wantInstances-svc.Len()
+			}
+		}
+		if services != wantServices || instances != wantInstances || n.Service(key("live")) != nil {
 			t.Errorf("level %d: %d services and %d instances, want %d and %d", level, services, instances, wantServices, wantInstances)
 		}
 		if n.ClusterID() != "live" || n.FeatureLevel() != Level || len(n.Members()) != 0 || len(n.state.Staged) != 0 {

@@ -89,7 +89,7 @@ func (h links) end(c *rest.Call, q *linkQuery) (apiv1.LinkEnd, error) {
 
 type linkChangesQuery struct {
 	Link      string `query:"link" required:"true" maxLength:"64" example:"east-west"`
-	Namespace string `query:"namespace" default:"public"`
+	Namespace string `query:"namespace" required:"true" example:"lent"`
 	Caller    string `query:"caller" required:"true" example:"9f0c" doc:"The id of the cluster that asks."`
 	Cluster   string `query:"cluster" doc:"That of the last response. Without it, all instances are sent."`
 	Index     uint64 `query:"index" doc:"That of the last response."`

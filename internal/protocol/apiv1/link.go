@@ -95,8 +95,8 @@ type LinkHead struct {
 
 // LinkWait is the part of a wait that a source hands to the cluster with the mirror.
 type LinkWait struct {
-	Link      string `json:"link"`
-	Namespace string `json:"namespace" doc:"At the source."`
+	Link      string `json:"link" example:"east-west"`
+	Namespace string `json:"namespace" example:"public" doc:"At the source."`
 	Cluster   string `json:"cluster" doc:"The id of the source."`
 	Index     uint64 `json:"index" doc:"The source's changes up to this must have arrived."`
 	Revision  uint64 `json:"revision,omitempty" doc:"An earlier index, if consumers need only the changes up to it."`

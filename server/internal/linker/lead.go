@@ -30,7 +30,9 @@ func (l *Linker) Lead(ctx context.Context, term uint64) {
 		k := &keeper{Linker: l, journal: j, namespace: m.Namespace, started: time.Now(), log: l.opts.Log.With("link", m.Link, "mirror", m.Namespace)}
 		keepers.Go(func() { k.run(ctx) })
 	}
-	keepers.Go(func() { l.handOver(ctx) })
+	if len(mirrors) > 0 {
+		keepers.Go(func() { l.handOver(ctx) })
+	}
 	for {
 		for _, c := range l.loanUpkeep() {
 			_, err := l.opts.Node.ProposeAsLeader(ctx, term, c) // the next round repeats what has failed

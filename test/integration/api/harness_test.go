@@ -16,6 +16,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"golang.org/x/crypto/bcrypt"
 
+	"github.com/rollcall-io/rollcall/internal/link"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -158,9 +159,10 @@ func decode[T any](a cluster.Answer) (v T) {
 }
 
 // withAccounts starts one node with accounts on and logs in admin, and alice and bob without roles.
-func withAccounts(t *testing.T) *client {
-	nodes := cluster.Start(t, 1, func(o *server.Options) { o.Auth, o.Stdout = true, io.Discard })
+func withAccounts(t *testing.T, links ...link.Link) *client {
+	nodes := cluster.Start(t, 1, func(o *server.Options) { o.Auth, o.Stdout, o.Links.Links = true, io.Discard, links })
 	c := newClient(t, nodes.Leader())
+	nodes.Until("the mirrors", func() bool { return len(c.node.Node.State().Inspector().Mirrors()) == len(links) })
 	nodes.Until("the first account", func() bool { return c.node.Node.State().Accounts().Key != "" })
 	hash := string(must(bcrypt.GenerateFromPassword([]byte(password), bcrypt.MinCost)))
 	for _, name := range []string{"admin", "alice", "bob"} {
@@ -197,3 +199,6 @@ func contains(got, want any) bool {
 	}
 	return got == want || want == "*" && got != nil
 }
+
+// exampleLink is the one that examples name.
+var exampleLink = link.Link{Name: "east-west", Servers: []string{"http://127.0.0.1:1"}, Lend: []string{"lent"}, Mirror: []link.Mirror{{From: "public", To: "west"}}}

@@ -88,13 +88,13 @@ var (
 	openToUsers   = []string{
 		"/status", "/cluster", "/leases", "/members", "/switches", "/whoami", "/budget", "/quotas",
 		"/namespaces", "/services", "/instances", "/overrides", "/events", "/explain", "/subscribers", "/drain/plan", "/configs", "/configs/listeners",
-		"/configs/changes", "/configs/usage", "/problems", "/weak-spots", "/applications", "/changes", "/standing-drains",
+		"/configs/changes", "/configs/usage", "/problems", "/weak-spots", "/applications", "/changes", "/standing-drains", "/link", "/links",
 	}
 )
 
 func TestEveryRoute_ChecksPermissions(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		c := withAccounts(t)
+		c := withAccounts(t, exampleLink)
 		seed(c)
 		c.tokens["forger"] = "x.y.z"
 		for _, op := range operations() {

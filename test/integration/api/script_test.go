@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/link"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
@@ -22,7 +23,11 @@ func TestScripts(t *testing.T) {
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			memnet.Test(t, func(t *testing.T) {
-				c := withAccounts(t)
+				var links []link.Link
+				if filepath.Base(file) == "link.txt" {
+					links = append(links, exampleLink)
+				}
+				c := withAccounts(t, links...)
 				c.served = served
 				play(c, file)
 				checkNoSecretAudited(c)

@@ -196,7 +196,7 @@ func TestMirror_OutlastsALeaderWithAWrongSource(t *testing.T) {
 func TestMirror_IsNotLentToAThirdCluster(t *testing.T) {
 	inTwoSites(t, 1, func(t *testing.T, east, west *site) {
 		time.Sleep(15 * time.Second)
-		if a, err := east.via.Call(http.MethodGet, "/api/v1/link/changes?link=sites&caller=third", ""); err != nil || !strings.Contains(a.Body, "third cluster") {
+		if a, err := east.via.Call(http.MethodGet, "/api/v1/link/changes?link=sites&namespace=public&caller=third", ""); err != nil || !strings.Contains(a.Body, "third cluster") {
 			t.Error(a, err)
 		}
 		east.toggle()

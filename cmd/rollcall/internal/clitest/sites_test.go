@@ -81,7 +81,7 @@ func TestLinks_CommandsFollowTheLossOfASite(t *testing.T) {
 		s.says("namespaces set lab --fallback west -y", 0, "borrow from west .a stale mirror")
 		s.write("m", "apiVersion: rollcall/v1\nfallbacks: [{namespace: dev, sources: [west]}]")
 		s.says("apply -f m --dry-run", 0, "stale mirror")
-		const failedWait = "(?s)over link l.*--ignore links"
+		const failedWait = "(?s)behind link l.*--ignore links"
 		for _, what := range []string{"pay 127.1.0.1", "--ip 127.1.0.1", "--inside 127.1.0.0/16"} {
 			s.says("drain --dry-run "+what, 0, "failover.*stale mirror")
 			s.says("drain -y "+what, 0, "failover.*stale mirror")

@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/url"
@@ -48,7 +49,7 @@ func (p *Peer) check(ctx context.Context, ownCluster string) (findings []apiv1.L
 			findings = append(findings, apiv1.LinkFinding{Link: p.Name, Problem: f.Problem, Unreachable: f.Unreachable, OthersRespond: works})
 			continue
 		}
-		problem := p.mismatch(&ends[i], ownCluster)
+		problem := cmp.Or(p.mismatch(&ends[i], ownCluster), p.lendingMismatch(&ends[i]))
 		if problem == "" && ends[i].Cluster != ends[first].Cluster {
 			problem = "it belongs to another cluster than " + p.Servers[first]
 		}
@@ -76,6 +77,11 @@ func (l *Link) mismatch(other *apiv1.LinkEnd, ownCluster string) string {
 			return fmt.Sprintf("it does not lend namespace %s, but %q: correct mirror here, or lend there", m.From, other.Lends)
 		}
 	}
+	return ""
+}
+
+// lendingMismatch is about the other direction, and keeps no node from reading.
+func (l *Link) lendingMismatch(other *apiv1.LinkEnd) string {
 	for _, id := range l.Lend {
 		if !slices.Contains(other.Mirrors, id) {
 			return fmt.Sprintf("it does not mirror namespace %s, but %q: correct lend here, or mirror there", id, other.Mirrors)

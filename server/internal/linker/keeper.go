@@ -124,7 +124,8 @@ func (k *keeper) round(ctx context.Context, p *link.Peer) error {
 		k.failures++
 		pause, err = retryPause, nil
 		// One dead server must not make a new leader empty the mirror, or call it stale.
-		if k.failures >= len(p.Servers) || time.Since(k.contact) >= millis(k.record.TTLMs) && time.Since(k.started) >= 2*link.Hold {
+		tried := k.failures > 1 && time.Since(k.started) >= 2*link.Hold || time.Since(k.started) >= staleAfter
+		if k.failures >= len(p.Servers) || tried && time.Since(k.contact) >= millis(k.record.TTLMs) {
 			err = k.age(ctx, failure.Problem)
 		}
 		if !failure.Unreachable && k.failures%len(p.Servers) == 0 {

@@ -88,7 +88,7 @@ func TestLinkWait_GoesOnOnlyWhenTheMirrorMustBeEmpty(t *testing.T) {
 			t.Errorf("%+v", r)
 		}
 		time.Sleep(2 * time.Minute)
-		east.wait("1s", toggled, "done 0/0")
+		east.wait("5s", toggled, "done 0/0")
 	})
 }
 

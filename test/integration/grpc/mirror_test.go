@@ -92,7 +92,7 @@ func TestMirror_WaitsForTheClientsOfASourceThatHasLostItsData(t *testing.T) {
 		west.holds(comeBack-20*time.Second, "10.0.0.1 10.0.0.2 10.0.0.3")
 		east.change("DELETE /instance?service=shop&ip=10.0.0.3&port=80", "")
 		west.holds(soon, "10.0.0.1 10.0.0.2")
-		west.holds(20*time.Second, "10.0.0.2")
+		west.holds(25*time.Second, "10.0.0.2")
 		east.wait("1s", toggled, "done 0/0")
 	})
 }

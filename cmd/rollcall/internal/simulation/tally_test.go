@@ -108,7 +108,7 @@ func (t *tally) rows() (rows []row) {
 func (t *tally) gaps() (gaps []string) {
 	for _, r := range t.rows() {
 		switch {
-		case r.kind == "deadline" && !t.linked && len(t.seeds) >= manySeeds && r.percent() < leastJudged:
+		case r.kind == "deadline" && (!t.linked || r.name != "waits") && len(t.seeds) >= manySeeds && r.percent() < leastJudged:
 			gaps = append(gaps, fmt.Sprintf("only %d%% of the %s were judged against a deadline", r.percent(), r.name))
 		case r.kind == "allowance":
 			a := allowances[slices.IndexFunc(allowances, func(a allowance) bool { return a.name == r.name })].capped(t.linked)

@@ -299,7 +299,11 @@ const patterns: [RegExp, string][] = [
   [/.*?(\S+) has a fallback: remove it first.*/, '$1 还有回退规则：请先移除'],
   [/.*service is borrowed from (.+) by a fallback.*/, '该服务借自 $1，没有可删除的自有内容'],
   [/^(\S+) is borrowed from namespace (\S+), group (.+): change it there$/, '$1 借自 $2 / $3：请在来源处修改'],
-  [/^Link (\S+) was left out: .*/, '已跳过链路 $1：对端集群长时间未读取，其镜像必已清空。'],
+  [
+    /^Link (\S+) was left out: .*/,
+    '已跳过链路 $1：对端集群长时间未读取，其镜像已清空，或该集群没有 Leader。对端的 Go、Python 和 Node.js 客户端可能仍在调用原有实例。',
+  ],
+  [/^the plan does not count those behind link (\S+)$/, '预览未计入链路 $1 对端的消费者'],
   [/^the change has not reached the mirror there yet$/, '变更尚未到达对端的镜像'],
   [/^consumers there can still call the instances$/, '对端的消费者仍可能调用这些实例'],
   [/^the first copy is under way$/, '正在进行首次复制'],

@@ -33,10 +33,15 @@ func (r *Report) Nodes(probes []Probe, recoveries []time.Time) {
 	clusters, terms, states := map[int]Probe{}, map[place]Probe{}, map[place]Probe{}
 	for _, p := range probes {
 		era, _ := slices.BinarySearchFunc(recoveries, p.At, time.Time.Compare)
-		if first, known := earlier(clusters, era, p); known {
+		switch first, known := clusters[era]; {
+		case p.Cluster == "" && (!known || p.At.Sub(first.At) < time.Second): // a new cluster's first leader commits the id
+		case known:
 			r.Check(OneCluster, p.Cluster == first.Cluster, "two clusters serve: %v; %v", first, p)
-		} else if old, recovered := clusters[era-1]; recovered {
-			r.Check(OneCluster, p.Cluster != old.Cluster, "the old cluster serves after a recovery: %v", p)
+		default:
+			clusters[era] = p
+			if old, recovered := clusters[era-1]; recovered {
+				r.Check(OneCluster, p.Cluster != old.Cluster, "the old cluster serves after a recovery: %v", p)
+			}
 		}
 		if p.Leader != "" {
 			if first, known := earlier(terms, place{era, p.Term}, p); known && first.Node != p.Node {

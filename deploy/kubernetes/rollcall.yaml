@@ -25,6 +25,16 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {app.kubernetes.io/name: rollcall, app.kubernetes.io/instance: rollcall}
+---
+# Source: rollcall/templates/statefulset.yaml
+# A container reads these when it starts, and needs them when its volume is empty.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: rollcall-peers
+data:
+  REPLICAS: "3"
+  PEERS: "rollcall-0.rollcall-peers:7848,rollcall-1.rollcall-peers:7848,rollcall-2.rollcall-peers:7848"
 
 ---
 # Source: rollcall/templates/network.yaml
@@ -69,7 +79,9 @@ spec:
     matchLabels: {app.kubernetes.io/name: rollcall, app.kubernetes.io/instance: rollcall}
   template:
     metadata:
-      labels: {app.kubernetes.io/name: rollcall, app.kubernetes.io/instance: rollcall}
+      labels: {"app.kubernetes.io/instance":"rollcall","app.kubernetes.io/name":"rollcall"}
+      annotations:
+        rollcall.io/template: "e358f8f4d26ac247"
     spec:
       terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
@@ -79,26 +91,31 @@ spec:
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
+        runAsGroup: 65532
         fsGroup: 65532
         seccompProfile: {type: RuntimeDefault}
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels: {app.kubernetes.io/name: rollcall, app.kubernetes.io/instance: rollcall}
+          - labelSelector:
+              matchLabels:
+                app.kubernetes.io/instance: rollcall
+                app.kubernetes.io/name: rollcall
+            topologyKey: kubernetes.io/hostname
       containers:
         - name: rollcall
           image: rollcall:1.1.0
           imagePullPolicy: IfNotPresent
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: REPLICAS, valueFrom: {configMapKeyRef: {name: rollcall-peers, key: REPLICAS}}}
+            - {name: PEERS, valueFrom: {configMapKeyRef: {name: rollcall-peers, key: PEERS}}}
           args:
             - serve
             - --node-id=$(POD)
             - --advertise=$(POD).rollcall-peers:7848
-            - --bootstrap-expect=3
-            - --join=rollcall-0.rollcall-peers:7848,rollcall-1.rollcall-peers:7848,rollcall-2.rollcall-peers:7848
+            - --bootstrap-expect=$(REPLICAS)
+            - --join=$(PEERS)
             - --cluster-secret-file=/secret/secret
             - --log-format=json
           ports:
@@ -107,7 +124,8 @@ spec:
             - {name: peer, containerPort: 7848}
           startupProbe: {httpGet: {path: /livez, port: http}, periodSeconds: 2, failureThreshold: 150}
           livenessProbe: {httpGet: {path: /livez, port: http}, timeoutSeconds: 5, failureThreshold: 6}
-          readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 2, timeoutSeconds: 2}
+          # A member that is being removed serves for 5 s after it fails this probe, and must have left the Service by then.
+          readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 1, timeoutSeconds: 2, failureThreshold: 2}
           # The Service sends clients here for a moment after the pod was told to stop.
           lifecycle: {preStop: {sleep: {seconds: 5}}}
           resources: {"requests":{"cpu":"500m","memory":"512Mi"}}
@@ -119,7 +137,7 @@ spec:
             - {name: data, mountPath: /data}
             - {name: secret, mountPath: /secret, readOnly: true}
       volumes:
-        - {name: secret, secret: {secretName: rollcall}}
+        - {name: secret, secret: {secretName: "rollcall"}}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:

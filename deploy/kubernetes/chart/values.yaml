@@ -1,21 +1,48 @@
 # No image is published: build one with scripts/image.sh and push it to your own registry.
-image: rollcall:1.1.0
+# Either a string such as registry.example.com/rollcall:TAG, or {repository: ..., tag: "...", pullPolicy: ...}.
+# The defaults are rollcall, the chart's appVersion and IfNotPresent.
+image:
 imagePullSecrets: []
 
-# The first start needs all of them. A change restarts the pods one at a time, because each names all in --join.
+# The first start needs all of them. A change restarts no pod. Run `rollcall members remove` before you lower it.
 replicas: 3
 
-# `helm upgrade` refuses to run while a pod is not ready. Set this for an upgrade that is to repair that pod.
+# `helm upgrade` refuses changes that could stop writes. The revision number that the refusal names confirms that one
+# upgrade. true skips only the check that pods are ready, for as long as it is set.
 skipUpgradeCheck: false
 
 # How long a pod goes on serving after it was told to stop, while the Service drops it. Needs Kubernetes 1.30.
 stopDelaySeconds: 5
 
-# An existing Secret whose key "secret" holds the cluster secret.
+# An existing Secret whose key "secret" holds the cluster secret. Another secret needs a pause; see the README.
 clusterSecret: rollcall
 
-# More flags of `rollcall serve`, such as --auth or --trace-endpoint.
+# More flags of `rollcall serve`, such as --trace-endpoint.
 args: []
+
+# More variables, volumes and mounts, as in a pod's spec; for example a Secret for --oidc-client-secret-file.
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+auth:
+  # Ask every client for an account. On a running cluster, give the clients their credentials first.
+  enabled: false
+  # An existing Secret whose key "password" holds the first password of admin. Changing it later changes no password.
+  adminPasswordSecret: ""
+  # Restarts the highest pod without accounts and on loopback; see "Reset a lost password" in the README.
+  resetPassword: false
+
+# Links to the clusters of other sites, as in docs/sites.md, with existing Secrets in place of files.
+links: []
+#  - name: east-west
+#    servers: [https://rollcall.west.example.com:8848]
+#    mirror: [{from: public, to: west}]
+#    lend: [public]
+#    ttl: 15m
+#    tokenSecret: west-token  # key "token"
+#    caSecret: west-ca        # key "ca.crt"
+#    clientTLSSecret: ""      # keys "tls.crt" and "tls.key"
 
 # Scheduled backups to S3-compatible storage; see docs/backup.md.
 backup:
@@ -49,12 +76,33 @@ resources:
 # Two pods never share a value of this node label. Empty allows it, for a test cluster of one machine.
 topologyKey: kubernetes.io/hostname
 
+# As in a pod's spec. The rule of topologyKey is added to affinity, and a constraint without a labelSelector counts
+# the pods of this release.
+nodeSelector: {}
+tolerations: []
+affinity: {}
+topologySpreadConstraints: []
+priorityClassName: ""
+
+podAnnotations: {}
+podLabels: {}
+
+# The group of the process. The volumes belong to user 65532 and open with any group.
+runAsGroup: 65532
+
+service:
+  # For the clients' Service.
+  annotations: {}
+
 networkPolicy:
   enabled: true
   # Who may reach the client ports, as the `from` of an ingress rule. Empty is everybody.
   clients: []
+  # Who else may reach port 8848. Name Prometheus here if clients leaves it out. That port serves the whole HTTP API.
+  monitoring: []
 
 # Mutual TLS between the pods: a CA issuer of cert-manager that signs nothing else, as {name: ..., kind: Issuer}.
+# Turning it on or off restarts all pods together, which needs a pause; see the README.
 peerIssuer: {}
 
 # TLS on the client ports: an existing Secret with the keys tls.crt and tls.key. Plain text is still served.
@@ -62,7 +110,9 @@ clientTLSSecret: ""
 
 serviceMonitor:
   enabled: false
-  # With --auth: a Secret with the keys "username" and "password".
+  # The labels by which your Prometheus selects ServiceMonitors.
+  labels: {}
+  # With accounts: a Secret with the keys "username" and "password".
   basicAuthSecret: ""
 
 # A pod that runs `rollcall members recover` on a stopped pod's volume. Only for `helm template`; see the README.

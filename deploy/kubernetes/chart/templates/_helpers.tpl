@@ -1,10 +1,11 @@
 {{- define "rollcall.labels" -}}
-{app.kubernetes.io/name: rollcall, app.kubernetes.io/instance: {{ .Release.Name }}}
+{app.kubernetes.io/name: rollcall, app.kubernetes.io/instance: {{ toYaml .Release.Name }}}
 {{- end }}
 
 {{- define "rollcall.podSecurity" -}}
 runAsNonRoot: true
 runAsUser: 65532
+runAsGroup: {{ ternary 65532 .Values.runAsGroup (kindIs "invalid" .Values.runAsGroup) | int }}
 fsGroup: 65532
 seccompProfile: {type: RuntimeDefault}
 {{- end }}
@@ -22,23 +23,80 @@ capabilities: {drop: [ALL]}
 {{- end -}}
 {{- end }}
 
-{{/*
-Refuses an upgrade while a pod that stays is not ready. The controller replaces the highest pod without looking at
-lower ones, and no disruption budget applies to that. Without a connection to a cluster nothing is found.
-*/}}
-{{- define "rollcall.checkUpgrade" -}}
-{{- if and .Release.IsUpgrade (not .Values.skipUpgradeCheck) -}}
-{{- $running := dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name) -}}
-{{- range $i := until (int (min $running .Values.replicas)) -}}
-{{- $name := printf "%s-%d" $.Release.Name $i -}}
-{{- $pod := lookup "v1" "Pod" $.Release.Namespace $name -}}
-{{- $ready := false -}}
-{{- range dig "status" "conditions" list $pod -}}
-{{- if and (eq .type "Ready") (eq .status "True") }}{{ $ready = true }}{{ end -}}
+{{/* A scalar as a quoted string. `quote` would turn 20270101 from a values file into "2.0270101e+07". */}}
+{{- define "rollcall.text" -}}
+{{ ternary . (toJson .) (kindIs "string" .) | toJson }}
+{{- end }}
+
+{{/* A map as JSON with string values, as labels and annotations need them. A null removes its key. */}}
+{{- define "rollcall.textMap" -}}
+{{- $texts := dict -}}
+{{- range $key, $value := . -}}
+  {{- if not (kindIs "invalid" $value) }}{{ $_ := set $texts $key (ternary $value (toJson $value) (kindIs "string" $value)) }}{{ end -}}
 {{- end -}}
-{{- if or (not $ready) (dig "metadata" "deletionTimestamp" "" $pod) -}}
-{{- fail (printf "pod %s is not ready, and an upgrade would stop a second one: repair it first, or set skipUpgradeCheck=true" $name) -}}
+{{- toJson $texts -}}
+{{- end }}
+
+{{- define "rollcall.image" -}}
+{{- $name := .Values.image | default dict -}}
+{{- $policy := "" -}}
+{{- if kindIs "map" $name -}}
+  {{- $parts := include "rollcall.textMap" $name | fromJson -}}
+  {{- $name = printf "%s:%s" ($parts.repository | default "rollcall") ($parts.tag | default .Chart.AppVersion) -}}
+  {{- $policy = $parts.pullPolicy -}}
 {{- end -}}
+image: {{ toYaml (trim $name) }}
+imagePullPolicy: {{ $policy | default "IfNotPresent" }}
+{{- end }}
+
+{{/* What a pod needs to run on the machines of the volumes, indented for its spec. */}}
+{{- define "rollcall.placement" -}}
+  {{- with .Values.nodeSelector }}
+  nodeSelector: {{ include "rollcall.textMap" . }}
+  {{- end }}
+  {{- with .Values.tolerations }}
+  tolerations:
+    {{- range . }}
+    - {{ toJson (merge (include "rollcall.textMap" (pick . "value") | fromJson) (omit . "value")) }}
+    {{- end }}
+  {{- end }}
+  {{- with .Values.priorityClassName }}
+  priorityClassName: {{ include "rollcall.text" . }}
+  {{- end }}
+{{- end }}
+
+{{/* A quantity of Kubernetes, such as 1.5Gi, in bytes. */}}
+{{- define "rollcall.bytes" -}}
+{{- $unit := regexFind "[a-zA-Z]*$" (toString .) -}}
+{{- $factors := dict "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 0x1p10 "Mi" 0x1p20 "Gi" 0x1p30 "Ti" 0x1p40 -}}
+{{- mulf (trimSuffix $unit (toString .)) (get $factors $unit | default 1) | int64 -}}
+{{- end }}
+
+{{/* The rollcall container of a pod as JSON. A service mesh may have put its own first. */}}
+{{- define "rollcall.container" -}}
+{{- range (.spec).containers }}{{ if eq .name "rollcall" }}{{ toJson . }}{{ end }}{{ end -}}
+{{- end }}
+
+{{/* "true" if the flags or variables of a pod turn a setting on. Takes a list of the pod and the flag's name. */}}
+{{- define "rollcall.sets" -}}
+{{- $container := include "rollcall.container" (first .) | fromJson -}}
+{{- $flag := print "--" (last .) -}}
+{{- $variable := print "ROLLCALL_" (last . | upper | replace "-" "_") -}}
+{{- $value := "" -}}
+{{- range $container.env -}}
+  {{- if eq .name $variable }}{{ $value = .value | default .valueFrom | default "" | toString }}{{ end -}}
 {{- end -}}
+{{- range $container.args -}}
+  {{- if eq . $flag }}{{ $value = "true" }}{{ else if hasPrefix (print $flag "=") . }}{{ $value = trimPrefix (print $flag "=") . }}{{ end -}}
 {{- end -}}
+{{- if not (has (lower $value) (list "" "false" "0")) }}true{{ end -}}
+{{- end }}
+
+{{/* Helm may keep a null that has no default to remove, and Kubernetes would read it as a quantity of 0. */}}
+{{- define "rollcall.resources" -}}
+{{- $resources := deepCopy (.Values.resources | default dict) -}}
+{{- range $key, $quantities := pick $resources "requests" "limits" -}}
+  {{- $_ := set $resources $key (include "rollcall.textMap" $quantities | fromJson) -}}
+{{- end -}}
+{{- toJson $resources -}}
 {{- end }}

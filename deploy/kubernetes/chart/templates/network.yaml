@@ -3,6 +3,9 @@ kind: Service
 metadata:
   name: {{ .Release.Name }}
   labels: {{ include "rollcall.labels" . }}
+  {{- with (.Values.service).annotations }}
+  annotations: {{ include "rollcall.textMap" . }}
+  {{- end }}
 spec:
   selector: {{ include "rollcall.labels" . }}
   ports:
@@ -21,7 +24,7 @@ spec:
   selector: {{ include "rollcall.labels" . }}
   ports:
     - {name: tcp-peer, port: 7848}
-{{- if .Values.networkPolicy.enabled }}
+{{- if (.Values.networkPolicy).enabled }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -37,4 +40,8 @@ spec:
             matchLabels: {{ include "rollcall.labels" . }}
     - from: {{ toJson .Values.networkPolicy.clients }}
       ports: [{port: 8848}, {port: 9848}]
+    {{- with .Values.networkPolicy.monitoring }}
+    - from: {{ toJson . }}
+      ports: [{port: 8848}]
+    {{- end }}
 {{- end }}

@@ -1,4 +1,4 @@
-{{- with .Values.peerIssuer }}
+{{- if (.Values.peerIssuer | default dict).name }}
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate
@@ -6,17 +6,20 @@ metadata:
   name: {{ $.Release.Name }}-peers
 spec:
   secretName: {{ $.Release.Name }}-peers
-  issuerRef: {{ toJson . }}
+  issuerRef: {{ toJson .Values.peerIssuer }}
   dnsNames: ["*.{{ $.Release.Name }}-peers"]
   usages: [digital signature, server auth, client auth]
   privateKey: {algorithm: ECDSA, rotationPolicy: Always}
 {{- end }}
-{{- if .Values.serviceMonitor.enabled }}
+{{- if (.Values.serviceMonitor).enabled }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
   name: {{ .Release.Name }}
+  {{- with .Values.serviceMonitor.labels }}
+  labels: {{ include "rollcall.textMap" . }}
+  {{- end }}
 spec:
   jobLabel: app.kubernetes.io/name
   selector:
@@ -25,7 +28,7 @@ spec:
     - port: http
       {{- with .Values.serviceMonitor.basicAuthSecret }}
       basicAuth:
-        username: {name: {{ . }}, key: username}
-        password: {name: {{ . }}, key: password}
+        username: {name: {{ include "rollcall.text" . }}, key: username}
+        password: {name: {{ include "rollcall.text" . }}, key: password}
       {{- end }}
 {{- end }}

@@ -15,16 +15,19 @@ spec:
   imagePullSecrets: {{ toJson $.Values.imagePullSecrets }}
   securityContext:
     {{- include "rollcall.podSecurity" $ | nindent 4 }}
+  {{- include "rollcall.placement" $ }}
+  {{- with ($.Values.affinity).nodeAffinity }}
+  affinity: {nodeAffinity: {{ toJson . }}}
+  {{- end }}
   containers:
     - name: recover
-      image: {{ $.Values.image }}
-      imagePullPolicy: IfNotPresent
+      {{- include "rollcall.image" $ | nindent 6 }}
       args:
         - members
         - recover
         - --data-dir=/data
         - {{ if eq (toString $.Values.recover.confirm) "true" }}--yes{{ else }}--dry-run{{ end }}
-      resources: {{ toJson $.Values.resources }}
+      resources: {{ include "rollcall.resources" $ }}
       securityContext:
         {{- include "rollcall.containerSecurity" $ | nindent 8 }}
       volumeMounts:

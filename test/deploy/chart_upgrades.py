@@ -1,0 +1,224 @@
+"""Tries `helm upgrade` beside pods in given states, against a mock API server on loopback."""
+
+import copy
+import json
+import os
+import shutil
+import subprocess
+import tempfile
+import threading
+import unittest
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+
+CHART = Path(__file__).resolve().parents[2] / "deploy/kubernetes/chart"
+KINDS = {
+    "v1": ["Pod", "Secret", "Service", "ConfigMap", "PersistentVolumeClaim"],
+    "apps/v1": ["StatefulSet"],
+    "policy/v1": ["PodDisruptionBudget"],
+    "networking.k8s.io/v1": ["NetworkPolicy"],
+    "cert-manager.io/v1": ["Certificate"],
+}
+CORE = "/api/v1/namespaces/default"
+SET = "/apis/apps/v1/namespaces/default/statefulsets/rollcall"
+EARLIER, START, LATER = (f"2026-01-01T0{hour}:00:00Z" for hour in range(3))
+
+
+def discovery():
+    paths = {"/version": {"major": "1", "minor": "34", "gitVersion": "v1.34.0"}, "/api": {"versions": ["v1"]}, "/apis": {"groups": []}}
+    for version, kinds in KINDS.items():
+        group = version.rpartition("/")[0]
+        resources = [{"name": kind.lower() + "s", "kind": kind, "namespaced": True} for kind in kinds]
+        paths[f"/apis/{version}" if group else "/api/v1"] = {"groupVersion": version, "resources": resources}
+        if group:
+            paths["/apis"]["groups"].append({"name": group, "versions": [{"groupVersion": version, "version": "v1"}]})
+    return paths
+
+
+class API(BaseHTTPRequestHandler):
+    """Stores objects by their paths."""
+
+    def do_GET(self):
+        path = self.path.partition("?")[0]
+        if path == f"{CORE}/secrets":
+            secrets = [item for key, item in self.server.objects.items() if key.startswith(path)]
+            self.respond({"apiVersion": "v1", "kind": "SecretList", "items": secrets})
+        else:
+            self.respond(self.server.objects.get(path))
+
+    def do_POST(self):
+        item = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        path = self.path.partition("?")[0]
+        if self.command == "POST":
+            path += "/" + item["metadata"]["name"]
+        self.server.objects[path] = item
+        self.respond(item)
+
+    do_PUT = do_PATCH = do_POST
+
+    def respond(self, item):
+        self.send_response(200 if item else 404)
+        self.send_header("Content-Type", "application/json")
+        self.end_headers()
+        self.wfile.write(json.dumps(item or {"apiVersion": "v1", "kind": "Status", "status": "Failure", "reason": "NotFound", "code": 404}).encode())
+
+    def log_message(self, *_):
+        pass
+
+
+def pod_status(state):
+    if state == "pending":
+        return {"phase": "Pending"}
+    running = state != "crashed"
+    return {
+        "phase": "Running",
+        "conditions": [{"type": "Ready", "status": str(state == "ready"), "lastTransitionTime": START if state == "stuck" else LATER}],
+        "containerStatuses": [{
+            "name": "rollcall",
+            "started": running,
+            "ready": state in ("ready", "machine lost"),
+            "state": {"running": {"startedAt": START}} if running else {"waiting": {"reason": "CrashLoopBackOff"}},
+        }],
+    }
+
+
+class Upgrades(unittest.TestCase):
+    def setUp(self):
+        self.work = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.server = self.enterContext(ThreadingHTTPServer(("127.0.0.1", 0), API))
+        self.objects = self.server.objects = discovery()
+        thread = threading.Thread(target=self.server.serve_forever, args=(0.01,))
+        thread.start()
+        self.addCleanup(thread.join)
+        self.addCleanup(self.server.shutdown)
+
+    def helm(self, *args):
+        return subprocess.run(
+            ["helm", "--kube-apiserver", f"http://127.0.0.1:{self.server.server_port}", "-n", "default", *args, "--disable-openapi-validation"],
+            env={"PATH": os.environ["PATH"], "HOME": str(self.work)},
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=120, check=False,
+        )
+
+    def install(self, values="", chart=CHART):
+        result = self.helm("install", "rollcall", chart, "--set", values)
+        self.assertEqual(result.returncode, 0, result.stdout)
+        return [self.pod(i, "ready") for i in range(self.objects[SET]["spec"]["replicas"])]
+
+    def pod(self, ordinal, state, claimed=EARLIER):
+        pod = copy.deepcopy(self.objects[SET]["spec"]["template"])
+        pod.update(apiVersion="v1", kind="Pod", status=pod_status(state))
+        pod["metadata"]["creationTimestamp"] = START
+        self.objects[f"{CORE}/pods/rollcall-{ordinal}"] = None if state == "missing" else pod
+        self.objects[f"{CORE}/persistentvolumeclaims/data-rollcall-{ordinal}"] = {
+            "apiVersion": "v1", "kind": "PersistentVolumeClaim",
+            "metadata": {"creationTimestamp": claimed}, "status": {"phase": "Bound" if claimed else "Pending"},
+        }
+        return pod
+
+    def upgrade(self, status, values, texts):
+        result = self.helm("upgrade", "rollcall", CHART, "--dry-run=server", "--reuse-values", "--set", values)
+        self.assertEqual(result.returncode, status, result.stdout)
+        for text in texts:
+            self.assertIn(text, result.stdout)
+        return result.stdout
+
+    def allowed(self, values, *texts):
+        return self.upgrade(0, values, texts)
+
+    def refused(self, values, *texts):
+        self.upgrade(1, values, texts)
+
+    def test_notes(self):
+        self.install()
+        self.allowed("replicaCount=5,backup.s3url=a,args={--auth}", "no memory limit", "replicaCount. Use replicas.",
+                     "the value backup.s3url", "--user admin", "Its password", "turns accounts on")
+        self.assertNotIn("does not know", self.allowed("global.a=1,podLabels.a=b", "port-forward", "-- /rollcall members"))
+
+    def test_only_removed_members_leave(self):
+        self.install("replicas=5")
+        self.pod(4, "removed")
+        for state in ("ready", "crashed", "stuck", "pending", "missing", "machine lost"):
+            with self.subTest(state):
+                self.pod(3, state)
+                self.refused("replicas=3", "\nrollcall-3 may still vote", "members remove rollcall-3")
+        pod = self.pod(3, "removed")
+        self.allowed("replicas=3", "delete pvc data-rollcall-4", pod["metadata"]["annotations"]["rollcall.io/template"])
+
+    def test_a_growth_that_never_ran_is_undone(self):
+        self.install("replicas=5")
+        self.pod(3, "pending", claimed=None)
+        self.pod(4, "pending", claimed=START)
+        self.allowed("replicas=3")
+
+    def test_small_sizes(self):
+        self.install()
+        self.refused("replicas=0", "stops the whole cluster", "skipUpgradeCheck=2")
+        self.assertNotIn("delete pvc", self.allowed("replicas=0,skipUpgradeCheck=2"))
+        self.pod(2, "removed")
+        self.refused("replicas=1", "rollcall-1 may still vote")
+        self.allowed("replicas=2", "fewer than three")
+
+    def test_a_confirmation_covers_one_revision(self):
+        self.install("skipUpgradeCheck=true")
+        self.refused("replicas=2", "may still vote")
+        self.refused("replicas=2,skipUpgradeCheck=3", "may still vote")
+        self.pod(0, "crashed")
+        self.allowed("image=other:1", "WARNING: skipUpgradeCheck=true")
+
+    def test_peers_that_cannot_talk_need_a_pause(self):
+        self.install()
+        for values in ("peerIssuer.name=ca", "args={--tls-cert-file,/a}", "clusterSecret=other",
+                       "extraEnv[0].name=ROLLCALL_TLS_CERT_FILE,extraEnv[0].value=/a"):
+            self.refused(values, "needs a pause", "delete pod rollcall-0 rollcall-1\n")
+        self.allowed("peerIssuer.name=ca,skipUpgradeCheck=2", "delete pod rollcall-0 rollcall-1\n")
+        self.allowed("clientTLSSecret=clients")
+
+    def test_peer_tls_is_undone_beside_pods_of_an_older_chart(self):
+        pods = self.install("peerIssuer.name=ca")
+        self.refused("peerIssuer.name=", "needs a pause")
+        for pod in pods:
+            del pod["metadata"]["annotations"]
+            pod["spec"]["containers"][0]["args"] = ["serve"]
+        self.pod(2, "stuck")
+        for values in ("peerIssuer.name=", "peerIssuer=null"):
+            self.assertNotIn("--tls-cert-file", self.allowed(values))
+
+    def test_no_second_pod_stops(self):
+        self.install()
+        for state in ("missing", "crashed"):
+            self.pod(1, state)
+            self.refused("image=other:1", "rollcall-1 is not ready", "also stop rollcall-2")
+        self.allowed("service.annotations.a=b")
+        self.pod(2, "crashed")
+        self.allowed("image=other:1")
+
+    def test_a_lower_memory_limit_names_its_undo(self):
+        self.install("resources.limits.memory=1.5Gi")
+        self.allowed("resources.limits.memory=1600M", "lowers the memory limit", "resources.limits.memory=1.5Gi")
+        self.assertNotIn("WARNING", self.allowed("resources.limits.memory=1536Mi"))
+        self.allowed("resources.limits.memory=null", "no memory limit")
+
+    def test_a_reset_reaches_one_pod_once(self):
+        self.install("auth.enabled=true,auth.adminPasswordSecret=admin")
+        self.allowed("auth.enabled=false", "turns accounts off")
+        output = self.allowed("auth.resetPassword=true", "partition: 2", "--http-addr=127.0.0.1:", "--grpc-addr=127.0.0.1:")
+        self.assertNotRegex(output, "/livez|--auth-admin-password-file")
+        self.refused("auth.resetPassword=true,replicas=5", "separate upgrades")
+        self.objects[SET]["status"] = {"currentRevision": "a", "updateRevision": "b"}
+        self.refused("auth.resetPassword=true", "must wait")
+        self.objects[SET]["spec"]["updateStrategy"] = {"rollingUpdate": {"partition": 2}}
+        self.pod(2, "stuck")
+        self.refused("auth.resetPassword=true,image=other:1", "still set")
+        self.allowed("auth.resetPassword=false")
+
+    def test_reused_values_lack_the_newer_defaults(self):
+        old = shutil.copytree(CHART, self.work / "old")
+        (old / "values.yaml").write_text("{image: 'rollcall:1', replicas: 3, clusterSecret: rollcall, storage: {size: 1Gi}}")
+        self.install("image=example/rollcall:1", old)
+        self.allowed("resources.limits.memory=1Gi", "adds a memory limit", "runAsGroup: 65532", "image: example/rollcall:1")
+        self.refused("image.tag=2", "Set image.repository")
+        self.allowed("image.repository=example/rollcall,image.tag=2", "image: example/rollcall:2")
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,8 +1,10 @@
 """Tries `helm upgrade` beside pods in given states, against a mock API server on loopback."""
 
+import base64
 import copy
 import json
 import os
+import re
 import shutil
 import subprocess
 import tempfile
@@ -35,6 +37,12 @@ def discovery():
     return paths
 
 
+def release_secret(protobuf):
+    """Helm sends its record of a release as protobuf, but reads JSON too. The record is gzip in base64."""
+    record = base64.b64encode(re.search(rb"H4sI[\w+/=]+", protobuf)[0]).decode()
+    return {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "sh.helm.release.v1.rollcall.v1"}, "data": {"release": record}}
+
+
 class API(BaseHTTPRequestHandler):
     """Stores objects by their paths."""
 
@@ -47,7 +55,8 @@ class API(BaseHTTPRequestHandler):
             self.respond(self.server.objects.get(path))
 
     def do_POST(self):
-        item = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        body = self.rfile.read(int(self.headers["Content-Length"]))
+        item = release_secret(body) if "protobuf" in self.headers["Content-Type"] else json.loads(body)
         path = self.path.partition("?")[0]
         if self.command == "POST":
             path += "/" + item["metadata"]["name"]
@@ -131,7 +140,7 @@ class Upgrades(unittest.TestCase):
     def test_notes(self):
         self.install()
         self.allowed("replicaCount=5,backup.s3url=a,args={--auth}", "no memory limit", "replicaCount. Use replicas.",
-                     "the value backup.s3url", "--user admin", "Its password", "turns accounts on")
+                     "the value backup.s3url", "--user admin", "Its password", "were not prepared")
         self.assertNotIn("does not know", self.allowed("global.a=1,podLabels.a=b", "port-forward", "-- /rollcall members"))
 
     def test_only_removed_members_leave(self):
@@ -180,8 +189,7 @@ class Upgrades(unittest.TestCase):
             del pod["metadata"]["annotations"]
             pod["spec"]["containers"][0]["args"] = ["serve"]
         self.pod(2, "stuck")
-        for values in ("peerIssuer.name=", "peerIssuer=null"):
-            self.assertNotIn("--tls-cert-file", self.allowed(values))
+        self.assertNotIn("--tls-cert-file", self.allowed("peerIssuer.name="))
 
     def test_no_second_pod_stops(self):
         self.install()
@@ -196,7 +204,12 @@ class Upgrades(unittest.TestCase):
         self.install("resources.limits.memory=1.5Gi")
         self.allowed("resources.limits.memory=1600M", "lowers the memory limit", "resources.limits.memory=1.5Gi")
         self.assertNotIn("WARNING", self.allowed("resources.limits.memory=1536Mi"))
-        self.allowed("resources.limits.memory=null", "no memory limit")
+        self.allowed("resources.limits.memory=", '"limits":{}', "no memory limit")
+
+    def test_accounts_are_prepared_first(self):
+        pod = self.install("auth.adminPasswordSecret=admin")[0]
+        self.assertNotIn("--auth", pod["spec"]["containers"][0]["args"])
+        self.assertNotIn("were not prepared", self.allowed("auth.enabled=true", "turns accounts on", "- --auth\n"))
 
     def test_a_reset_reaches_one_pod_once(self):
         self.install("auth.enabled=true,auth.adminPasswordSecret=admin")

@@ -26,7 +26,7 @@ extraVolumes: []
 extraVolumeMounts: []
 
 auth:
-  # Ask every client for an account. On a running cluster, give the clients their credentials first.
+  # Ask every client for an account. On a running cluster, set adminPasswordSecret alone first; see the README.
   enabled: false
   # An existing Secret whose key "password" holds the first password of admin. Changing it later changes no password.
   adminPasswordSecret: ""

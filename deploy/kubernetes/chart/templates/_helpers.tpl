@@ -92,11 +92,13 @@ imagePullPolicy: {{ $policy | default "IfNotPresent" }}
 {{- if not (has (lower $value) (list "" "false" "0")) }}true{{ end -}}
 {{- end }}
 
-{{/* Helm may keep a null that has no default to remove, and Kubernetes would read it as a quantity of 0. */}}
+{{/* An empty quantity is left out. That is the way to remove a limit, since --reuse-values does not apply a null. */}}
 {{- define "rollcall.resources" -}}
 {{- $resources := deepCopy (.Values.resources | default dict) -}}
-{{- range $key, $quantities := pick $resources "requests" "limits" -}}
-  {{- $_ := set $resources $key (include "rollcall.textMap" $quantities | fromJson) -}}
+{{- range $quantities := pick $resources "requests" "limits" -}}
+  {{- range $name, $size := $quantities -}}
+    {{- if has $size (list nil "") }}{{ $_ := unset $quantities $name }}{{ end -}}
+  {{- end -}}
 {{- end -}}
 {{- toJson $resources -}}
 {{- end }}

@@ -12,7 +12,7 @@ Any value may be missing, because --reuse-values does not bring the defaults of 
 {{- $backup := .Values.backup | default dict -}}
 {{- $peerTLS := (.Values.peerIssuer | default dict).name -}}
 {{- $auth := .Values.auth | default dict -}}
-{{- $accounts := and $auth.enabled (not $auth.resetPassword) -}}
+{{- $firstPassword := and $auth.adminPasswordSecret (not $auth.resetPassword) -}}
 metadata:
   labels: {{ include "rollcall.textMap" (merge (include "rollcall.labels" . | fromYaml) (.Values.podLabels | default dict)) }}
   annotations:
@@ -92,8 +92,10 @@ spec:
         - {{ print "--backup-s3-addressing=" . | quote }}
         {{- end }}
         {{- end }}
-        {{- if $accounts }}
+        {{- if $auth.enabled }}
         - --auth
+        {{- end }}
+        {{- if $firstPassword }}
         - --auth-admin-password-file=/admin-password/password
         {{- end }}
         {{- if .Values.links }}
@@ -144,7 +146,7 @@ spec:
         {{- if $backup.caConfigMap }}
         - {name: backup-ca, mountPath: /etc/ssl/certs, readOnly: true}
         {{- end }}
-        {{- if $accounts }}
+        {{- if $firstPassword }}
         - {name: admin-password, mountPath: /admin-password, readOnly: true}
         {{- end }}
         {{- if .Values.links }}
@@ -164,7 +166,7 @@ spec:
     {{- with $backup.caConfigMap }}
     - {name: backup-ca, configMap: {name: {{ include "rollcall.text" . }}}}
     {{- end }}
-    {{- if $accounts }}
+    {{- if $firstPassword }}
     - name: admin-password
       secret: {secretName: {{ include "rollcall.text" $auth.adminPasswordSecret }}, items: [{key: password, path: password}]}
     {{- end }}

@@ -55,7 +55,6 @@ replicas=0 stops the whole cluster; its volumes stay. If you mean that, {{ .conf
 {{ range $voters }}
   {{ $.kubectl }} exec {{ $.Release.Name }}-0 -- /rollcall members remove {{ . }} --yes
 {{- end }}
-  {{ .kubectl }} wait --for=condition=Ready=false pod {{ join " " $voters }}
 
 With accounts, run rollcall through kubectl port-forward instead. A pod that is down or has restarted cannot show its
 removal: once "rollcall members" no longer lists it as a member, {{ .confirm }}
@@ -113,6 +112,7 @@ This change needs a pause: the pods have {{ $present }}, and cannot talk to one 
   3. {{ .kubectl }} delete pod {{ join " " $names }}
 
 For the same secret under another name, step 1 is enough, and there is no pause.
+To take back a peerIssuer, use --set peerIssuer.name= because --reuse-values does not apply a null.
 {{- end -}}
 {{- end }}
 

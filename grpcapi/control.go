@@ -14,7 +14,10 @@ import (
 func (s *Server) ready() bool { return s.opts.Condition().Serves() }
 
 // welcome tells whether new connections are taken.
-func (s *Server) welcome() bool { return s.ready() && !s.draining.Load() && !s.fenced.Load() }
+func (s *Server) welcome() bool {
+	leaving := s.opts.Leaving != nil && s.opts.Leaving()
+	return s.ready() && !s.draining.Load() && !s.fenced.Load() && !leaving
+}
 
 // Fence tells that this node is cut off from the others, which go on without it, or that
 // it is back. While it is cut off, new connections are turned away, and the open ones

@@ -46,6 +46,8 @@ type Options struct {
 	Pushes conn.Pushes
 	// Ready is nil while the node has caught up with the cluster.
 	Ready func() error
+	// Leaving, unless nil, reports that the node is about to be removed. It then takes no new connections.
+	Leaving func() bool
 	// Condition decides whether calls are served or answered 300, so that clients take another
 	// node. If it is nil they are served once Ready has passed.
 	Condition func() roster.Condition

@@ -168,6 +168,8 @@ type Options struct {
 	// every caller for an account with the permission that the route declares.
 	Auth    *auth.Authority
 	Enforce bool
+	// PrepareAccounts makes the Nacos logins issue real tokens without Enforce, so that they stay good with it.
+	PrepareAccounts bool
 	// StrictPasswordChange makes the Nacos routes ask for the present password when callers
 	// change their own.
 	StrictPasswordChange bool

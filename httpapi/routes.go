@@ -60,7 +60,7 @@ func (s *Server) v1Routes() []request.Route {
 	core := &operator.Core{Cluster: o.Cluster, Logger: s.log, Auth: o.Enforce}
 	namespaces := &console.Namespaces{Reader: s.namespaceReader(), Writer: o.Writer}
 	users := &accounts.Accounts{Reader: o.Reader, Writer: o.Writer, Auth: o.Auth, Enforce: o.Enforce, Prove: s.auth.login,
-		StrictPasswordChange: o.StrictPasswordChange}
+		StrictPasswordChange: o.StrictPasswordChange, Prepare: o.PrepareAccounts}
 	routes := slices.Concat(instances.Routes(), services.Routes(), clusters.Routes(), catalog.Routes(),
 		operators.Routes(), core.Routes(), namespaces.Routes(), users.Routes())
 	if o.V1Compat2 {

@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/limits/memlimit"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 	"github.com/rollcall-io/rollcall/raftnode/proposer"
@@ -40,6 +41,7 @@ func (c *core) start(notify chan<- bool) (*raft.Raft, error) {
 	if err != nil {
 		return nil, fmt.Errorf("start raft on %s: %w", c.opts.DataDir, err)
 	}
+	c.logSnapshotSize()
 	c.transportOnce().Opened(log, snapshot)
 	r, err := raft.NewRaft(config, proposer.WithTerms(c.applier, c.visible), c.store.Log, c.store.Stable, c.store.Snapshots, c.transport)
 	if err != nil {
@@ -48,6 +50,15 @@ func (c *core) start(notify chan<- bool) (*raft.Raft, error) {
 	c.transport.Watch(r)
 	c.local.Run(r)
 	return r, nil
+}
+
+// logSnapshotSize leaves the cause in the log of a node that is killed for lack of memory while it loads its snapshot.
+func (c *core) logSnapshotSize() {
+	snapshots, err := c.store.Snapshots.List()
+	if limit := memlimit.Detect(); err == nil && len(snapshots) > 0 && limit.Bytes > 0 {
+		c.log.Info("loading the snapshot; if the process is killed now, raise its memory limit",
+			"snapshot_bytes", snapshots[0].Size, "memory_limit_bytes", limit.Bytes, "limit_source", limit.Source)
+	}
 }
 
 // ends returns the last entry of the log and that of the newest snapshot; zero for none.

@@ -80,6 +80,7 @@ func (n *Node) run() error {
 	n.group.Go(func() { n.leadership.run(n.ctx, r, wake) })
 	n.group.Go(func() { n.observer.Run(n.ctx, r) })
 	n.group.Go(func() { n.failover.Run(n.ctx) })
+	n.group.Go(func() { n.hints.Run(n.ctx, n) })
 	n.group.Go(func() { n.readiness.Run(n.ctx) })
 	n.group.Go(func() { n.lastRun.Run(n.ctx, n.readiness) })
 	n.group.Go(func() { n.salvageIfReplaced(n.ctx) })

@@ -27,6 +27,7 @@ import (
 	"github.com/rollcall-io/rollcall/raftnode/bootstrap"
 	"github.com/rollcall-io/rollcall/raftnode/failover"
 	"github.com/rollcall-io/rollcall/raftnode/identity"
+	"github.com/rollcall-io/rollcall/raftnode/internal/hints"
 	"github.com/rollcall-io/rollcall/raftnode/internal/resume"
 	"github.com/rollcall-io/rollcall/raftnode/internal/succession"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
@@ -57,6 +58,7 @@ type Node struct {
 	guard      *succession.Guard
 	lastRun    *resume.Keeper
 	callers    bootstrap.Callers
+	hints      hints.Table
 	mux        *mux.Mux
 	peers      *transport.Peers
 	observer   *leaderview.Observer
@@ -156,7 +158,7 @@ func (n *Node) openPort() error {
 	n.mux = mux.New(mux.Options{
 		Listener: l, Advertise: n.local.Address, Secret: n.opts.Secret, TLS: n.opts.TLS, Reload: n.opts.Reload,
 		Self: guard.self, Admit: guard.admits, Dial: n.opts.Dial, Log: n.log.Named("peer"), Refused: n.m.refused,
-		Referee: n.guard,
+		Referee: n.guard, Hints: &n.hints,
 		Greeted: func(peer, target mux.Identity) {
 			n.guard.Greeted(peer)
 			n.callers.Greeted(peer)
@@ -261,7 +263,7 @@ func assembleFailover(n *Node) {
 		Campaign: func(ctx context.Context) bool { return Campaign(ctx, n) },
 		Log:      n.log, Metrics: n.opts.Metrics,
 	})
-	handlers := map[string]QueryHandler{failover.Topic: n.failover.Answer}
+	handlers := map[string]QueryHandler{failover.Topic: n.failover.Answer, hints.Topic: n.hints.Answer}
 	maps.Copy(handlers, n.opts.QueryHandlers)
 	n.opts.QueryHandlers = handlers
 }

@@ -138,8 +138,9 @@ func (s *server) Beats(ctx context.Context, req *peerpb.BeatsRequest) (*peerpb.B
 }
 
 // Progress tells how far this node has applied.
-func (s *server) Progress(_ context.Context, req *peerpb.ProgressRequest) (*peerpb.ProgressResponse, error) {
+func (s *server) Progress(ctx context.Context, req *peerpb.ProgressRequest) (*peerpb.ProgressResponse, error) {
 	s.node.callers.Located(req.From)
+	s.node.noteCaller(ctx, req.From)
 	return s.progress(), nil
 }
 
@@ -178,13 +179,15 @@ func (s *server) awaitOpen(ctx context.Context, deadline time.Time) bool {
 }
 
 // Hello answers a node that looks for its cluster.
-func (s *server) Hello(context.Context, *peerpb.HelloRequest) (*peerpb.HelloResponse, error) {
+func (s *server) Hello(ctx context.Context, req *peerpb.HelloRequest) (*peerpb.HelloResponse, error) {
+	s.node.noteCaller(ctx, req.Node)
 	return s.node.bootstrap.Hello(), nil
 }
 
 // Join hands a request to the membership work of the leader.
 func (s *server) Join(ctx context.Context, req *peerpb.JoinRequest) (*peerpb.JoinResponse, error) {
 	n := s.node
+	n.noteCaller(ctx, req.Node)
 	if err := n.identity.Second(); err != nil {
 		return &peerpb.JoinResponse{Refusal: "node " + n.local.Node + " is of a second cluster; its /readyz says more"}, nil
 	}

@@ -1,11 +1,17 @@
 package raftnode
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net"
 
+	"github.com/hashicorp/raft"
+	grpcpeer "google.golang.org/grpc/peer"
+
+	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
 	"github.com/rollcall-io/rollcall/raftnode/identity"
+	"github.com/rollcall-io/rollcall/raftnode/internal/hints"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/membership"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
@@ -65,4 +71,14 @@ func (d doorkeeper) admits(kind mux.Kind, peer, target mux.Identity) error {
 		}
 	}
 	return mux.Mismatch(target, d.self())
+}
+
+// noteCaller takes the source of a call as a hint, if the configuration has that node at the address that it names.
+// So a new node with a mistyped address is still refused, and cannot displace the member there. from may be nil.
+func (n *Node) noteCaller(ctx context.Context, from *peerpb.Member) {
+	id, configured := n.local.At(raft.ServerAddress(from.GetAddress()))
+	source, known := grpcpeer.FromContext(ctx)
+	if configured && known && member.NodeOf(id) == from.GetId() {
+		n.hints.Called(from.Address, hints.Hint{Node: from.Id, Incarnation: from.Incarnation, IP: hints.IPOf(source.Addr)})
+	}
 }

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -26,9 +27,9 @@ func (n *Node) authOptions() auth.Options {
 
 // setUpAccounts makes the key that signs tokens and the first account, unless the cluster
 // has them. Every node tries once it is ready; one of them wins, and prints the password
-// to standard output, once. It is never logged.
+// to standard output, once, unless it came from a file. It is never logged.
 func (n *Node) setUpAccounts(ctx context.Context) error {
-	password := rand.Text()
+	password := cmp.Or(n.firstPassword, rand.Text())
 	for len(password) < n.authority.MinPassword() {
 		password += rand.Text()[:1]
 	}
@@ -84,6 +85,10 @@ func hashed(ctx context.Context, hash func(context.Context, string) (string, err
 
 // announce prints the first password where its operator looks, and not into the log.
 func (n *Node) announce(password string) {
+	if n.firstPassword != "" {
+		n.log.Info("account made with the password of --auth-admin-password-file", "user", firstAccount)
+		return
+	}
 	to := n.opts.Stdout
 	if to == nil {
 		to = os.Stdout

@@ -19,12 +19,13 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/security/signin"
+	"github.com/rollcall-io/rollcall/server/internal/handover"
 )
 
 // newAPI builds the HTTP face.
 func (n *Node) newAPI(metrics *prometheus.Registry) (api *httpapi.Server, err error) {
 	apiOpts, writer := httpapi.DefaultOptions(), signin.Writer{Service: n.signIn, Next: n.httpWriter()}
-	apiOpts.Reader, apiOpts.Writer, apiOpts.Beater, apiOpts.Cluster = apiState{n.state}, writer, n.monitor, cluster{n.raft}
+	apiOpts.Reader, apiOpts.Writer, apiOpts.Beater, apiOpts.Cluster = apiState{n.state}, writer, n.monitor, cluster{n.raft, n}
 	apiOpts.Pusher, apiOpts.Watcher = n.clientRoster(), watcher{n.watches}
 	apiOpts.Connections, apiOpts.Balancer = n.clientRoster().Connections, n.balancer
 	apiOpts.LastBeats, apiOpts.ProbeTimes = n.lastBeats().Of, n.probes().Times
@@ -37,7 +38,7 @@ func (n *Node) newAPI(metrics *prometheus.Registry) (api *httpapi.Server, err er
 	apiOpts.V1Compat2, apiOpts.AwaitCurrent = n.opts.v1Compat2(), n.catchUp.Await
 	apiOpts.Consumers, apiOpts.CutOff = n.consumers, n.cutOff
 	apiOpts.Salvageable = n.raft.Salvageable
-	apiOpts.Auth, apiOpts.Enforce = n.authority, n.opts.Auth
+	apiOpts.Auth, apiOpts.Enforce, apiOpts.PrepareAccounts = n.authority, n.opts.Auth, n.firstPassword != ""
 	apiOpts.StrictPasswordChange, apiOpts.ContextPath = n.opts.AuthStrictPasswordChange, n.opts.ContextPath
 	if apiOpts.Proxies, err = auth.ParseProxies(n.opts.TrustedProxies); err != nil {
 		return nil, err
@@ -60,7 +61,7 @@ func (n *Node) nativeEndpoints() []rest.Endpoint {
 		diagnose.Endpoints(n.diagnoser()),
 		n.registryEndpoints(),
 		n.quotaEndpoints(),
-		members.Endpoints(n.raft.Membership()),
+		members.Endpoints(handover.Members{Membership: n.raft.Membership(), Cluster: n.raft, Own: &n.departure}),
 		backups.Endpoints(n.backups),
 		native.RebalanceEndpoints(n.balancer),
 		n.webhookEndpoints(),

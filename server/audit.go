@@ -56,7 +56,7 @@ func (n *Node) auditEndpoints() []rest.Endpoint {
 
 // otherMembers are the ids of the members that a query to all should hear from.
 func (n *Node) otherMembers() (ids []string) {
-	for _, m := range (cluster{n.raft}).Members() {
+	for _, m := range (cluster{n.raft, n}).Members() {
 		if m.ID != n.raft.ID() {
 			ids = append(ids, m.ID)
 		}

@@ -26,6 +26,7 @@ func (n *Node) followCondition(ctx context.Context) error {
 		case <-tick.C:
 		}
 		condition := n.raft.Condition()
+		n.followDeparture(condition)
 		switch serves := condition.Serves(); {
 		case served && !serves:
 			n.log.Warn("this node stops serving clients", "condition", condition, "reason", n.raft.Ready())
@@ -48,7 +49,7 @@ func (n *Node) current() bool {
 	return n.raft.Ready() == nil && n.raft.Lag() < pushLag && n.catchUp.Current()
 }
 
-// replica is catchup.Node.
+// replica is catchup.Node and budgets.Replica.
 type replica struct {
 	*raftnode.Node
 	state *fsm.FSM
@@ -57,3 +58,5 @@ type replica struct {
 func (r replica) WaitApplied(ctx context.Context, index uint64) error {
 	return r.state.WaitApplied(ctx, index)
 }
+
+func (r replica) StateBytes() int64 { return r.state.Meter().Summary().Bytes }

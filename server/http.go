@@ -36,11 +36,12 @@ func (n *Node) listenHTTP() error {
 	n.listener = proxyhint.New(n.log.Named("http")).Listener(n.listener)
 	general := n.api.HTTPServer(n.base)
 	general.Handler = console.MountWith(general.Handler, console.Options{ContextPath: n.api.ContextPath()})
+	general.Handler = n.closeWhileLeaving(general.Handler)
 	var fastPaths []string
 	if n.opts.HTTPFastPath {
 		fastPaths = n.api.FastPaths()
 	}
-	n.server = fastpath.New(general, fastPaths, n.metrics)
+	n.general, n.server = general, fastpath.New(general, fastPaths, n.metrics)
 	secure := n.opts.HTTPS
 	secure.Files = n.certs.http
 	n.listener, err = secure.Secure(n.listener, general, probePaths, n.log)

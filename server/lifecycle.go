@@ -36,9 +36,10 @@ func (n *Node) Start(ctx context.Context) error {
 	n.state.Listen(n.pusher)
 	n.group.Go(n.serveHTTP)
 	n.group.Go(func() error { return n.certs.Run(n.base) })
-	if n.opts.Auth {
+	if n.opts.Auth || n.firstPassword != "" {
 		n.group.Go(func() error { return n.setUpAccounts(n.base) })
-	} else {
+	}
+	if !n.opts.Auth {
 		n.log.Warn("accounts are off: whoever reaches the HTTP port may read and change everything (--auth turns them on)")
 	}
 	n.group.Go(func() error { return n.budgets.Run(n.base) })

@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/limits/memlimit"
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/server/internal/budgets"
 )
 
 // A cache takes at most one part in so many of the memory limit. A test in test/internal/flood checks their sum.
@@ -48,6 +49,11 @@ func appendEntries(usual int) int {
 func (o Options) stateBudget() int64 {
 	bytes, _ := memlimit.Detect().StateBudget(o.StateBudget)
 	return bytes
+}
+
+func (n *Node) newBudgets(gate *admission.Gate) *budgets.Members {
+	own := budgets.Memory{Limit: memlimit.Detect(), Budget: n.opts.stateBudget(), Replica: replica{n.raft, n.state}, Log: n.log}
+	return budgets.New(n.raft, own, gate)
 }
 
 func answerRoom(context.Context, []byte) ([]byte, error) {

@@ -127,6 +127,9 @@ type Options struct {
 	// Auth asks every caller for an account; AuthTokenTTL is how long a login is good.
 	Auth         bool
 	AuthTokenTTL time.Duration
+	// AuthAdminPasswordFile holds the first password of admin; without it one is printed. It sets accounts up without
+	// Auth too, so that clients hold valid tokens by the time that Auth is turned on.
+	AuthAdminPasswordFile string
 	// AuthStrictPasswordChange makes the Nacos routes ask for the present password when callers
 	// change their own.
 	AuthStrictPasswordChange bool

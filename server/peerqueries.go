@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/server/gather"
 	"github.com/rollcall-io/rollcall/server/internal/budgets"
 	"github.com/rollcall-io/rollcall/server/internal/checks"
+	"github.com/rollcall-io/rollcall/server/internal/handover"
 	"github.com/rollcall-io/rollcall/server/internal/linker"
 	"github.com/rollcall-io/rollcall/server/internal/reach"
 	"github.com/rollcall-io/rollcall/server/internal/rebalance"
@@ -47,6 +48,7 @@ func (n *Node) queryHandlers() map[string]raftnode.QueryHandler {
 		}),
 		rebalance.Topic:       func(ctx context.Context, q []byte) ([]byte, error) { return n.balancer.Answer(ctx, q) },
 		linker.Topic:          func(ctx context.Context, q []byte) ([]byte, error) { return n.links.Answer(ctx, q) },
+		handover.Topic:        func(_ context.Context, q []byte) ([]byte, error) { return n.departure.Answer(n.raft.ID(), q), nil },
 		roster.Topic:          func(_ context.Context, q []byte) ([]byte, error) { return n.clientRoster().Answer(q) },
 		reach.Topic:           func(_ context.Context, q []byte) ([]byte, error) { return n.reach.Answer(q) },
 		reach.ClientsTopic:    func(_ context.Context, q []byte) ([]byte, error) { return n.reach.AnswerClients(q) },

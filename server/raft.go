@@ -87,7 +87,13 @@ func renewUnchanged(state registrations, renew func(registry.LeaseRef) bool, r c
 }
 
 // cluster is a raftnode.Node under the names that httpapi uses.
-type cluster struct{ *raftnode.Node }
+type cluster struct {
+	*raftnode.Node
+	whole *Node
+}
+
+// Ready is what the readiness probes report.
+func (c cluster) Ready() error { return c.whole.ready() }
 
 // NodeID is the id of this node.
 func (c cluster) NodeID() string { return c.ID() }

@@ -32,12 +32,14 @@ import (
 	"github.com/rollcall-io/rollcall/internal/limits/quotaedit"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/observe/tracing"
+	"github.com/rollcall-io/rollcall/internal/security/firstpassword"
 	"github.com/rollcall-io/rollcall/internal/security/signin"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/raftnode"
 	"github.com/rollcall-io/rollcall/server/connlimit"
 	"github.com/rollcall-io/rollcall/server/internal/budgets"
 	"github.com/rollcall-io/rollcall/server/internal/catchup"
+	"github.com/rollcall-io/rollcall/server/internal/handover"
 	"github.com/rollcall-io/rollcall/server/internal/linker"
 	"github.com/rollcall-io/rollcall/server/internal/reach"
 	"github.com/rollcall-io/rollcall/server/internal/rebalance"
@@ -78,12 +80,17 @@ type Node struct {
 	schedule  *schedule.Scheduler
 	webhooks  webhooks
 	links     *linker.Linker
+	departure handover.Departure
+	away      atomic.Bool // clients are sent away, because this node is removed or about to be
+	// firstPassword is that of AuthAdminPasswordFile, empty without one.
+	firstPassword string
 
 	// epoch is that of this start: milliseconds since 1970.
 	epoch    uint64
 	listener net.Listener
 	share    connlimit.Share
 	server   *fastpath.Server
+	general  *http.Server // behind server
 	debug    *http.Server // nil unless DebugAddr is set
 	// endSessions ends what the gRPC face hears of sessions, nil without it.
 	endSessions func()
@@ -112,6 +119,9 @@ func New(opts Options) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{opts: opts, log: log, share: shareDescriptors(opts, log), memory: opts.allowance(), transition: make(chan struct{}, 1)}
+	if n.firstPassword, err = firstpassword.Read(opts.AuthAdminPasswordFile, opts.AuthMinPasswordLength); err != nil {
+		return nil, err
+	}
 	if n.tracer, err = tracing.New(opts.Trace, opts.NodeID, opts.Version, log.Named("trace")); err != nil {
 		return nil, err
 	}
@@ -141,7 +151,7 @@ func (n *Node) assemble() (err error) {
 		return err
 	}
 	n.quotas = quotaedit.New(n.raft, n.state)
-	n.budgets = budgets.New(n.raft, n.opts.stateBudget(), raftOpts.Gate)
+	n.budgets = n.newBudgets(raftOpts.Gate)
 	n.consumers = n.opts.newConsumerMemory()
 	n.catchUp = catchup.New(replica{n.raft, n.state})
 	n.configs = n.newConfigs(metrics)

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/security/firstpassword"
 	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
 	"github.com/rollcall-io/rollcall/raftnode/identity"
 	"github.com/rollcall-io/rollcall/server"
@@ -74,7 +75,9 @@ func checkFiles(o server.Options) error {
 	if found && o.NodeID != "" && o.NodeID != id.Node {
 		idErr = fmt.Errorf("data directory %s belongs to node %s, not to %s", o.DataDir, id.Node, o.NodeID)
 	}
-	return errors.Join(peerErr, checkTLS("--http-tls", o.HTTPS.Files), checkTLS("--grpc-tls", grpc), idErr, checkSignInFiles(o), o.Webhooks.CheckFiles(), o.Links.CheckFiles())
+	_, passwordErr := firstpassword.Read(o.AuthAdminPasswordFile, o.AuthMinPasswordLength)
+	return errors.Join(peerErr, passwordErr, checkTLS("--http-tls", o.HTTPS.Files), checkTLS("--grpc-tls", grpc),
+		idErr, checkSignInFiles(o), o.Webhooks.CheckFiles(), o.Links.CheckFiles())
 }
 
 func checkTLS(prefix string, files tlsconf.Files) error {

@@ -28,7 +28,6 @@ func TestVersion_FilesThatRepeatItAgree(t *testing.T) {
 		{"docs/upgrading.md", `^\| (\d+\.\d\S*) \|`},
 		{"deploy/kubernetes/chart/Chart.yaml", `^version: (\S+)`},
 		{"deploy/kubernetes/chart/Chart.yaml", `^appVersion: "(\S+)"`},
-		{"deploy/kubernetes/chart/values.yaml", `^image: rollcall:(\S+)`},
 		{"deploy/kubernetes/rollcall.yaml", `^ +image: rollcall:(\S+)`},
 	} {
 		text, err := os.ReadFile("../../" + c.file)

@@ -59,7 +59,8 @@ func (s *Server) serve(base context.Context, raw net.Conn) net.Conn {
 		parser:   newParser(ctx, s.paths, raw.RemoteAddr().String()),
 		response: response{conn: raw, header: make(http.Header), draining: s.draining},
 	}
-	defer whenDone(s.draining, c.closeIfIdle)()
+	s.open.Store(c, nil)
+	defer s.open.Delete(c)
 	defer whenDone(s.closed, c.abort)()
 	if !c.run() {
 		raw.Close()

@@ -32,6 +32,8 @@ type Server struct {
 	draining, closed context.Context
 	drain, close     context.CancelFunc
 
+	open sync.Map // its keys are the connections of the fast path
+
 	mu    sync.Mutex // orders the first use of group before a wait for it
 	group sync.WaitGroup
 }
@@ -112,8 +114,16 @@ func (s *Server) Close() error {
 	return s.http.Close()
 }
 
+// CloseIdle closes the connections of the fast path that wait for a request.
+func (s *Server) CloseIdle() {
+	for c := range s.open.Range {
+		c.(*conn).closeIfIdle()
+	}
+}
+
 func (s *Server) beginDrain() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.drain()
+	s.CloseIdle()
 }

@@ -13,20 +13,28 @@ import (
 // seconds for each secret if that is less. target, unless empty, is the node (and incarnation) that
 // must answer there. The error of a peer that refuses is a *RefusedError. Close ends all dials.
 func (m *Mux) Dial(ctx context.Context, kind Kind, address string, target Identity) (*Conn, error) {
+	if m.opts.Hints.Applies(address) {
+		return m.dialHinted(ctx, kind, address, target)
+	}
+	return m.dialVia(ctx, kind, address, address, target)
+}
+
+// dialVia connects to via, where the peer must have a certificate for address.
+func (m *Mux) dialVia(ctx context.Context, kind Kind, address, via string, target Identity) (*Conn, error) {
 	own := m.opts.credentials()
-	conn, err := m.dialWith(ctx, own, kind, address, target)
+	conn, err := m.dialWith(ctx, own, kind, address, via, target)
 	if errors.Is(err, errNotProven) && len(own.Fallback) > 0 {
 		own.Secret = own.Fallback
-		return m.dialWith(ctx, own, kind, address, target)
+		return m.dialWith(ctx, own, kind, address, via, target)
 	}
 	return conn, err
 }
 
-func (m *Mux) dialWith(ctx context.Context, own Credentials, kind Kind, address string, target Identity) (*Conn, error) {
+func (m *Mux) dialWith(ctx context.Context, own Credentials, kind Kind, address, via string, target Identity) (*Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
 	defer context.AfterFunc(m.life, cancel)()
-	raw, err := m.opts.Dial(ctx, address)
+	raw, err := m.opts.Dial(ctx, via)
 	if err != nil {
 		return nil, fmt.Errorf("dial peer %s: %w", address, err)
 	}

@@ -8,6 +8,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/rollcall-io/rollcall/raftnode/internal/hints"
 )
 
 // Options make a Mux.
@@ -34,6 +36,8 @@ type Options struct {
 	// Dial makes outgoing TCP connections; nil means a net.Dialer, which looks the name
 	// up each time unless that is too slow. Tests put faulty links here.
 	Dial func(ctx context.Context, address string) (net.Conn, error)
+	// Hints, if set, are tried when a member's name does not lead to it.
+	Hints *hints.Table
 	// Addresses are those that this node has; nil means net.InterfaceAddrs.
 	Addresses func() ([]net.Addr, error)
 	Log       hclog.Logger

@@ -26,6 +26,8 @@ type Accounts struct {
 	Auth Authority
 	// Enforce asks every caller for an account: without it every login succeeds.
 	Enforce bool
+	// Prepare gives a right password a real token without Enforce too.
+	Prepare bool
 	// StrictPasswordChange asks callers who change their own password for the present one.
 	StrictPasswordChange bool
 	// Prove proves a caller, as the request that shows the credentials. It counts refusals.
@@ -71,6 +73,9 @@ func (h *Accounts) userRoutesUnder(prefix string) []request.Route {
 // tokenWhenOff is what clients get for a token where nothing is checked.
 const tokenWhenOff = "AUTH_DISABLED"
 
+// unprovenTTL makes a client log in again soon while accounts are prepared: its account may not be made yet.
+const unprovenTTL = time.Minute
+
 // login is POST /auth/login. Where no accounts are asked for, every login succeeds, so
 // that clients that are configured with one work.
 func (h *Accounts) login(r *request.Context) error {
@@ -82,18 +87,22 @@ func (h *Accounts) login(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	if !h.Enforce {
-		return h.session(r, user, tokenWhenOff, true)
+	if !h.Enforce && !h.Prepare {
+		return h.session(r, user, tokenWhenOff, true, h.Auth.TokenTTL())
 	}
+	var token string
+	var admin bool
 	id, err := h.Prove(r, auth.Credentials{User: user, Password: password})
-	if err != nil {
+	if err == nil {
+		token, admin, err = h.Auth.Issue(id)
+	}
+	switch {
+	case !h.Enforce && token == "":
+		return h.session(r, user, tokenWhenOff, true, unprovenTTL)
+	case err != nil:
 		return loginRefused(err)
 	}
-	token, admin, err := h.Auth.Issue(id)
-	if err != nil {
-		return loginRefused(err)
-	}
-	return h.session(r, id.Name, token, admin)
+	return h.session(r, id.Name, token, admin, h.Auth.TokenTTL())
 }
 
 // refuseFirstAdmin responds as a Nacos that has its administrator. Before that, Nacos lets anybody set the first password.
@@ -114,10 +123,10 @@ func loginRefused(err error) error {
 	return err
 }
 
-func (h *Accounts) session(r *request.Context, user, token string, admin bool) error {
+func (h *Accounts) session(r *request.Context, user, token string, admin bool, ttl time.Duration) error {
 	r.Gin.Writer.Header()["Authorization"] = []string{"Bearer " + token}
 	r.Gin.Writer.Header()["Cache-Control"] = []string{"no-store"}
-	return request.Answer(r, session{Token: token, TTL: int64(h.Auth.TokenTTL().Seconds()), Admin: admin, User: user})
+	return request.Answer(r, session{Token: token, TTL: int64(ttl.Seconds()), Admin: admin, User: user})
 }
 
 // session is what a login gives; TTL is in seconds.

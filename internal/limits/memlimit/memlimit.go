@@ -3,6 +3,7 @@
 package memlimit
 
 import (
+	"cmp"
 	"errors"
 	"math"
 	"os"
@@ -72,6 +73,13 @@ const minBudget = 64 << 10
 // Of the limit, a quarter or 256 MiB, whichever is less, is left to the runtime, caches and buffers, and
 // a fifth of the rest to the garbage collector.
 func (l Limit) StateRoom() int64 { return (l.Bytes - min(l.Bytes/4, 256<<20)) / 5 * 4 }
+
+// StateCapacity is the largest state that fits, 0 without a limit. It is the automatic budget, or up to twice that if
+// an operator has taken the risk of a larger budget or of none (0).
+func (l Limit) StateCapacity(budget int64) int64 {
+	room := l.StateRoom()
+	return max(room/2, min(cmp.Or(budget, room), room))
+}
 
 // StateBudget is the budget in bytes for a setting: a size, "off" (0), or "auto", which empty means too.
 // That is half of StateRoom: a node that installs a snapshot holds two states.

@@ -33,21 +33,27 @@ type Cluster interface {
 // Members knows the budgets of the members. It is safe for concurrent use.
 type Members struct {
 	cluster Cluster
-	own     int64
+	own     fit
 	gate    *admission.Gate
 
 	mu    sync.Mutex
 	heard map[string]int64
 }
 
-// New gives the gate this node's own budget in bytes, 0 for none, until a smaller one is known.
-func New(cluster Cluster, own int64, gate *admission.Gate) *Members {
-	gate.SetBudget(admission.Budget{Bytes: own, Node: cluster.ID()})
-	return &Members{cluster: cluster, own: own, gate: gate}
+// New gives the gate this node's own budget until a smaller one is known.
+func New(cluster Cluster, own Memory, gate *admission.Gate) *Members {
+	gate.SetBudget(admission.Budget{Bytes: own.Budget, Node: cluster.ID()})
+	return &Members{cluster: cluster, own: fit{Memory: own}, gate: gate}
 }
 
-// Answer answers the question of Topic.
-func (m *Members) Answer() []byte { return strconv.AppendInt(nil, m.own, 10) }
+// Answer answers the question of Topic. It is empty until the state is known to fit, so the others keep the budget
+// that this node had before its restart.
+func (m *Members) Answer() []byte {
+	if !m.own.counts() {
+		return nil
+	}
+	return strconv.AppendInt(nil, m.own.Budget, 10)
+}
 
 // Run keeps the budgets up to date until ctx ends, and returns its error. Followers need them too: one may
 // receive a restore, or become the leader, while the smallest member is down.
@@ -55,6 +61,7 @@ func (m *Members) Run(ctx context.Context) error {
 	ticker := time.NewTicker(askEvery)
 	defer ticker.Stop()
 	for {
+		m.checkFit(ctx)
 		m.Refresh(ctx)
 		select {
 		case <-ctx.Done():
@@ -74,7 +81,10 @@ func (m *Members) Refresh(ctx context.Context) admission.Budget {
 
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	smallest, heard := admission.Budget{Bytes: m.own, Node: m.cluster.ID()}, make(map[string]int64)
+	smallest, heard := admission.Budget{Bytes: m.own.Budget, Node: m.cluster.ID()}, make(map[string]int64)
+	if !m.own.counts() && m.own.excess() != nil {
+		smallest.Bytes = 0
+	}
 	for _, member := range m.cluster.Members() {
 		bytes, err := strconv.ParseInt(string(answers[member.ID]), 10, 64)
 		if err != nil {

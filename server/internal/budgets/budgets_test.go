@@ -29,7 +29,7 @@ func TestRooms_FallBackOnTheLastBudget(t *testing.T) {
 	state := fsm.New(fsm.Options{})
 	defer state.Close()
 	cluster := peers{Topic: {"stopped": []byte("30")}}
-	m := New(cluster, 1, admission.New(state.Meter(), admission.Budget{}, prometheus.NewRegistry()))
+	m := New(cluster, Memory{Budget: 1, Replica: new(replica)}, admission.New(state.Meter(), admission.Budget{}, prometheus.NewRegistry()))
 	m.Refresh(t.Context())
 	cluster[Topic] = map[string][]byte{"new": []byte("1"), "older": []byte("20")}
 	cluster[RoomTopic] = map[string][]byte{"new": []byte("70")}

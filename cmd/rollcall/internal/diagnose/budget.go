@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/limits/memlimit"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
@@ -36,6 +37,12 @@ func checkBudgets(nodes []apiv1.NodeDiagnostics) (findings []finding) {
 
 func checkBudget(node string, m *apiv1.NodeMemory) finding {
 	f := finding{Check: "state budget", Node: node, Result: passed, Detail: "off"}
+	if capacity := (memlimit.Limit{Bytes: m.LimitBytes}).StateCapacity(m.BudgetBytes); capacity > 0 && m.StateBytes > capacity {
+		f.Result, f.Advice = failed, "restart this node with more memory, or remove what is not needed: rollcall quotas shows who uses the most"
+		f.Detail = fmt.Sprintf("the state of %s does not fit: the memory limit of %s has room for %s",
+			output.Bytes(uint64(m.StateBytes)), output.Bytes(uint64(m.LimitBytes)), output.Bytes(uint64(capacity)))
+		return f
+	}
 	if m.BudgetBytes == 0 {
 		return f
 	}

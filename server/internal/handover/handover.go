@@ -1,0 +1,104 @@
+// Package handover lets a running member pass its clients to the others before it is removed. Afterwards it could only
+// refuse them, and a load balancer needs seconds to notice that. It starts no goroutines. See decision 075.
+package handover
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"github.com/rollcall-io/rollcall/registry/roster"
+)
+
+// Topic tells the member whose id is the question that it is about to be removed.
+const Topic = "hand over"
+
+const (
+	// notice is the time that a load balancer gets to drop the member, so that clients which are sent away do not return.
+	notice = 2 * time.Second
+	// duration is the whole handover. With the removal it must fit into the 10 s for which `rollcall` waits.
+	duration = 5 * time.Second
+	// expiry ends a handover that no removal has followed.
+	expiry     = 15 * time.Second
+	askTimeout = time.Second
+)
+
+// Departure is the handover on the member that leaves. It is safe for concurrent use.
+type Departure struct {
+	began atomic.Pointer[time.Time]
+}
+
+// Answer responds to Topic on the member self. Only the member that is meant responds with anything.
+func (d *Departure) Answer(self string, question []byte) []byte {
+	if string(question) != self {
+		return nil
+	}
+	d.began.Store(new(time.Now()))
+	return question
+}
+
+// Announced reports whether the member is about to be removed. It still serves every request.
+func (d *Departure) Announced() bool { return d.since(0) }
+
+// SendsAway reports whether the member should now end its clients' connections.
+func (d *Departure) SendsAway() bool { return d.since(notice) }
+
+func (d *Departure) since(least time.Duration) bool {
+	began := d.began.Load()
+	return began != nil && time.Since(*began) >= least && time.Since(*began) < expiry
+}
+
+// End forgets the handover after the removal, so that a member that is allowed back serves at once.
+func (d *Departure) End() { d.began.Store(nil) }
+
+// Membership shows and changes the members.
+type Membership interface {
+	View(ctx context.Context) roster.View
+	Change(ctx context.Context, c roster.Change) (roster.Plan, error)
+}
+
+// Cluster is the part of raftnode.Node that is used here.
+type Cluster interface {
+	ID() string
+	QueryPeers(ctx context.Context, topic string, payload []byte) map[string][]byte
+}
+
+// Members is a Membership whose removals begin with a handover.
+type Members struct {
+	Membership
+	Cluster Cluster
+	Own     *Departure
+}
+
+// Change is that of Membership. A removal that would be refused disturbs no client, and one that has begun is
+// finished even if the caller stops waiting.
+func (m Members) Change(ctx context.Context, c roster.Change) (roster.Plan, error) {
+	if c.Action != roster.Remove || c.DryRun {
+		return m.Membership.Change(ctx, c)
+	}
+	trial := c
+	trial.DryRun = true
+	plan, err := m.Membership.Change(ctx, trial)
+	if err != nil {
+		return plan, err
+	}
+	if plan.Member.Condition.Serves() {
+		ctx = context.WithoutCancel(ctx)
+		m.handOver(ctx, c.ID)
+	}
+	return m.Membership.Change(ctx, c)
+}
+
+// handOver does not wait for a member that does not respond, such as one of an older version.
+func (m Members) handOver(ctx context.Context, id string) {
+	end := time.Now().Add(duration)
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	answer := m.Own.Answer(m.Cluster.ID(), []byte(id))
+	if answer == nil {
+		answer = m.Cluster.QueryPeers(ctx, Topic, []byte(id))[id]
+	}
+	if len(answer) > 0 {
+		time.Sleep(time.Until(end))
+	}
+}

@@ -1,0 +1,56 @@
+package server
+
+import (
+	"net/http"
+
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/roster"
+)
+
+// ready is what the readiness probes report. A node that fails it only for the reasons added here still votes, and
+// serves the requests that reach it.
+func (n *Node) ready() error {
+	if err := n.raft.Ready(); err != nil {
+		return err
+	}
+	if n.departure.Announced() {
+		return registry.ErrNotReady.Because("node is about to be removed, and hands its clients over")
+	}
+	if err := n.budgets.TooSmall(); err != nil {
+		return registry.ErrNotReady.Because(err.Error())
+	}
+	return nil
+}
+
+// closeWhileLeaving ends each connection with its response while this node hands its clients over. Behind a load
+// balancer, a client reaches another node only with a new connection.
+func (n *Node) closeWhileLeaving(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if n.departure.Announced() || n.away.Load() {
+			w.Header().Set("Connection", "close")
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+// followDeparture ends the connections of a node that is being removed, and keeps none until it is back.
+func (n *Node) followDeparture(condition roster.Condition) {
+	removed := condition == roster.Expelled
+	if removed {
+		n.departure.End()
+	}
+	away := removed || n.departure.SendsAway()
+	before := n.away.Swap(away)
+	if away == before {
+		return
+	}
+	n.general.SetKeepAlivesEnabled(!away)
+	if !away {
+		return
+	}
+	n.server.CloseIdle()
+	if !removed && n.grpc != nil {
+		n.log.Info("this node is about to be removed, and sends its clients to the others")
+		n.grpc.Shed()
+	}
+}

@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [static, staticcheck, tests, console, fleet, drill, robustness, baseline, clients, configs, planted, powercuts, fuzz, deploy, platforms, vulnerabilities]
+        part: [static, staticcheck, tests, console, fleet, drill, robustness, baseline, clients, configs, planted, powercuts, fuzz, deploy, platforms, vulnerabilities, docs]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     # The scripts install Debian 12's packages as root. The tests make network namespaces, mount small disks and trace

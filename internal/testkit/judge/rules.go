@@ -2,7 +2,7 @@ package judge
 
 import "fmt"
 
-// Rule is one thing that rollcall promises its clients. docs/faults.md states each, and the README names them.
+// Rule is one thing that rollcall promises its clients. docs/faults.md states each, and docs/promises.md names them.
 type Rule string
 
 // The rules.

@@ -39,7 +39,7 @@ builder() { buildah --root "$work/storage" --runroot "$work/run" --storage-drive
 # zip_for_windows passes the files through tar, which fixes their times and modes.
 zip_for_windows() { # file
   mkdir -p "$work/zip"
-  archive README.md CHANGELOG.md docs/development.md -C "$root" rollcall THIRD_PARTY_NOTICES | tar -x -C "$work/zip"
+  archive README.md CHANGELOG.md docs/development.md docs/guide/develop.md -C "$root" rollcall THIRD_PARTY_NOTICES | tar -x -C "$work/zip"
   (cd "$work/zip" && mv rollcall rollcall.exe && find . -type f | sort | TZ=UTC zip -qX "$1" -@)
 }
 
@@ -84,7 +84,7 @@ for target; do
       has_image=true
       ;;
     windows) zip_for_windows "$name.zip" ;;
-    darwin) archive README.md CHANGELOG.md docs/development.md -C "$root" rollcall THIRD_PARTY_NOTICES | gzip -n >"$name.tar.gz" ;;
+    darwin) archive README.md CHANGELOG.md docs/development.md docs/guide/develop.md -C "$root" rollcall THIRD_PARTY_NOTICES | gzip -n >"$name.tar.gz" ;;
   esac
 done
 if $has_image; then

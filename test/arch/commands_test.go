@@ -122,3 +122,14 @@ func TestDocs_PlantedCommandsAreFound(t *testing.T) {
 	bad, _ := commands.mistakes(unreleased("## Unreleased\n" + good + planted + "## 1.0.0\n`rollcall old`\n"))
 	wantReports(t, bad, "service set", "service set", "servicez", "help nothing", "services drop", "piped", "assigned", "boxed", "built", "inside")
 }
+
+// test/deploy/spring-cloud-rollout tests the example's hook, and thereby the guide's only while the two are equal.
+func TestGuide_HasTheHookOfTheExample(t *testing.T) {
+	const example, guide = "examples/spring-cloud/README.md", "docs/guide/deploy.md"
+	pages := currentPages(t)
+	blocks := fence.FindAllString(pages[example], -1)
+	hook := slices.IndexFunc(blocks, func(block string) bool { return strings.Contains(block, "preStop:") })
+	if hook < 0 || !strings.Contains(pages[guide], blocks[hook]) {
+		t.Errorf("%s and %s do not have the same preStop hook", example, guide)
+	}
+}

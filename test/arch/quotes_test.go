@@ -19,8 +19,8 @@ var foreign = []string{
 	"Options.TLS.RootCAs", "t.Run", // members of the standard library's types
 	"console/namespaces", "server/status", // ends of Nacos' routes
 	"app.version",                           // a key of metadata
+	"groups.name",                           // a claim of OpenID Connect
 	"list_instances", "load_cache_at_start", // the Python SDK
-	"concat", "now", // SQL
 	"./client/internal/snapshot.X", "rollcall.NAMESPACE.svc", // with a placeholder
 }
 
@@ -30,7 +30,7 @@ var (
 	inFile = regexp.MustCompile("((?:`[\\w.]+`(?:,|\\s+and|\\s+or)?\\s+)+)in\\s+`([^`]+\\.go)`")
 	// pathLike takes a path without a leading ./, a trailing /... or a name that its package declares.
 	pathLike   = regexp.MustCompile(`^(?:\./)?((?:[\w.*-]+/)*?[\w.*-]+?)(?:\.([A-Z][\w.]*)(?:/[\w-]+)?|/\.\.\.|/|:\d+)?$`)
-	extensions = []string{".go", ".proto", ".java", ".py", ".sh", ".md", ".txt", ".json", ".yaml", ".yml", ".properties", ".pem", ".db", ".alt"}
+	extensions = []string{".go", ".proto", ".java", ".py", ".sh", ".md", ".txt", ".json", ".yaml", ".yml", ".properties", ".env", ".pem", ".db", ".alt"}
 )
 
 // misplaced returns a line for each name that a page places in a file which does not declare it: in a table with the

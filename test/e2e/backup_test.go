@@ -12,7 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 )
 
-// TestBackup_WipeAllNodesAndRestoreUnderLoad is the runbook "All nodes lost" of docs/runbooks.md.
+// TestBackup_WipeAllNodesAndRestoreUnderLoad is the runbook "All nodes lost" of docs/guide/recover.md.
 func TestBackup_WipeAllNodesAndRestoreUnderLoad(t *testing.T) {
 	c := nodes.Start(t, binary, 3)
 	file := filepath.Join(c.Root(), "all.rcbak")

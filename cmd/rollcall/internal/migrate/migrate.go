@@ -1,5 +1,5 @@
 // Package migrate holds import and compare: the commands that move a fleet from Nacos to
-// rollcall and back. docs/migration.md describes the procedure.
+// rollcall and back. docs/guide/migrate.md describes the procedure.
 package migrate
 
 import (

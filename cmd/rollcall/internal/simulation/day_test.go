@@ -40,7 +40,7 @@ const (
 var dayNodes = []int{0, 1, 2}
 
 // TestOrdinaryDay drains instances of a healthy cluster while consumers come and go. Each drain is awaited twice at
-// the same time: with the recipe of docs/consumers.md, and without leaving anybody out.
+// the same time: with the recipe of docs/guide/deploy.md, and without leaving anybody out.
 func TestOrdinaryDay(t *testing.T) {
 	gin.SetMode(gin.ReleaseMode)
 	recipe := &pipeline{flags: []string{"--ignore", "silent", "--ignore", "agent=" + scriptAgent}}

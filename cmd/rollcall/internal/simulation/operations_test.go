@@ -13,7 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 )
 
-// operation is a runbook of docs/runbooks.md.
+// operation is a runbook of docs/runbooks.md or of the guide.
 type operation struct {
 	name string
 	// do reports whether the cluster allowed the operation at this point.

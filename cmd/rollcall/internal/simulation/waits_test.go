@@ -24,7 +24,7 @@ const (
 const (
 	// waitsAtOnce leaves most instances to other events while a restarted node holds up all waits.
 	waitsAtOnce = 3
-	// Few commands have the timeout of the recipe in docs/consumers.md, since a node asks all members five times a second.
+	// Few commands have the timeout of the recipe in docs/guide/deploy.md, since a node asks all members five times a second.
 	// The other attempts have shortTimeout. After that the pipeline asks for the progress, with waitPause in between.
 	recipeTimeout, shortTimeout, waitPause = time.Minute, 3 * time.Second, 2 * time.Second
 )

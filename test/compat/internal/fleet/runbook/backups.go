@@ -47,7 +47,7 @@ const (
 	unattended = "a supervisor starts the empty nodes with their usual flags, and providers and listeners reach them"
 )
 
-// allLost follows "All nodes lost" in docs/runbooks.md.
+// allLost follows "All nodes lost" in docs/guide/recover.md.
 var allLost = Drill{Name: "all-lost", Twists: [3]string{oldMachine, usualFlags, unattended}, run: (*Operator).allLost}
 
 func (o *Operator) allLost(ctx context.Context, twist string) error {

@@ -11,7 +11,7 @@ const (
 	returnsSucceeded = "the lost machine returns after its successor has joined"
 )
 
-// replace follows "Replace a lost node" in docs/runbooks.md.
+// replace follows "Replace a lost node" in docs/guide/recover.md.
 var replace = Drill{Name: "replace", Twists: [3]string{diskLost, returnsRemoved, returnsSucceeded}, run: (*Operator).replace}
 
 func (o *Operator) replace(ctx context.Context, twist string) error {

@@ -21,7 +21,7 @@ const (
 	configsLevel   = 8
 )
 
-// upgrade follows docs/upgrading.md: to the new binary with the way back open, back, and to the new one for good.
+// upgrade follows docs/guide/production.md: to the new binary with the way back open, back, and to the new one for good.
 var upgrade = Drill{Name: "upgrade", Release: "baseline", LateDubbo: true, LateConfigs: true,
 	Twists: [3]string{crashOnTrial, crashOnBack, crashOnStay}, run: (*Operator).upgrade,
 	prepare: func(c *cluster.Cluster, _, previous string) error {

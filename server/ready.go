@@ -33,13 +33,12 @@ func (n *Node) closeWhileLeaving(next http.Handler) http.Handler {
 	})
 }
 
-// followDeparture ends the connections of a node that is being removed, and keeps none until it is back.
+// followDeparture ends the connections of a node that is being removed or is left behind, and keeps none until it is back.
 func (n *Node) followDeparture(condition roster.Condition) {
-	removed := condition == roster.Expelled
-	if removed {
+	if condition == roster.Expelled {
 		n.departure.End()
 	}
-	away := removed || n.departure.SendsAway()
+	away := condition == roster.Expelled || condition == roster.LeftBehind || n.departure.SendsAway()
 	before := n.away.Swap(away)
 	if away == before {
 		return
@@ -49,7 +48,7 @@ func (n *Node) followDeparture(condition roster.Condition) {
 		return
 	}
 	n.server.CloseIdle()
-	if !removed && n.grpc != nil {
+	if condition.Serves() && n.grpc != nil {
 		n.log.Info("this node is about to be removed, and sends its clients to the others")
 		n.grpc.Shed()
 	}

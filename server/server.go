@@ -32,7 +32,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/limits/quotaedit"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/observe/tracing"
-	"github.com/rollcall-io/rollcall/internal/security/firstpassword"
 	"github.com/rollcall-io/rollcall/internal/security/signin"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/raftnode"
@@ -81,7 +80,7 @@ type Node struct {
 	webhooks  webhooks
 	links     *linker.Linker
 	departure handover.Departure
-	away      atomic.Bool // clients are sent away, because this node is removed or about to be
+	away      atomic.Bool // clients are sent away, because this node is left behind, removed or about to be
 	// firstPassword is that of AuthAdminPasswordFile, empty without one.
 	firstPassword string
 
@@ -119,7 +118,7 @@ func New(opts Options) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{opts: opts, log: log, share: shareDescriptors(opts, log), memory: opts.allowance(), transition: make(chan struct{}, 1)}
-	if n.firstPassword, err = firstpassword.Read(opts.AuthAdminPasswordFile, opts.AuthMinPasswordLength); err != nil {
+	if n.firstPassword, err = opts.AdminPassword(); err != nil {
 		return nil, err
 	}
 	if n.tracer, err = tracing.New(opts.Trace, opts.NodeID, opts.Version, log.Named("trace")); err != nil {

@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/security/firstpassword"
 	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
 	"github.com/rollcall-io/rollcall/raftnode/identity"
 	"github.com/rollcall-io/rollcall/server"
@@ -75,7 +74,7 @@ func checkFiles(o server.Options) error {
 	if found && o.NodeID != "" && o.NodeID != id.Node {
 		idErr = fmt.Errorf("data directory %s belongs to node %s, not to %s", o.DataDir, id.Node, o.NodeID)
 	}
-	_, passwordErr := firstpassword.Read(o.AuthAdminPasswordFile, o.AuthMinPasswordLength)
+	_, passwordErr := o.AdminPassword()
 	return errors.Join(peerErr, passwordErr, checkTLS("--http-tls", o.HTTPS.Files), checkTLS("--grpc-tls", grpc),
 		idErr, checkSignInFiles(o), o.Webhooks.CheckFiles(), o.Links.CheckFiles())
 }

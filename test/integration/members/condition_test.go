@@ -105,6 +105,9 @@ func (c *clients) awaitRefusal() {
 		c.t.Errorf("a node that is not ready lists %d instances over HTTP and responds %s over DNS", n, dns.RcodeToString[rcode])
 	}
 	wait.Until(c.t, "the end of the watch and of the gRPC connection", func() bool { return !c.watching() && c.grpc.Gone() })
+	if _, kept := keptConnection(c.t, c.node, "/nacos/v1/ns/instance/list?serviceName=orders"); kept {
+		c.t.Error("the node keeps a connection, so a client behind a load balancer stays with it")
+	}
 }
 
 func TestRemovedNode_ServesNobodyUntilItIsBack(t *testing.T) {

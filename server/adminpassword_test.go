@@ -1,4 +1,4 @@
-package firstpassword
+package server
 
 import (
 	"os"
@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestRead_TakesOnlyWhatItsOwnerCanType(t *testing.T) {
+func TestAdminPassword_TakesOnlyWhatItsOwnerCanType(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "password")
 	for content, refusal := range map[string]string{
 		"open sesame": "", "\ufeffopen sesame\r\n\r\n": "",
@@ -17,7 +17,7 @@ func TestRead_TakesOnlyWhatItsOwnerCanType(t *testing.T) {
 		if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		got, err := Read(path, 8)
+		got, err := Options{AuthAdminPasswordFile: path, AuthMinPasswordLength: 8}.AdminPassword()
 		if refusal == "" && got != "open sesame" || refusal != "" && (err == nil || !strings.Contains(err.Error(), refusal) || strings.Contains(err.Error(), "sesame")) {
 			t.Errorf("%q: got %q, %v", content, got, err)
 		}

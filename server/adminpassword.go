@@ -1,5 +1,4 @@
-// Package firstpassword reads the password that the account admin gets when accounts are set up.
-package firstpassword
+package server
 
 import (
 	"fmt"
@@ -10,10 +9,10 @@ import (
 	"github.com/rollcall-io/rollcall/internal/text/input"
 )
 
-const flag = "auth-admin-password-file"
-
-// Read returns the password in a file, or "" if path is empty. Errors show nothing of the content.
-func Read(path string, minLength int) (string, error) {
+// AdminPassword reads AuthAdminPasswordFile, and is empty without one. Errors show nothing of the content.
+func (o Options) AdminPassword() (string, error) {
+	const flag = "auth-admin-password-file"
+	path, minLength := o.AuthAdminPasswordFile, o.AuthMinPasswordLength
 	if path == "" {
 		return "", nil
 	}

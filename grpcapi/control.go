@@ -15,9 +15,10 @@ func (s *Server) ready() bool { return s.opts.Condition().Serves() }
 
 // welcome tells whether new connections are taken.
 func (s *Server) welcome() bool {
-	leaving := s.opts.Leaving != nil && s.opts.Leaving()
-	return s.ready() && !s.draining.Load() && !s.fenced.Load() && !leaving
+	return s.ready() && !s.draining.Load() && !s.fenced.Load() && !s.leaving()
 }
+
+func (s *Server) leaving() bool { return s.opts.Leaving != nil && s.opts.Leaving() }
 
 // Fence tells that this node is cut off from the others, which go on without it, or that
 // it is back. While it is cut off, new connections are turned away, and the open ones
@@ -56,9 +57,12 @@ func (s *Server) runFence(ctx context.Context) error {
 		s.opts.Conn.Consumers.Prolong()
 		all := s.conns.All()
 		rand.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
-		start := time.Now()
+		start, spread := time.Now(), s.opts.FenceSpread
+		if s.leaving() {
+			spread -= spread / 3 // the last client must be gone before the removal
+		}
 		for i, c := range all {
-			at := start.Add(s.opts.FenceSpread * time.Duration(i) / time.Duration(len(all)))
+			at := start.Add(spread * time.Duration(i) / time.Duration(len(all)))
 			if !clock.Sleep(ctx, time.Until(at)) {
 				return ctx.Err()
 			}

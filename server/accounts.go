@@ -53,6 +53,8 @@ func (n *Node) setUpAccounts(ctx context.Context) error {
 			if accounts := n.state.Accounts(); accounts.Key != "" {
 				if accounts.Key == first.Key {
 					n.announce(password)
+				} else if n.firstPassword != "" {
+					n.log.Info("accounts are set up already, so --auth-admin-password-file changes no password")
 				}
 				return nil
 			}

@@ -64,7 +64,7 @@ func (n *Node) newGRPC(metrics prometheus.Registerer) (err error) {
 		o.Access = grpcAccess{auth.Calls{Authority: n.authority, Refused: n.audit.Refused}}
 	}
 	o.Node, o.Epoch, o.AwaitCurrent = n.raft.ID(), n.epoch, n.catchUp.Await
-	o.CutOff, o.Leaving, o.Conn.Consumers = n.catchUp.Silent, n.away.Load, n.consumers
+	o.CutOff, o.Leaving, o.Conn.Consumers = n.catchUp.Silent, n.departure.SendsAway, n.consumers
 	o.Addr, o.TLS, o.Strict = settings.Address(), n.certs.grpc, settings.Strict()
 	o.Listen, o.MaxConnections = n.listenForClients, n.share.Clients
 	o.ListCacheBytes = max(cacheBytes(o.ListCacheBytes, listCacheParts), minListCacheBytes)

@@ -48,6 +48,7 @@ func (n *Node) followDeparture(condition roster.Condition) {
 		return
 	}
 	n.server.CloseIdle()
+	n.watches.EndAll(registry.ErrNotReady)
 	if condition.Serves() && n.grpc != nil {
 		n.log.Info("this node is about to be removed, and sends its clients to the others")
 		n.grpc.Shed()

@@ -19,7 +19,7 @@ func (n *Node) status() report.NodeStatus {
 			Storm: k.Storm, Held: k.StormHeld, Groups: k.StormGroups, CompensatedMs: k.Compensated.Milliseconds(), Kept: k.BufferedBeats,
 		},
 	}
-	if err := n.ready(); err != nil {
+	if err := n.raft.Ready(); err != nil {
 		s.NotReady = err.Error()
 	}
 	c := n.sessions.Status()

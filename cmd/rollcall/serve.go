@@ -118,7 +118,7 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.DurationVar(&o.EmptyServiceTTL, "empty-service-ttl", o.EmptyServiceTTL, "how long a service made by a registration stays without instances; 0 keeps it")
 	f.BoolVar(&o.Auth, "auth", o.Auth, "ask every client for an account; the first start prints the password of the account admin")
 	f.StringVar(&o.AuthAdminPasswordFile, "auth-admin-password-file", o.AuthAdminPasswordFile,
-		"`file` with the first password of admin; without --auth, accounts are set up and logins work, but nobody is refused yet")
+		"`file` with the first password of admin; without --auth, accounts are set up and Nacos clients get tokens, but nobody is refused yet")
 	f.BoolVar(&o.AuthStrictPasswordChange, "auth-strict-password-change", o.AuthStrictPasswordChange,
 		"ask for the present password when users change their own through the Nacos routes")
 	f.IntVar(&o.AuthMinPasswordLength, "auth-min-password-length", o.AuthMinPasswordLength, "`characters` that a new password needs at least; present ones keep working")

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"net"
 	"time"
+
+	"github.com/rollcall-io/rollcall/raftnode/internal/hints"
 )
 
 // Dial connects to a peer and runs the handshake, in the time of ctx, or within two
@@ -63,6 +65,7 @@ func (m *Mux) introduce(ctx context.Context, raw net.Conn, own Credentials, kind
 	}
 	self := m.opts.Self()
 	theirs, err := dialHandshake(c, own.Secret, greeting{kind: kind, self: self, target: target})
+	m.opts.Hints.Reached(address, hints.Hint{Node: theirs.self.Node, IP: hints.IPOf(raw.RemoteAddr())})
 	if theirs.refusal != "" && m.opts.Referee != nil {
 		m.opts.Referee.Refused(address, theirs.self, theirs.refusal)
 	}

@@ -5,8 +5,6 @@ import (
 	"context"
 	"net"
 	"time"
-
-	"github.com/rollcall-io/rollcall/raftnode/internal/hints"
 )
 
 // headStart is how long the advertised address is tried alone. The old address of a pod usually drops packets, so
@@ -34,7 +32,6 @@ func (m *Mux) dialHinted(ctx context.Context, kind Kind, address string, target 
 		if spare := <-result; spare != nil {
 			spare.Close()
 		}
-		m.opts.Hints.Reached(address, hints.Hint{Node: conn.Peer.Node, IP: hints.IPOf(conn.RemoteAddr())})
 		return conn, nil
 	}
 	close(failed)
@@ -43,8 +40,11 @@ func (m *Mux) dialHinted(ctx context.Context, kind Kind, address string, target 
 		m.opts.Hints.Missed()
 		return nil, err
 	}
+	m.mu.Lock()
+	conn.hintFor = address
+	m.mu.Unlock()
 	if m.seen.pass("hint " + address) {
-		m.opts.Log.Info("a member's name does not lead to it yet; using the address from which it calls", "address", address, "via", conn.RemoteAddr())
+		m.opts.Log.Warn("a member's name does not lead to it yet; using the address from which it calls", "address", address, "via", conn.RemoteAddr())
 	}
 	return conn, nil
 }
@@ -69,4 +69,21 @@ func (m *Mux) tryHint(ctx context.Context, kind Kind, address string, target Ide
 		}
 	}
 	return nil
+}
+
+// closeDoubted closes the connections to hints that have turned out to lead to a second process, such as a clone of a
+// member that has now returned. The next dial goes by the name.
+func (m *Mux) closeDoubted() {
+	var doubted []*Conn
+	m.mu.Lock()
+	for c := range m.conns {
+		if c.hintFor != "" && m.opts.Hints.Doubts(c.hintFor) {
+			doubted = append(doubted, c)
+		}
+	}
+	m.mu.Unlock()
+	for _, c := range doubted {
+		c.raw.Close()
+		c.Close()
+	}
 }

@@ -12,9 +12,11 @@ type Conn struct {
 	// Peer is how the other side named itself.
 	Peer Identity
 
-	mux  *Mux
-	raw  net.Conn // under TLS, if there is any
-	once sync.Once
+	mux *Mux
+	raw net.Conn // under TLS, if there is any
+	// hintFor is the name in whose place a hint was dialled. The lock of the mux guards it.
+	hintFor string
+	once    sync.Once
 }
 
 // Close closes the connection and forgets it.

@@ -44,6 +44,7 @@ func (m *Mux) watchAddresses() {
 		}
 		m.closeLost()
 		m.closeApart()
+		m.closeDoubted()
 	}
 }
 

@@ -42,8 +42,8 @@ type call struct {
 type entry struct {
 	last, previous call
 	usableFrom     time.Time
-	// translated is set if the member is known to listen elsewhere than it calls from, as behind NAT or a sidecar.
-	translated bool
+	// elsewhere is set if the member listens at another IP address than this source: there is NAT, a sidecar or a clone.
+	elsewhere bool
 }
 
 // Applies reports whether an address can have a hint. An IP address cannot: no cache is to blame if it fails.
@@ -77,7 +77,7 @@ func (t *Table) note(address string, c call) {
 		if from.After(e.usableFrom) {
 			e.usableFrom = from
 		}
-		e.previous, e.translated = e.last, false
+		e.previous, e.elsewhere = e.last, false
 	}
 	e.last = c
 }
@@ -97,7 +97,7 @@ func (t *Table) add(address string) *entry {
 }
 
 func (e *entry) usable() bool {
-	return e != nil && !e.translated && time.Since(e.last.at) < ttl && !time.Now().Before(e.usableFrom)
+	return e != nil && !e.elsewhere && time.Since(e.last.at) < ttl && !time.Now().Before(e.usableFrom)
 }
 
 // For returns the hint for an advertised address.
@@ -110,12 +110,23 @@ func (t *Table) For(address string) (h Hint, found bool) {
 	return h, false
 }
 
-// Reached notes who has responded at an advertised address, and at which IP address.
-func (t *Table) Reached(address string, h Hint) {
+// Doubts reports whether a second process may run under an advertised address.
+func (t *Table) Doubts(address string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if e := t.entries[address]; e != nil && e.last.Node == h.Node {
-		e.translated = e.last.IP != h.IP
+	e := t.entries[address]
+	return e != nil && (e.elsewhere || time.Now().Before(e.usableFrom))
+}
+
+// Reached notes who has responded to a dial of an advertised address, even with a refusal, and at which IP address.
+func (t *Table) Reached(address string, h Hint) {
+	if !t.Applies(address) {
+		return
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if e := t.entries[address]; e != nil && e.last.Node == h.Node && e.last.IP != h.IP {
+		e.elsewhere = true
 	}
 }
 

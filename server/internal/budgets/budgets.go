@@ -3,6 +3,7 @@
 package budgets
 
 import (
+	"cmp"
 	"context"
 	"strconv"
 	"sync"
@@ -95,6 +96,7 @@ func (m *Members) Refresh(ctx context.Context) admission.Budget {
 			smallest = admission.Budget{Bytes: bytes, Node: member.ID}
 		}
 	}
+	smallest.Bytes = cmp.Or(smallest.Bytes, m.own.Budget) // a budget that is too small is better than none
 	m.heard = heard
 	m.gate.SetBudget(smallest)
 	return smallest

@@ -37,7 +37,7 @@ type fit struct {
 	Memory
 	// proven is set once the whole state has fitted since the start. From then on the budget keeps it so.
 	proven atomic.Bool
-	// common is set while most members are too small as well. Turning clients away would then be an outage.
+	// common is set while most members have no more memory. Turning clients away would then be an outage.
 	common atomic.Bool
 	logged time.Time // used by Run alone
 }
@@ -74,7 +74,7 @@ func (m *Members) TooSmall() error {
 	return m.own.excess()
 }
 
-// checkFit logs a state that is too large, and finds out whether the others have room for it.
+// checkFit logs a state that is too large, and finds out whether the others have more memory.
 func (m *Members) checkFit(ctx context.Context) {
 	err := m.own.excess()
 	if err == nil {
@@ -84,9 +84,10 @@ func (m *Members) checkFit(ctx context.Context) {
 		m.own.logged = time.Now()
 		m.own.Log.Error("too little memory", "err", err)
 	}
-	rooms, small := m.Rooms(ctx, m.own.Limit.StateRoom()), 0
+	own := m.own.Limit.StateRoom()
+	rooms, small := m.Rooms(ctx, own), 0
 	for _, room := range rooms {
-		if room > 0 && room/2 < m.own.Replica.StateBytes() {
+		if room > 0 && room <= own+own/50 { // equal machines differ a little
 			small++
 		}
 	}

@@ -51,6 +51,8 @@ func TestTooLittleMemory_StaysWithOneNode(t *testing.T) {
 		"still loading":         {small, large, replica{errors.New("starting"), 1}, outcome{false, true, false, small}},
 		"alone too small":       {small, large, replica{nil, small + 1}, outcome{true, false, false, large}},
 		"most are too small":    {small, small, replica{nil, small + 1}, outcome{true, true, true, small}},
+		"others are overdrawn":  {small, large, replica{nil, large + 1}, outcome{true, false, false, large}},
+		"no other budget":       {small, 0, replica{nil, small + 1}, outcome{true, false, false, small}},
 		"a low budget by hand":  {1 << 20, large, replica{nil, 2 << 20}, outcome{false, true, true, 1 << 20}},
 		"a high budget by hand": {50 << 20, large, replica{nil, 45 << 20}, outcome{false, true, true, 50 << 20}},
 		"no budget, no room":    {0, large, replica{nil, 70 << 20}, outcome{true, false, true, large}},

@@ -4,19 +4,23 @@ package handover
 
 import (
 	"context"
+	"errors"
 	"sync/atomic"
 	"time"
 
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
-// Topic tells the member whose id is the question that it is about to be removed.
+// Topic tells the member whose id is the question that it is about to be removed. With the prefix stay, it is not.
 const Topic = "hand over"
+
+const stay = "stay "
 
 const (
 	// notice is the time that a load balancer gets to drop the member, so that clients which are sent away do not return.
 	notice = 2 * time.Second
-	// duration is the whole handover. With the removal it must fit into the 10 s for which `rollcall` waits.
+	// duration is the whole handover. With the removal it should fit into the 10 s for which older releases of `rollcall` wait.
 	duration = 5 * time.Second
 	// expiry ends a handover that no removal has followed.
 	expiry     = 15 * time.Second
@@ -30,6 +34,9 @@ type Departure struct {
 
 // Answer responds to Topic on the member self. Only the member that is meant responds with anything.
 func (d *Departure) Answer(self string, question []byte) []byte {
+	if string(question) == stay+self {
+		d.End()
+	}
 	if string(question) != self {
 		return nil
 	}
@@ -82,23 +89,27 @@ func (m Members) Change(ctx context.Context, c roster.Change) (roster.Plan, erro
 	if err != nil {
 		return plan, err
 	}
-	if plan.Member.Condition.Serves() {
-		ctx = context.WithoutCancel(ctx)
-		m.handOver(ctx, c.ID)
+	if !plan.Member.Condition.Serves() {
+		return m.Membership.Change(ctx, c)
 	}
-	return m.Membership.Change(ctx, c)
-}
-
-// handOver does not wait for a member that does not respond, such as one of an older version.
-func (m Members) handOver(ctx context.Context, id string) {
-	end := time.Now().Add(duration)
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
-	answer := m.Own.Answer(m.Cluster.ID(), []byte(id))
-	if answer == nil {
-		answer = m.Cluster.QueryPeers(ctx, Topic, []byte(id))[id]
-	}
-	if len(answer) > 0 {
+	ctx, end := context.WithoutCancel(ctx), time.Now().Add(duration)
+	announced := m.tell(ctx, c.ID, c.ID)
+	if announced { // a member of an older version does not hand over
 		time.Sleep(time.Until(end))
 	}
+	plan, err = m.Membership.Change(ctx, c)
+	if err != nil && !errors.Is(err, registry.ErrUncertain) {
+		m.tell(ctx, c.ID, stay+c.ID)
+	}
+	return plan, err
+}
+
+// tell reports whether the member has begun a handover.
+func (m Members) tell(ctx context.Context, id, question string) bool {
+	if id == m.Cluster.ID() {
+		return len(m.Own.Answer(id, []byte(question))) > 0
+	}
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	return len(m.Cluster.QueryPeers(ctx, Topic, []byte(question))[id]) > 0
 }

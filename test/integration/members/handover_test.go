@@ -67,8 +67,8 @@ func TestRemoval_HandsClientsOverFirst(t *testing.T) {
 					}
 					time.Sleep(500 * time.Millisecond)
 				}
-				if !at.grpc.Gone() || leaving.Node.GRPC().Load().Accepting {
-					t.Error("the node still takes gRPC clients")
+				if !at.grpc.Gone() || leaving.Node.GRPC().Load().Accepting || at.watching() {
+					t.Error("the node still has gRPC clients or watches")
 				}
 				for _, idle := range []io.Reader{idleFast, idleGeneral} {
 					if _, err := io.ReadAll(idle); err != nil {
@@ -102,6 +102,20 @@ func TestRefusedRemoval_DisturbsNoClient(t *testing.T) {
 		time.Sleep(6 * time.Second)
 		if !at.served() || at.grpc.Gone() {
 			t.Error("the node has sent its clients away")
+		}
+	})
+}
+
+func TestRemovalThatFailsAfterTheHandover_LeavesTheMemberReady(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		c, at := startWithClients(t)
+		leader, third := c.Leader(), c.Followers()[1]
+		time.AfterFunc(time.Second, func() { c.Isolate(third, cluster.Fault{Reset: true}) })
+		if a, err := leader.Call("POST", "/api/v1/members/remove?id="+at.node.ID, ""); err != nil || a.Status != http.StatusConflict {
+			t.Fatalf("remove: %v, %v", a, err)
+		}
+		if !at.served() {
+			t.Error("the member stays unready, and so looks removed")
 		}
 	})
 }

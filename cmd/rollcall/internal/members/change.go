@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -31,6 +32,9 @@ var actions = []action{
 	{"demote", "Take a member's vote; it goes on serving clients", "has no vote", []string{"voter", "learner"}, true},
 }
 
+// handoverTime is added to --timeout: a running member passes its clients to the others before it is removed.
+const handoverTime = 10 * time.Second
+
 // change is one request to the API.
 type change struct {
 	action, id, reason string
@@ -47,8 +51,12 @@ func (c change) send(ctx context.Context, s *cli.Session) (result apiv1.MemberCh
 	if c.force {
 		query.Set("force", "true")
 	}
+	var hold time.Duration
+	if c.action == "remove" && !c.dryRun {
+		hold = handoverTime
+	}
 	err = s.API.Do(ctx, api.Request{
-		Method: http.MethodPost, Path: api.Path("members", c.action), Query: query, Repeatable: c.dryRun,
+		Method: http.MethodPost, Path: api.Path("members", c.action), Query: query, Repeatable: c.dryRun, Hold: hold,
 	}, &result)
 	return result, err
 }

@@ -1,0 +1,34 @@
+import re
+import textwrap
+
+import kubeapi
+from checks import require, until
+from load import Load, request
+
+
+def roll_out(trial):
+    """Rolls out the Spring example's providers with their preStop hook, under a consumer that does not retry."""
+    example, run = trial.work / "spring-cloud", trial.terminal.run
+    require(hook_in(example / "README.md") == hook_in(example / "kubernetes.yaml"), "the README and the manifest have different hooks")
+    trial.begin()
+    with trial.step("start the example"):
+        run(f"kubectl apply -f {example}/kubernetes.yaml; kubectl rollout status deployment/greeter deployment/caller")
+        caller = kubeapi.get(trial.name, "services/caller")["spec"]["clusterIP"] + ":8080"
+        until("the first call", lambda: request(caller, "/call"))
+
+    calls = Load(lambda _: request(caller, "/call"), per_second=20)
+    try:
+        with trial.step("roll out with the hook") as figures:
+            old = run("kubectl get pods -l app=greeter -o name").split()
+            run("kubectl rollout restart deployment/greeter; kubectl rollout status deployment/greeter")
+            run(f"kubectl wait --for=delete --timeout=90s {' '.join(old)}")
+            calls.await_successes(200)  # a provider that lingers in the consumer's list would fail some of these
+            summary, failures = calls.take()
+            figures.append(f"calls: {summary}")
+            require(not failures, f"calls: {summary}: {failures[:5]}")
+    finally:
+        calls.stop()
+
+
+def hook_in(file):
+    return textwrap.dedent(re.search(r" *preStop:.*?sleep \d+", file.read_text(), re.DOTALL)[0])

@@ -1,0 +1,91 @@
+"""One run of a scenario: its namespace, its clients and the verdict on each step."""
+
+import time
+import traceback
+from contextlib import ExitStack, contextmanager
+
+from checks import Failure
+from load import Writer
+from orders import Orders
+from podlogs import PodLogs
+from release import Release
+from terminal import Terminal
+
+# The clients send it from the start, as they must before accounts are turned on under them.
+PASSWORD = "first-password-of-admin"
+
+
+class Trial:
+    def __init__(self, name, work):
+        self.name, self.work = name, work
+        self.terminal = Terminal(name, work)
+        self.release = Release(name, self.terminal)
+        self.writer = self._orders = None
+        self._passed = True
+        self._cleanup = ExitStack()
+
+    def run(self, scenario):
+        """Returns whether the scenario passed."""
+        with self._cleanup as cleanup:
+            cleanup.callback(self.terminal.attempt, f"kubectl get pods,events -o wide; kubectl delete namespace {self.name} --wait=false")
+            cleanup.callback(PodLogs(self.name).close, self.terminal.logs)
+            cleanup.callback(self.terminal.close)
+            try:
+                self.terminal.run(f"kubectl create namespace {self.name}")
+                self.terminal.run(f"kubectl label namespace {self.name} pod-security.kubernetes.io/enforce=restricted")
+                scenario(self)
+                self._verify()
+            except Failure as failure:
+                self._report(False, str(failure))
+            except Exception:
+                self._report(False, traceback.format_exc())
+        return self._passed
+
+    def begin(self, *options, **choices):
+        """Installs the chart and starts the clients. Takes the arguments of Release.install."""
+        with self.step("install"):
+            self.release.install(*options, **choices)
+        self.start_clients()
+
+    def start_clients(self):
+        address = self.release.address()
+        self.terminal.env.update(ROLLCALL_ADDR=address, ROLLCALL_USER="admin", ROLLCALL_PASSWORD=PASSWORD)
+        self.release.await_voters(len(self.release.pods()))
+        self.writer = Writer(address, PASSWORD)
+        self._cleanup.callback(self.writer.stop)
+        self._orders = Orders(self.terminal, self.work / "sdk", address, PASSWORD)
+
+    @contextmanager
+    def step(self, title, outage=False):
+        """Judges what the clients saw since the last step, and yields a list for more figures.
+
+        No instance may leave the subscriber's list. Writes may fail only in an outage, and must work again after it.
+        """
+        began, figures = time.monotonic(), []
+        try:
+            yield figures
+            figures.insert(0, f"{time.monotonic() - began:.0f} s")
+            if self.writer:
+                self.writer.await_successes(15)
+        except Failure as failure:
+            raise Failure(f"{title}: {failure}") from failure
+        failures, gaps = [], []
+        if self.writer:
+            writes, failures = self.writer.take()
+            gaps = self._orders.take_gaps()
+            figures += [f"writes: {writes}", f"{len(gaps)} lists lacked an instance"]
+        label = f"{title} (outage)" if outage else title
+        self._report(not gaps and (outage or not failures), f"{label}: {'; '.join(figures)}", gaps + failures[:5])
+
+    def _verify(self):
+        with self.step("run on"):
+            time.sleep(45)  # an instance whose client has not come back stays listed for a while
+        self.writer.stop()
+        self._orders.verify()
+        self.terminal.run("rollcall verify")
+        self.writer.verify()
+        self._report(True, f"all {len(self.writer.succeeded)} acknowledged writes are there, the members agree, the subscriber follows")
+
+    def _report(self, ok, text, details=()):
+        self._passed &= ok
+        print("\n        ".join([f"{'ok' if ok else 'FAIL':6}{self.name:16}{text}", *details]) + "\n", end="")

@@ -1,5 +1,6 @@
 """Reads from the API server. Polling with kubectl would take the CPU time that the pods need."""
 
+import functools
 import json
 import ssl
 import urllib.request
@@ -8,11 +9,16 @@ from datetime import datetime
 from checks import Failure
 
 
-def get(namespace, resource, group="api/v1"):
+@functools.cache
+def _tls():
     tls = ssl.create_default_context(cafile="/run/node/cert.pem")
     tls.load_cert_chain("/run/node/cert.pem", "/run/node/key.pem")
+    return tls
+
+
+def get(namespace, resource, group="api/v1"):
     try:
-        with urllib.request.urlopen(f"https://10.77.0.1:6443/{group}/namespaces/{namespace}/{resource}", context=tls, timeout=30) as response:
+        with urllib.request.urlopen(f"https://10.77.0.1:6443/{group}/namespaces/{namespace}/{resource}", context=_tls(), timeout=30) as response:
             return json.load(response)
     except OSError as error:
         raise Failure(f"reading {resource}: {error}") from error

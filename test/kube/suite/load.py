@@ -13,7 +13,7 @@ def request(address, path, form=None, password=None):
     """Returns the body of a response with status 200. Each request has its own connection, which the Service routes anew."""
     headers = {"Content-Type": "application/x-www-form-urlencoded"}
     if password:
-        headers["Authorization"] = "Basic " + base64.b64encode(f"admin:{password}".encode()).decode()
+        headers["Authorization"] = "Basic " + base64.b64encode(f"shop:{password}".encode()).decode()
     try:
         with closing(http.client.HTTPConnection(address, timeout=10)) as connection:
             connection.request("POST" if form else "GET", path, form, headers)

@@ -9,7 +9,7 @@ BOTH = {SDK_INSTANCE, BEATING_INSTANCE}
 class Orders:
     def __init__(self, terminal, sdk, address, password):
         self._log = terminal.logs / "subscriber.log"
-        self._beats = terminal.start("beats", f"rollcall register orders {BEATING_INSTANCE}:80 --keep")
+        self._beats = terminal.start("beats", f"env ROLLCALL_USER=shop ROLLCALL_PASSWORD={password} rollcall register orders {BEATING_INSTANCE}:80 --keep")
         self._java = terminal.start(
             "subscriber",
             "java -Xmx96m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Duser.home=$HOME -Djava.io.tmpdir=$HOME "
@@ -32,8 +32,10 @@ class Orders:
         self._judged += len(lists)
         return [f"the subscriber held only {sorted(held)}" for held in lists if held != BOTH]
 
-    def verify(self):
-        """Ends one instance. A subscriber that had lost its subscription would have shown no gap, and fails here."""
+    def stop(self):
+        """Ends one instance first. A subscriber that had lost its subscription would have shown no gap, and fails here."""
         self._await_list(BOTH)
         self._beats.terminate()
         self._await_list({SDK_INSTANCE})
+        self._java.terminate()
+        self._java.wait()

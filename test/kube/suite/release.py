@@ -1,6 +1,8 @@
 """The Helm release "rollcall" of one namespace."""
 
 import json
+import time
+from contextlib import contextmanager
 
 import kubeapi
 from checks import require, until
@@ -18,6 +20,7 @@ class Release:
     def install(self, options="", chart=CHART, image="rollcall:current"):
         self._terminal.run("rollcall secret --file secret; kubectl create secret generic rollcall --from-file=secret")
         self._terminal.run(f"helm install rollcall {chart} {options} --set image={image} {ONE_NODE}")
+        self._terminal.env["ROLLCALL_ADDR"] = self.address()
         self.await_rollout()
 
     def upgrade(self, options):
@@ -39,9 +42,27 @@ class Release:
     def _stateful_set(self):
         return kubeapi.get(self._namespace, "statefulsets/rollcall", "apis/apps/v1")
 
-    def rollout_pause(self):
-        """Returns the seconds between one pod's readiness and the next one's replacement."""
-        return self._stateful_set()["spec"]["minReadySeconds"]
+    def require_halt_at(self, name):
+        """Requires that the pod stays unready for longer than a rollout pauses between two pods."""
+        for _ in range(self._stateful_set()["spec"]["minReadySeconds"] + 10):
+            require(not self.pod(name).ready, f"{name} is ready, so the rollout goes on")
+            time.sleep(1)
+
+    @contextmanager
+    def untouched(self, *names):
+        """Requires that these pods are neither replaced nor restarted within the context."""
+        before = {name: self.pod(name) for name in names}
+        yield
+        for name, old in before.items():
+            new = self.pod(name)
+            require(new.ready and (new.uid, new.restarts) == (old.uid, old.restarts), f"{name} was stopped")
+
+    def upgrade_until_replaced(self, options, name):
+        """Returns the upgrade's notes once the pod's successor runs, ready or not."""
+        old = self.pod(name)
+        notes = self._terminal.run(f"{UPGRADE} {options}")
+        until(f"a new {name}", lambda: self.pod(name).uid != old.uid and self.pod(name).phase == "Running")
+        return notes
 
     def address(self):
         return kubeapi.get(self._namespace, "services/rollcall")["spec"]["clusterIP"] + ":8848"
@@ -65,7 +86,8 @@ class Release:
         return new
 
     def _members(self):
-        return json.loads(self._terminal.run("rollcall members -o json"))["items"]
+        listed = json.loads(self._terminal.run("rollcall members -o json"))["items"]
+        return [member for member in listed if member["state"] != "removed"]
 
     def leader(self):
         return next(member["id"] for member in self._members() if member["leader"])

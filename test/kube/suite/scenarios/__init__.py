@@ -1,11 +1,17 @@
 """The scenarios by name. The longest come first, so that the parallel jobs end at about the same time."""
 
-from . import pods, spring, upgrades, volumes
+from . import accounts, memory, pods, size, spring, tls, upgrades, volumes
 
 SCENARIOS = {
+    "accounts": accounts.turn_on,
+    "resize": size.grow_and_shrink,
+    "peer-tls": tls.between_peers,
+    "low-memory": memory.lower_limit,
     "replace-pods": pods.replace,
     "upgrade-reuse": upgrades.with_reused_values,
     "upgrade-file": upgrades.with_values_file,
+    "client-tls": tls.for_clients,
+    "lost-password": accounts.reset_password,
     "lose-pods": pods.lose,
     "spring": spring.roll_out,
     "recover": volumes.recover,

@@ -6,13 +6,11 @@ def recover(trial):
     """Follows the README to grow the volumes and to recover from a lost majority."""
     release, terminal = trial.release, trial.terminal
     trial.begin()
-    with trial.step("grow the volumes"):
-        before = [pod.uid for pod in release.pods()]
+    with trial.step("grow the volumes"), release.untouched("rollcall-0", "rollcall-1", "rollcall-2"):
         terminal.refused(f"{UPGRADE} --set storage.size=20Gi")
         terminal.run(terminal.documented("--cascade=orphan"))
         release.await_rollout()
         require_grown_claims(terminal)
-        require([pod.uid for pod in release.pods()] == before, "a pod was replaced")
 
     with trial.step("recover from a lost majority", outage=True):
         # A recovery keeps only what the survivor has, so that must have every acknowledged write.

@@ -1,0 +1,37 @@
+import json
+import secrets
+
+from checks import require, until
+
+STATE_BYTES = 117 << 20
+
+
+def lower_limit(trial):
+    """Sets a memory limit that is too small for the state, and undoes that."""
+    release, terminal = trial.release, trial.terminal
+    trial.begin()
+    with trial.step("fill the state") as figures:
+        while budget(terminal)["usedBytes"] < STATE_BYTES:
+            for _ in range(50):
+                trial.writer.publish(f"ballast-{secrets.token_hex(8)}", secrets.token_hex(45_000))
+        before = budget(terminal)
+        figures.append(f"{before['usedBytes'] >> 20} of {before['budgetBytes'] >> 20} MiB")
+
+    # With the first limit the process can hold the state. With the second the kernel may kill it.
+    for limit in ("256Mi", "128Mi"):
+        with trial.step(f"lower the limit to {limit}") as figures, release.untouched("rollcall-0", "rollcall-1"):
+            notes = release.upgrade_until_replaced(f"--set resources.limits.memory={limit}", "rollcall-2")
+            require("lowers the memory limit" in notes, notes)
+            release.require_halt_at("rollcall-2")
+            until("its log to name the cause", lambda: terminal.run("kubectl logs rollcall-2 | grep 'not fit'"), seconds=60)
+            terminal.refused("rollcall doctor", "rollcall-2")
+            require(budget(terminal)["budgetBytes"] == before["budgetBytes"], "the cluster's budget has changed")
+            figures.append(f"{release.pod('rollcall-2').restarts} restarts of rollcall-2")
+
+        with trial.step("undo it"), release.untouched("rollcall-0", "rollcall-1"):
+            release.upgrade("--set resources.limits.memory=512Mi")
+            release.await_voters(3)
+
+
+def budget(terminal):
+    return json.loads(terminal.run("rollcall quotas budget -o json"))

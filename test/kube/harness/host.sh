@@ -31,10 +31,18 @@ create_cgroups() {
     mkdir "$child"
     # A new cpuset is empty, and takes no process until it has processors and memory.
     [ ! -e "$child/cpuset.cpus" ] || cp "$parent"/cpuset.{cpus,mems} "$child"
-    # With the default of 1024, all pods together would get as much CPU time as one busy thread of the host.
-    [ ! -e "$child/cpu.shares" ] || echo 8192 >"$child/cpu.shares"
+    [ ! -e "$child/cpu.shares" ] || share_cpu "$child"
     chown -R $first_id:$first_id "$child"
   done </proc/self/cgroup
+}
+
+# With the default of 1024 shares, the whole node would get as much CPU time as one busy thread of the host. Within it,
+# the commands of exec get as much as the kubelet gives to all pods, so that neither clients nor servers starve.
+share_cpu() { # the node's cgroup
+  echo 8192 >"$1/cpu.shares"
+  mkdir "$1/commands"
+  echo $((1024 * $(nproc))) >"$1/commands/cpu.shares"
+  ln -s "$1/commands/cgroup.procs" "$dir/commands"
 }
 
 # remove_cgroups fails while one of them holds a process.

@@ -14,7 +14,7 @@ class Orders:
             "subscriber",
             "java -Xmx96m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Duser.home=$HOME -Djava.io.tmpdir=$HOME "
             "-Dorg.slf4j.simpleLogger.showDateTime=true -Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS "
-            f"-cp '{sdk}:{sdk}/*' Orders {address} {SDK_INSTANCE} {password} 2>'{terminal.logs}/sdk.log'",
+            f"-cp '{sdk}:{sdk}/*' Orders {address} {SDK_INSTANCE} {password} 2>>'{terminal.logs}/sdk.log'",
         )
         self._await_list(BOTH)
         self._judged = len(self._lists())

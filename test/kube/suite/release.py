@@ -18,8 +18,8 @@ class Release:
         self._namespace, self._terminal = namespace, terminal
 
     def install(self, options="", chart=CHART, image="rollcall:current"):
-        self._terminal.run("rollcall secret --file secret; kubectl create secret generic rollcall --from-file=secret")
-        self._terminal.run(f"helm install rollcall {chart} {options} --set image={image} {ONE_NODE}")
+        commands = self._terminal.documented("helm install").replace(CHART, str(chart))
+        self._terminal.run(f"{commands} {options} --set image={image} {ONE_NODE}")
         self._terminal.env["ROLLCALL_ADDR"] = self.address()
         self.await_rollout()
 

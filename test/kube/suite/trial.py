@@ -30,6 +30,7 @@ class Trial:
             cleanup.callback(self.terminal.attempt, f"kubectl get pods,events -o wide; kubectl delete namespace {self.name} --wait=false")
             cleanup.callback(PodLogs(self.name).close, self.terminal.logs)
             cleanup.callback(self.terminal.close)
+            cleanup.callback(self.terminal.attempt, "rollcall events orders")
             try:
                 self.terminal.run(f"kubectl create namespace {self.name}")
                 self.terminal.run(f"kubectl label namespace {self.name} pod-security.kubernetes.io/enforce=restricted")

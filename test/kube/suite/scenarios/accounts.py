@@ -1,5 +1,3 @@
-import re
-
 from checks import until
 from trial import PASSWORD
 
@@ -7,15 +5,16 @@ FIRST, SECOND = "first-password-of-admin", "second-password-of-admin"
 
 
 def turn_on(trial):
-    """Prepares accounts on a running cluster, and then turns them on."""
+    """Follows the README to prepare accounts on a running cluster, and to turn them on."""
+    terminal = trial.terminal
     trial.begin()
     with trial.step("prepare accounts"):
-        store_first_password(trial.terminal)
-        trial.release.upgrade("--set auth.adminPasswordSecret=rollcall-admin")
-        create_shop(trial.terminal)
-    trial.restart_applications()  # as the README asks: a token from before the preparation is worthless
+        choose_password(terminal, FIRST)
+        terminal.run(terminal.documented("auth.adminPasswordSecret="))
+        create_shop(terminal)
+    trial.restart_applications()  # as the guide asks: a token from before the preparation is worthless
     with trial.step("turn on accounts"):
-        trial.release.upgrade("--set auth.enabled=true")
+        terminal.run(terminal.documented("auth.enabled=true"))
         require_accounts(trial)
 
 
@@ -23,34 +22,31 @@ def reset_password(trial):
     """Installs with accounts, logs in through a forwarded port, and resets the password of admin."""
     release, terminal = trial.release, trial.terminal
     with trial.step("install with accounts"):
-        store_first_password(terminal)
+        choose_password(terminal, FIRST)
+        terminal.run("kubectl create secret generic rollcall-admin --from-file=password")
         release.install("--set auth.enabled=true,auth.adminPasswordSecret=rollcall-admin")
         create_shop(terminal)
     trial.start_clients()
 
     with trial.step("use a forwarded port"):
-        terminal.start("forward", "kubectl port-forward service/rollcall :8848")
-        address = until("the port", lambda: re.search(r"127\.0\.0\.1:\d+", (terminal.logs / "forward.log").read_text()))[0]
-        terminal.run(f"curl -fsS {address}/ui/")
-        terminal.run(
-            f"HOME=$HOME/laptop; rollcall login rollcall --addr {address} --user admin; "
-            "unset ROLLCALL_{ADDR,USER,PASSWORD}; rollcall members"
-        )
+        terminal.start("forward", "kubectl port-forward service/rollcall 8848")
+        until("the console", lambda: terminal.run("curl -fsS localhost:8848/ui/"))
+        terminal.run("HOME=$HOME/laptop; unset ROLLCALL_{ADDR,USER,PASSWORD}\n" + terminal.documented("rollcall login"))
 
     with trial.step("reset the password"), release.untouched("rollcall-0", "rollcall-1"):
-        release.upgrade_until_replaced("--set auth.resetPassword=true", "rollcall-2")
-        until("rollcall-2 to answer", lambda: terminal.attempt("kubectl exec rollcall-2 -- /rollcall services").returncode == 0)
+        choose_password(terminal, SECOND)
+        reset, back_to_normal = terminal.documented("auth.resetPassword=true").rsplit("\n", 1)
+        terminal.run(reset)
         terminal.refused(f"curl -sS {release.pod('rollcall-2').ip}:8848/livez", "Failed to connect")
-        terminal.run(f"echo {SECOND} | kubectl exec -i rollcall-2 -- /rollcall accounts password admin")
-        release.upgrade("--set auth.resetPassword=false")
-        terminal.refused("rollcall accounts", "password")
-        terminal.env["ROLLCALL_PASSWORD"] = SECOND
+        terminal.run(back_to_normal)
+        release.await_rollout()
+        terminal.refused(f"ROLLCALL_PASSWORD={FIRST} rollcall accounts", "password")
         require_accounts(trial)
 
 
-def store_first_password(terminal):
-    terminal.run(f"kubectl create secret generic rollcall-admin --from-literal=password={FIRST}")
-    terminal.env.update(ROLLCALL_USER="admin", ROLLCALL_PASSWORD=FIRST)
+def choose_password(terminal, password):
+    terminal.run(f"echo {password} >password")
+    terminal.env.update(ROLLCALL_USER="admin", ROLLCALL_PASSWORD=password)
 
 
 def create_shop(terminal):

@@ -3,7 +3,7 @@ import secrets
 
 from checks import require, until
 
-STATE_BYTES = 117 << 20
+STATE_BYTES, CONFIG_BYTES = 117 << 20, 512 << 10
 
 
 def lower_limit(trial):
@@ -11,9 +11,8 @@ def lower_limit(trial):
     release, terminal = trial.release, trial.terminal
     trial.begin()
     with trial.step("fill the state") as figures:
-        while budget(terminal)["usedBytes"] < STATE_BYTES:
-            for _ in range(50):
-                trial.writer.publish(f"ballast-{secrets.token_hex(8)}", secrets.token_hex(45_000))
+        for number in range(STATE_BYTES // CONFIG_BYTES):
+            trial.writer.publish(f"ballast-{number}", secrets.token_hex(CONFIG_BYTES // 2))
         before = budget(terminal)
         figures.append(f"{before['usedBytes'] >> 20} of {before['budgetBytes'] >> 20} MiB")
 
@@ -23,7 +22,7 @@ def lower_limit(trial):
             notes = release.upgrade_until_replaced(f"--set resources.limits.memory={limit}", "rollcall-2")
             require("lowers the memory limit" in notes, notes)
             release.require_halt_at("rollcall-2")
-            until("its log to name the cause", lambda: terminal.run("kubectl logs rollcall-2 | grep 'not fit'"), seconds=60)
+            until("its log to name the cause", lambda: terminal.run("kubectl logs rollcall-2 | grep -E 'does not fit|raise its memory limit'"), seconds=60)
             terminal.refused("rollcall doctor", "rollcall-2")
             require(budget(terminal)["budgetBytes"] == before["budgetBytes"], "the cluster's budget has changed")
             figures.append(f"{release.pod('rollcall-2').restarts} restarts of rollcall-2")

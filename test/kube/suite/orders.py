@@ -34,6 +34,8 @@ class Orders:
 
     def stop(self):
         """Ends one instance first. A subscriber that had lost its subscription would have shown no gap, and fails here."""
+        gaps = self.take_gaps()
+        require(not gaps, ", ".join(gaps))
         self._await_list(BOTH)
         self._beats.terminate()
         self._await_list({SDK_INSTANCE})

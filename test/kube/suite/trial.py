@@ -4,7 +4,7 @@ import time
 import traceback
 from contextlib import ExitStack, contextmanager
 
-from checks import Failure
+from checks import Failure, until
 from load import Writer
 from orders import Orders
 from podlogs import PodLogs
@@ -58,6 +58,15 @@ class Trial:
     def restart_applications(self):
         self._orders.stop()
         self._orders = Orders(self.terminal, self.work / "sdk", self.release.address(), PASSWORD)
+
+    def move_applications(self, pod):
+        """Restarts them while the Service selects only that pod. Their connections stay when it selects all again."""
+        select = """kubectl patch service rollcall -p '{"spec":{"selector":{"statefulset.kubernetes.io/pod-name":%s}}}'"""
+        routes = f"iptables-save -t nat | grep -c '\"{self.name}/rollcall:http ->'"
+        self.terminal.run(select % f'"{pod}"')
+        until("kube-proxy to route to one pod", lambda: self.terminal.run(routes) == "1")
+        self.restart_applications()
+        self.terminal.run(select % "null")
 
     @contextmanager
     def step(self, title, outage=False):

@@ -1,4 +1,5 @@
 import socket
+import time
 
 from checks import Failure, require, until
 
@@ -41,12 +42,16 @@ def lose(trial):
         release.await_ready(leader)
         release.await_voters(3)
 
-    with trial.step("cut a pod off from the leader", outage=True):
+    with trial.step("move the applications to a follower"):
         leader = release.leader()
         follower = "rollcall-1" if leader == "rollcall-0" else "rollcall-0"
+        trial.move_applications(follower)
+
+    with trial.step("cut it off from the leader", outage=True):
         route = f"ip -n {network_of(trial, follower)} route"
         run(f"{route} add blackhole {release.pod(leader).ip}")
         until("it to leave the Service", lambda: not release.pod(follower).ready)
+        time.sleep(30)  # long enough to lose the instance of a client that stays there
         run(f"{route} delete blackhole {release.pod(leader).ip}")
         release.await_ready(follower)
         release.await_voters(3)

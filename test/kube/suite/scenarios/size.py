@@ -16,12 +16,8 @@ def grow_and_shrink(trial):
     with trial.step("lower replicas without removing members"), release.untouched(*FIVE):
         refusal = terminal.refused(f"{UPGRADE} --set replicas=3", "members remove rollcall-4", "members remove rollcall-3")
 
-    with trial.step("move the clients to the pods that will leave"):
-        # A new connection reaches only the pods that the Service selects, and it stays when the selector changes back.
-        select = """kubectl patch service rollcall -p '{"spec":{"selector":{"statefulset.kubernetes.io/pod-name":%s}}}'"""
-        terminal.run(select % '"rollcall-4"')
-        trial.restart_applications()
-        terminal.run(select % "null")
+    with trial.step("move the applications and the leader to the pods that will leave"):
+        trial.move_applications("rollcall-4")
         if release.leader() != "rollcall-3":
             terminal.run("rollcall members transfer-leader --to rollcall-3")
 

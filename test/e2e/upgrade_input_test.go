@@ -40,11 +40,13 @@ func TestUpgrade_SecretWithAByteOrderMark(t *testing.T) {
 type workplace struct {
 	t         *testing.T
 	dir, addr string
+	env       []string
 }
 
 func (w workplace) command(program string, args ...string) *exec.Cmd {
 	cmd := exec.Command(program, args...)
 	cmd.Dir, cmd.Env = w.dir, []string{"HOME=" + filepath.Join(w.dir, "home"), "ROLLCALL_ADDR=" + w.addr}
+	cmd.Env = append(cmd.Env, w.env...)
 	return cmd
 }
 
@@ -53,6 +55,19 @@ func (w workplace) run(program, stdin string, args ...string) (code int, stdout 
 	cmd.Stdin = strings.NewReader(stdin)
 	out, _ := cmd.Output() // the exit code tells
 	return cmd.ProcessState.ExitCode(), string(out)
+}
+
+// must runs a command line without quotes, and ends the test unless it succeeds.
+func (w workplace) must(program, stdin, line string) (stdout string) {
+	w.t.Helper()
+	var stderr bytes.Buffer
+	cmd := w.command(program, strings.Fields(line)...)
+	cmd.Stdin, cmd.Stderr = strings.NewReader(stdin), &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		w.t.Fatalf("%s %s: %v\n%s%s", program, line, err, out, &stderr)
+	}
+	return string(out)
 }
 
 func (w workplace) serve(program string) (stop func()) {
@@ -109,7 +124,7 @@ func TestUpgrade_InputKeepsItsMeaning(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w := workplace{t, t.TempDir(), nodes.New(t, binary, 0).FreeAddress()}
+			w := workplace{t: t, dir: t.TempDir(), addr: nodes.New(t, binary, 0).FreeAddress()}
 			if err := os.WriteFile(filepath.Join(w.dir, "rc.yaml"), []byte(settings), 0o600); err != nil {
 				t.Fatal(err)
 			}

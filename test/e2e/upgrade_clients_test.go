@@ -1,0 +1,212 @@
+//go:build upgrade
+
+package e2e
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/fsm"
+	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/test/wait"
+)
+
+// Six gRPC applications provide and consume one service and listen to one configuration. The earlier version drains
+// three of them. No list may change until this build ends the drains, and each listener must get every content in order.
+func TestUpgrade_ClientsKeepTheirListsDrainsAndConfigurations(t *testing.T) {
+	if *previousLevel < command.LevelConfigs {
+		t.Skip("this earlier version has no configurations")
+	}
+	t.Parallel()
+	const sessionTTL = 15 * time.Second
+	c := nodes.New(t, binary, 3, "--session-ttl", sessionTTL.String())
+	for _, n := range c.Nodes() {
+		n.GRPC = c.FreeAddress()
+		n.Command = []string{*previous, "--grpc-addr", n.GRPC}
+		n.Start()
+	}
+	w := workplace{t: t, dir: t.TempDir(), addr: c.Nodes()[0].HTTP}
+	w.awaitLevel(c, *previousLevel)
+	s := startShop(t, c)
+	w.must(*previous, "", "drain orders 127.0.0.1:4")
+	w.must(*previous, "", "drain orders 127.0.0.1:5 --for 1h --reason upgrade")
+	s.setEnabled(6, false)
+	s.awaitLists(1, 2, 3)
+	s.freezeLists(true)
+
+	s.upgrade()
+	w.awaitLevel(c, fsm.Level)
+	pass(sessionTTL + 2*time.Second) // the end of an old session must take no instance or drain with it
+	s.publish(c.Leader())
+	s.awaitClients()
+
+	s.freezeLists(false)
+	w.must(binary, "", "drain orders 127.0.0.1:4 --undo")
+	w.must(binary, "", "drain orders 127.0.0.1:5 --undo")
+	s.setEnabled(6, true)
+	s.awaitLists(1, 2, 3, 4, 5, 6)
+}
+
+// shop is the applications of a cluster. The content of their configuration counts its publishes.
+type shop struct {
+	t         *testing.T
+	c         *nodes.Cluster
+	apps      []*shopApp
+	published int
+}
+
+// startShop gives each node a Java and a Go application. Python's redo would make each restart take 30 s.
+func startShop(t *testing.T, c *nodes.Cluster) *shop {
+	s := &shop{t: t, c: c}
+	s.publish(c.Leader())
+	var addrs []string
+	for _, n := range c.Nodes() {
+		addrs = append(addrs, n.GRPC)
+	}
+	for i, sdk := range slices.Repeat([]sdkmodel.SDK{sdkmodel.Java, sdkmodel.Go}, len(addrs)) {
+		a := &shopApp{t: t, name: sdk.Name + " application " + strconv.Itoa(i+1)}
+		a.start(sdkmodel.Options{SDK: sdk, Nodes: addrs, Seed: i, Observer: a}, i+1)
+		s.apps = append(s.apps, a)
+	}
+	s.awaitClients()
+	s.awaitLists(1, 2, 3, 4, 5, 6)
+	return s
+}
+
+// upgrade restarts each node with this build, and publishes while the node is down.
+func (s *shop) upgrade() {
+	for _, n := range rollOrder(s.c) {
+		n.Signal(syscall.SIGTERM)
+		n.Exit(wait.Patience)
+		s.publish(s.c.Leader())
+		n.Command = nil
+		n.Start()
+		s.c.WaitReady(s.c.Nodes()...)
+		s.awaitClients()
+	}
+}
+
+func (s *shop) publish(n *nodes.Node) {
+	s.published++
+	s.send(n, http.MethodPost, "/nacos/v1/cs/configs", url.Values{"group": {"shop"}, "dataId": {"count"}, "content": {strconv.Itoa(s.published)}})
+}
+
+// setEnabled drains as a Nacos deployment's hook does.
+func (s *shop) setEnabled(port int, enabled bool) {
+	s.send(s.c.Leader(), http.MethodPut, "/nacos/v1/ns/instance",
+		url.Values{"serviceName": {"orders"}, "ip": {"127.0.0.1"}, "port": {strconv.Itoa(port)}, "enabled": {strconv.FormatBool(enabled)}})
+}
+
+func (s *shop) send(n *nodes.Node, method, path string, form url.Values) {
+	a, err := n.Send(s.t.Context(), method, path, form)
+	if err != nil || a.Status != http.StatusOK {
+		s.t.Fatalf("%s %s %v on %s: %d %s %v", method, path, form, n.ID, a.Status, a.Body, err)
+	}
+}
+
+func (s *shop) awaitClients() {
+	for _, a := range s.apps {
+		s.c.Until(a.name+" is connected and has the last content", func() bool {
+			_, _, settled := a.naming.Settled()
+			_, content := a.held()
+			return settled && content == s.published
+		})
+	}
+}
+
+func (s *shop) awaitLists(want ...int) {
+	for _, a := range s.apps {
+		s.c.Until(a.name+" holds "+strconv.Itoa(len(want))+" instances", func() bool {
+			ports, _ := a.held()
+			return slices.Equal(ports, want)
+		})
+	}
+}
+
+func (s *shop) freezeLists(frozen bool) {
+	for _, a := range s.apps {
+		a.mu.Lock()
+		a.frozen = frozen
+		a.mu.Unlock()
+	}
+}
+
+// shopApp is one application, and judges what its SDK delivers.
+type shopApp struct {
+	t      *testing.T
+	name   string
+	naming *sdkmodel.Naming
+
+	mu      sync.Mutex
+	ports   []int // of the instances that serve, sorted
+	frozen  bool  // a change of ports fails the test
+	content int
+}
+
+func (a *shopApp) start(o sdkmodel.Options, port int) {
+	a.naming = sdkmodel.StartNaming(o)
+	a.t.Cleanup(a.naming.Close)
+	if err := a.naming.Register("orders", sdkmodel.Instance{IP: "127.0.0.1", Port: port}); err != nil {
+		a.t.Fatal(err)
+	}
+	if err := a.naming.Subscribe("orders"); err != nil {
+		a.t.Fatal(err)
+	}
+	configs := sdkmodel.StartConfigs(o)
+	a.t.Cleanup(configs.Close)
+	configs.Listen("shop", "count", a.changed)
+}
+
+func (a *shopApp) held() (ports []int, content int) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.ports, a.content
+}
+
+func (a *shopApp) changed(content string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.content++
+	if content != strconv.Itoa(a.content) {
+		a.t.Errorf("%s got the content %q, want %d", a.name, content, a.content)
+	}
+}
+
+// Failed ignores the attempts that meet a stopped node.
+func (*shopApp) Failed(sdkmodel.Step, error) {}
+
+func (a *shopApp) Listed(_ string, body []byte) {
+	var list struct {
+		ServiceInfo struct {
+			Hosts []struct {
+				Port             int
+				Enabled, Healthy bool
+			}
+		}
+	}
+	if err := json.Unmarshal(body, &list); err != nil {
+		a.t.Error(err)
+	}
+	var ports []int
+	for _, h := range list.ServiceInfo.Hosts {
+		if h.Enabled && h.Healthy {
+			ports = append(ports, h.Port)
+		}
+	}
+	slices.Sort(ports)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.frozen && !slices.Equal(ports, a.ports) {
+		a.t.Errorf("the list of %s changed from the ports %v to %v", a.name, a.ports, ports)
+	}
+	a.ports = ports
+}

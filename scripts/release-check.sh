@@ -1,74 +1,140 @@
 #!/usr/bin/env bash
-# Runs every check and benchmark of the Makefile that needs no other registry, one after another, and prints a line
-# for each. That takes hours, an otherwise idle Debian machine, and root and micromamba to install the tools.
+# Runs the Makefile's proofs, in sizes that fit into two hours on two cores, and prints the time of each.
+# Needs an otherwise idle Debian machine, and root and micromamba to install the tools.
 #
-#   scripts/release-check.sh               all that have not yet passed on this code
-#   scripts/release-check.sh TARGET...     these, even if they have passed
-#   scripts/release-check.sh --list
+#   scripts/release-check.sh               install the tools and run all
+#   scripts/release-check.sh TARGET...     only these, in the same sizes
+#   scripts/release-check.sh --prepare     only install the tools
+#   scripts/release-check.sh --list        print the arguments of make for each
 #
-# The output of each target is kept in bin/release-check. A pass counts until a file of scripts/target-inputs.sh changes.
+# The output of each target is kept in bin/release-check.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-# A new target is checked unless it is named here.
-no_checks=(build up down status generate release-check)
-needs_peer=(rnacos-test bench-compare)
-within_others=(test check test-race bench-guard apidiff lint tls-scan robustness-ci kubernetes-test faults)
+# The lanes below have the arguments of make. The end of this file says which lanes overlap.
 
-all_targets() { sed -nE 's/^([a-z][a-z0-9 -]*):.*/\1/p' Makefile | tr ' ' '\n' | awk '!seen[$0]++'; }
-checks() { all_targets | grep -vxFf <(printf '%s\n' "${no_checks[@]}" "${needs_peer[@]}" "${within_others[@]}"); }
+# These only compute, or run in virtual time, so they take the CPU time that the next three lanes leave.
+computing=(
+  "churn-test"
+  "ordinary-day FLAGS='-waits 100'"
+  "history-budget"
+  "route-memory"
+  "plan-model SEEDS=20"
+  "syntax-check FLAGS='-slips 5000'"
+  "cross-compile PLATFORMS='linux/arm64 windows/amd64'" # arm64-test and windows-test then only link
+  "simulate SEEDS=100 FLAGS='-sites 1'"                 # with fewer seeds, a fault that never occurs goes unnoticed
+  "simulate SEEDS=100 FLAGS='-sites 2'"
+  "faults-planted FLAGS='-only mirror-never-expires'"
+  "test-long PACKAGES=./cmd/rollcall/internal/simulation" # whole nodes and the commands under the race detector
+  "fuzz FUZZ_TIME=2s"
+)
+# These two lanes mostly wait. In this order the second has built the earlier releases before the first needs much CPU.
+waiting_sdks=(
+  "directory-test"
+  "endpoint-test"
+  "unserved-test"
+  "oversized-test"
+  "proxy-test"
+  "ai-test FLAGS='-only accounts' CLIENTS=40"
+  "fleet-planted FLAGS=edit-takes-the-instance"
+)
+waiting_nodes=(
+  "upgrade-test FORM=short"
+  "power-cuts FLAGS=node"
+  "s3-test"
+  "dns-haproxy"
+  "faults-long FLAGS='-only M3'"
+)
+# Each of these needs both cores at times.
+busy=(
+  "console-daily MATCH='daily|tools/oncall|appearance'" # what CI leaves out
+  "deploy-test"
+  "robustness DURATION=3m"
+  "drills SEEDS=1"
+  "rebalance-test"
+  "kube-test"
+)
+# These judge by the clock or fill the cores. The benchmarks are the only tests of their promises with real processes.
+alone=(
+  "refusals-test FLAGS='-only reconnect'"
+  "rollout-test"
+  "e2e-long FLAGS='-run TestWebhook_AStorm'" # it has no short form
+  "flood FLAGS='-for 45s'"
+  "bench-flood FLAGS='-flood 3s'"
+  "bench-storm CLIENTS=3000"
+  "dump-test"
+  "arm64-test"
+  "windows-test"
+)
+all=("${computing[@]}" "${waiting_sdks[@]}" "${waiting_nodes[@]}" "${busy[@]}" "${alone[@]}")
+logs=bin/release-check
 
 install_tools() {
+  command -v micromamba || { echo "micromamba is missing: some tools come from conda-forge" >&2; return 1; }
   .ci/run tools || return
-  for script in test/sqldump/run test/s3/run test/deploy/kubernetes test/upgrade/run; do "$script" prepare || return; done
+  for script in test/{examples,kube,s3,sqldump,upgrade}/run; do "$script" prepare || return; done
   apt-get install -y --no-install-recommends qemu-user wine wine64 gcc-mingw-w64-x86-64-win32 systemd
 }
 
-case ${1:-} in
-  --list) checks; exit ;;
-  -*) sed -n '2,9p' "$0" | cut -c3- >&2; exit 2 ;;
-esac
-for target in "$@"; do
-  all_targets | grep -xF -- "$target" >/dev/null || { echo "the Makefile has no target $target; see --list" >&2; exit 2; }
-done
+since() { printf '%d min %02d s' $(((SECONDS - $1) / 60)) $(((SECONDS - $1) % 60)); }
 
-# fingerprint stands for a target's recipe, the version of Go, and the names and contents of its inputs.
-fingerprint() { # target
-  local inputs
-  inputs=$(scripts/target-inputs.sh "$1") || inputs=
-  [ -n "$inputs" ] || { echo "git cannot list the inputs of $1" >&2; return 1; }
-  { make -n --no-print-directory "$1"; go version; xargs -d '\n' sha256sum <<<"$inputs" 2>&1 || true; } | sha256sum # a file may be deleted
+# report prints on descriptor 3, because the standard output of a lane is a pipe.
+report() { echo "$1" | tee -a "$logs/summary" >&3; }
+
+# lane runs targets one after another, and goes on after a failure.
+lane() { # niceness, entry...
+  local entry log start
+  for entry in "${@:2}"; do
+    log=$logs/${entry%% *}.log start=$SECONDS
+    if nice -n "$1" sh -c "make $entry" </dev/null >>"$log" 2>&1 3>&-; then
+      report "ok    $entry ($(since $start))"
+    else
+      report "FAIL  $entry ($(since $start)): see $log"
+    fi
+  done
 }
 
-logs=bin/release-check
-mkdir -p "$logs"
-targets=("$@")
-if [ $# -eq 0 ]; then
-  command -v micromamba >/dev/null || { echo "micromamba is missing: rclone and Kubernetes come from conda-forge" >&2; exit 1; }
-  mapfile -t targets < <(checks)
-  install_tools >"$logs/tools.log" 2>&1 || { echo "the tools could not be installed: see $logs/tools.log" >&2; exit 1; }
-fi
-
-export ROLLCALL_NO_SKIPS=1
-# The targets then test and measure the code as a release compiles it, and share one build cache.
+# The targets then test the code as a release compiles it, and share one build cache.
 . scripts/goflags.sh
 GOFLAGS+=" -vet=off"
-failed=()
-for target in "${targets[@]}"; do
-  inputs=$(fingerprint "$target")
-  if [ $# -eq 0 ] && grep -qsxF -- "$inputs" "$logs/$target.passed"; then
-    echo "ok    $target (earlier)"
-    continue
-  fi
-  rm -f "$logs/$target.passed"
-  start=$SECONDS
-  if make "$target" >"$logs/$target.log" 2>&1; then
-    [ "$(fingerprint "$target")" != "$inputs" ] || echo "$inputs" >"$logs/$target.passed" # unless it was edited meanwhile
-    echo "ok    $target ($((SECONDS - start)) s)"
-  else
-    failed+=("$target")
-    echo "FAIL  $target ($((SECONDS - start)) s): see $logs/$target.log"
-  fi
+export ROLLCALL_NO_SKIPS=1
+
+case ${1:-} in
+  --list) printf '%s\n' "${all[@]}"; exit ;;
+  --prepare) install_tools; exit ;;
+  -*) sed -n '2,10p' scripts/release-check.sh | cut -c3- >&2; exit 2 ;;
+esac
+chosen=()
+for target; do
+  before=${#chosen[@]}
+  for entry in "${all[@]}"; do [ "${entry%% *}" != "$target" ] || chosen+=("$entry"); done
+  [ ${#chosen[@]} -gt "$before" ] || { echo "the release check has no target $target; see --list" >&2; exit 2; }
 done
-echo "$((${#targets[@]} - ${#failed[@]})) passed, ${#failed[@]} failed${failed[*]:+: ${failed[*]}}"
-[ ${#failed[@]} -eq 0 ]
+[ $# -gt 0 ] || chosen=("${all[@]}")
+
+exec 3>&1
+mkdir -p "$logs"
+rm -f "$logs/summary"
+for entry in "${chosen[@]}"; do rm -f "$logs/${entry%% *}.log"; done
+if [ $# -eq 0 ]; then
+  install_tools >"$logs/tools.log" 2>&1 || { echo "the tools could not be installed: see $logs/tools.log" >&2; exit 1; }
+fi
+export ROLLCALL_BINARY=$PWD/$logs/rollcall
+scripts/build.sh "$ROLLCALL_BINARY"
+report "----  $(git describe --always --dirty) is built, after $(since 0)"
+
+if [ $# -gt 0 ]; then
+  lane 0 "${chosen[@]}"
+else
+  # The parts of a pipeline run side by side and end on Ctrl-C, which background jobs would ignore.
+  lane 19 "${computing[@]}" | {
+    lane 0 "${waiting_sdks[@]}" | lane 0 "${waiting_nodes[@]}"
+    lane 0 "${busy[@]}"
+  }
+  lane 0 "${alone[@]}"
+fi
+
+passed=$(grep -c '^ok' "$logs/summary") || true
+sed -n 's/^FAIL  /failed: /p' "$logs/summary"
+report "$passed of ${#chosen[@]} passed in $(since 0)"
+[ "$passed" -eq ${#chosen[@]} ]

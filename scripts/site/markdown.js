@@ -33,7 +33,7 @@ export const markdown = {
   attrs: { disable: true },
   anchor: { slugify: (heading) => slug(heading) },
   languages: [{ name: 'haproxy', scopeName: 'source.haproxy', patterns: [] }], // plain text: the highlighter has no grammar for it
-  config: (md) => md.disable('snippet').use(rewriteLinks).use(escapeBraces),
+  config: (md) => md.disable(['snippet', 'emoji']).use(rewriteLinks).use(escapeBraces),
 };
 
 const parser = await createMarkdownRenderer(copies, markdown, basePath());

@@ -15,13 +15,13 @@ function tokenize(text) {
 function processTerm(term) {
   const word = term.toLowerCase();
   if (/^(an?|the|to|of|in|on|is|it|i|do|my|how|and|如何|怎么)$/.test(word)) return null;
-  return word.replace(/(..[^s])s$/, '$1').replace(/(...)(ing|ed|e)$/, '$1');
+  return word.replace(/(..[^s])s$/, '$1').replace(/(...)(ing|ion|ed|e)$/, '$1');
 }
 
 // The reference has the weight 1. A result in the other language's guide repeats one in the reader's own, so it comes late.
 function weightsFor(own, other) {
   const weigh = (section, weight) => addressesIn(section).map((link) => [basePath() + link.slice(1), weight]);
-  return Object.fromEntries([...weigh(own, 2.5), ...weigh(other, 0.2), ...weigh(contributing, 0.25), ...weigh({ link: '/CHANGELOG.html' }, 0.4)]);
+  return Object.fromEntries([...weigh(own, 2.5), ...weigh(other, 0.2), ...weigh(contributing, 0.4), ...weigh({ link: '/CHANGELOG.html' }, 0.4)]);
 }
 
 const weights = JSON.stringify({ en: weightsFor(guide, chineseGuide), zh: weightsFor(chineseGuide, guide) });

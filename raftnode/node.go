@@ -227,6 +227,7 @@ func (n *Node) assembleWays() {
 	n.proposer = proposer.New(proposer.Options{
 		Local: n.local, Wall: o.WallClock, Stuck: n.transfer.Refused, Moved: n.transfer.Passed, Metrics: ways,
 	})
+	n.transfer.Busy = n.proposer.Busy
 	n.forwarder = proposer.NewForwarder(proposer.ForwarderOptions{
 		Local: n.local, Observer: n.observer, Peers: n.peers, Committed: n.core.committed, Metrics: ways,
 		Term: func() *peerpb.TermResponse { return readindex.Term(n.local) },

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 )
 
@@ -19,6 +20,9 @@ const Wait = 2 * time.Second
 // every entry while this node goes on leading, and only a restart helps (hashicorp/raft
 // #696). Its methods are safe for concurrent use.
 type Transfer struct {
+	// Busy, if set before the first use, reports whether entries of this node await their commit.
+	Busy func() bool
+
 	local *member.Local
 	limit time.Duration
 	stuck func(error)
@@ -43,6 +47,7 @@ func (t *Transfer) Hand(ctx context.Context, to *raft.Server) error {
 		return nil
 	}
 	defer t.local.BeginTransfer()()
+	t.awaitCommits(ctx)
 	// Raft bounds an attempt by the election timeout, but its goroutine may get stuck
 	// (hashicorp/raft #696), so its end is not waited for beyond ctx.
 	result := make(chan error, 1)
@@ -61,6 +66,19 @@ func (t *Transfer) Hand(ctx context.Context, to *raft.Server) error {
 		return nil
 	case <-ctx.Done():
 		return fmt.Errorf("hand leadership over: %w", ctx.Err())
+	}
+}
+
+// commitWait bounds awaitCommits, since a leader may hand over because it cannot commit.
+const commitWait = Wait / 4
+
+// awaitCommits lets the entries in flight end. Raft hands over once the successor has them, and then fails those
+// that it has not committed yet, although they take effect.
+func (t *Transfer) awaitCommits(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, commitWait)
+	defer cancel()
+	for t.Busy != nil && t.Busy() && ctx.Err() == nil {
+		clock.Sleep(ctx, time.Millisecond)
 	}
 }
 

@@ -79,6 +79,9 @@ func (p *Proposer) Run(ctx context.Context) { p.queue.Run(ctx, p.send) }
 // Waiting is how many commands wait to be packed.
 func (p *Proposer) Waiting() int { return p.queue.Len(Client) + p.queue.Len(Background) }
 
+// Busy reports whether an entry is in flight.
+func (p *Proposer) Busy() bool { return p.inFlight.Load() > 0 }
+
 // End refuses what waits and what comes for good.
 func (p *Proposer) End() { p.queue.Close(registry.ErrShuttingDown) }
 
@@ -111,9 +114,13 @@ func (p *Proposer) send(items []*Item) func() {
 	}
 	began := time.Now()
 	data := codec.PackEntry(p.opts.Local.Node, term, p.opts.Wall().UnixMilli(), commands)
+	p.m.inFlight.Set(float64(p.inFlight.Add(1)))
+	if p.opts.Local.Transferring() { // asked after counting, so that a transfer either sees this entry or prevents it
+		p.m.inFlight.Set(float64(p.inFlight.Add(-1)))
+		return func() { p.finish(items, registry.ErrNotLeader) }
+	}
 	p.m.entryCommands.Observe(float64(len(items)))
 	p.m.entryBytes.Observe(float64(len(data)))
-	p.m.inFlight.Set(float64(p.inFlight.Add(1)))
 	future := r.ApplyLog(raft.Log{Data: data}, EnqueueTimeout)
 	return func() {
 		err := future.Error()

@@ -7,10 +7,12 @@ import (
 )
 
 var (
-	java   = GRPC{Redo: 3 * time.Second, SeesTypedFailures: true}
+	// Java reconnects once for a failed health check and once more for the broken stream.
+	java   = GRPC{Redo: 3 * time.Second, ReplacesWithin: 3 * time.Second, SeesTypedFailures: true}
 	golang = GRPC{RedoesInRounds: true, KeepsReturnedList: true, NeedsLiveTarget: true, StaysWhenNotReady: true}
 	// Python misspells the option that would raise gRPC's default limit of a message.
-	python = GRPC{Redo: 30 * time.Second, SlowRedo: true, SeesTypedFailures: true, IgnoresMoves: true, ConnectsTwice: true, MaxMessage: 4 << 20}
+	python = GRPC{Redo: 30 * time.Second, SlowRedo: true, SeesTypedFailures: true, IgnoresMoves: true, MaxMessage: 4 << 20,
+		ConnectsTwice: true, ReplacesWithin: 20 * time.Second} // its other attempt takes about 8 s
 	// A library whose source was not read gets the longest redo of the others.
 	unread = GRPC{Redo: python.Redo}
 )

@@ -32,6 +32,8 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: rollcall-peers
+  # After a rollback to a chart without this ConfigMap, the pods that are not yet replaced need it to restart.
+  annotations: {helm.sh/resource-policy: keep}
 data:
   REPLICAS: "3"
   PEERS: "rollcall-0.rollcall-peers:7848,rollcall-1.rollcall-peers:7848,rollcall-2.rollcall-peers:7848"
@@ -68,6 +70,8 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: rollcall
+  annotations:
+    rollcall.io/default-tag: "1.1.0"
 spec:
   serviceName: rollcall-peers
   replicas: 3

@@ -157,7 +157,7 @@ class Upgrades(unittest.TestCase):
         self.install("replicas=5")
         self.pod(3, "pending", claimed=None)
         self.pod(4, "pending", claimed=START)
-        self.allowed("replicas=3")
+        self.allowed("replicas=3", "volume is being replaced", "members remove rollcall-3", "members remove rollcall-4")
 
     def test_small_sizes(self):
         self.install()
@@ -195,16 +195,76 @@ class Upgrades(unittest.TestCase):
         self.install()
         for state in ("missing", "crashed"):
             self.pod(1, state)
-            self.refused("image=other:1", "rollcall-1 is not ready", "also stop rollcall-2")
+            self.refused("image=other:1", "rollcall-1 is not ready", "also stop rollcall-2", "Undo a stalled rollout")
         self.allowed("service.annotations.a=b")
         self.pod(2, "crashed")
         self.allowed("image=other:1")
 
     def test_a_lower_memory_limit_names_its_undo(self):
-        self.install("resources.limits.memory=1.5Gi")
-        self.allowed("resources.limits.memory=1600M", "lowers the memory limit", "resources.limits.memory=1.5Gi")
+        self.install("resources.limits.memory=1.5Gi,image=rollcall:v2")
+        self.allowed("resources.limits.memory=1600M", "lowers the memory limit", "newer than 1.1.0", "resources.limits.memory=1.5Gi")
         self.assertNotIn("WARNING", self.allowed("resources.limits.memory=1536Mi"))
         self.allowed("resources.limits.memory=", '"limits":{}', "no memory limit")
+
+    def test_a_tighter_limit_must_stop_at_one_pod(self):
+        pod = self.install("image=rollcall:1.1.0,resources.limits.memory=2Gi")[0]
+        self.refused("resources.limits.memory=1Gi", "Upgrade the image first", "skipUpgradeCheck=2")
+        self.refused("resources.limits.memory=1Gi,replicas=5,image=rollcall:v2", "separate upgrades")
+        self.allowed("resources.limits.memory=3Gi,replicas=5")
+        del pod["spec"]["containers"][0]["resources"]["limits"]
+        self.refused("replicas=5", "separate upgrades")
+
+    def test_an_unready_voter_may_hold_the_majority(self):
+        self.install()
+        self.pod(2, "stuck")
+        self.allowed("image=other:1")
+        self.pod(1, "missing")
+        self.refused("image=other:1", "rollcall-2 is unready but running", "skipUpgradeCheck=2")
+        self.allowed("service.annotations.a=b")
+
+    def test_a_chosen_image_is_not_lost(self):
+        self.install("image=example/rollcall:v2")
+        result = self.helm("upgrade", "rollcall", CHART, "--dry-run=server", "--set", "replicas=3")
+        self.assertIn("forgot --reuse-values", result.stdout)
+        self.refused("image.repository=example/rollcall", "Set image.tag")
+        self.refused("image.pullPolicy=Always", "Set image.repository and image.tag")
+
+    def test_a_default_image_follows_the_chart(self):
+        old = shutil.copytree(CHART, self.work / "old")
+        (old / "Chart.yaml").write_text("{apiVersion: v2, name: rollcall, version: 1.0.0, appVersion: 1.0.0}")
+        self.install(chart=old)
+        self.assertNotIn("rollcall:1.0.0", self.allowed(""))
+        del self.objects[SET]["metadata"]["annotations"]["rollcall.io/default-tag"]
+        self.allowed("")
+
+    def test_the_kept_peers_are_adopted(self):
+        self.install()
+        path = f"{CORE}/configmaps/rollcall-peers"
+        kept = self.objects[path]
+        self.assertEqual(kept["metadata"]["annotations"]["helm.sh/resource-policy"], "keep")
+        self.objects = self.server.objects = discovery() | {path: kept}
+        result = self.helm("install", "rollcall", CHART, "--dry-run=server")
+        self.assertEqual(result.returncode, 0, result.stdout)
+        old = shutil.copytree(CHART, self.work / "old")
+        template = old / "templates/statefulset.yaml"
+        template.write_text(template.read_text().rpartition("---")[0])  # Drops the ConfigMap.
+        self.install(chart=old)
+        self.allowed("", "kind: ConfigMap")
+
+    def test_other_placement_gets_a_warning(self):
+        self.install()[0]["spec"]["tolerations"] = [{"key": "node.kubernetes.io/not-ready"}]
+        self.assertNotIn("pods' tolerations", self.allowed("nodeSelector.a=b,topologyKey=zone", "pods' nodeSelector", "pods' affinity"))
+
+    def test_a_reset_needs_a_stateful_set(self):
+        result = self.helm("install", "rollcall", CHART, "--set", "auth.resetPassword=true")
+        self.assertIn("starts every pod without accounts", result.stdout)
+        del self.objects[SET]
+        self.refused("", "needs a running StatefulSet")
+        self.allowed("auth.resetPassword=false")
+
+    def test_the_login_has_a_client_certificate(self):
+        self.install()
+        self.allowed("args={--http-tls-client-ca-file=/a}", "--ca-file ca.pem --cert-file client.pem --key-file client-key.pem\n")
 
     def test_accounts_are_prepared_first(self):
         pod = self.install("auth.adminPasswordSecret=admin")[0]

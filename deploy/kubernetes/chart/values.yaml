@@ -7,8 +7,8 @@ imagePullSecrets: []
 # The first start needs all of them. A change restarts no pod. Run `rollcall members remove` before you lower it.
 replicas: 3
 
-# `helm upgrade` refuses changes that could stop writes. The revision number that the refusal names confirms that one
-# upgrade. true skips only the check that pods are ready, for as long as it is set.
+# `helm upgrade` refuses some changes that could stop writes. The revision number that the refusal names confirms that one
+# upgrade, and skips all its checks. true skips only the checks that pods are ready, for as long as it is set.
 skipUpgradeCheck: false
 
 # How long a pod goes on serving after it was told to stop, while the Service drops it. Needs Kubernetes 1.30.
@@ -21,7 +21,8 @@ clusterSecret: rollcall
 args: []
 
 # More variables, volumes and mounts, as in a pod's spec; for example a Secret for --oidc-client-secret-file.
-extraEnv: []
+# extraEnv may also be a map, such as {GOMAXPROCS: 2}.
+extraEnv:
 extraVolumes: []
 extraVolumeMounts: []
 

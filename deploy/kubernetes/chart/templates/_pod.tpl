@@ -32,7 +32,7 @@ spec:
   {{- end }}
   # Service links would be ROLLCALL_* variables, which are read as settings.
   enableServiceLinks: false
-  imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
+  imagePullSecrets: {{ toJson (.Values.imagePullSecrets | default list) }}
   securityContext:
     {{- include "rollcall.podSecurity" . | nindent 4 }}
   {{- include "rollcall.placement" . }}
@@ -56,7 +56,7 @@ spec:
         {{- with $backup.region }}
         - {name: AWS_REGION, value: {{ quote . }}}
         {{- end }}
-        {{- range .Values.extraEnv }}
+        {{- range include "rollcall.extraEnv" . | fromJsonArray }}
         - {{ toJson (merge (include "rollcall.textMap" (pick . "value") | fromJson) (omit . "value")) }}
         {{- end }}
       {{- with $backup.credentialsSecret }}
@@ -186,6 +186,21 @@ spec:
     {{- range .Values.extraVolumes }}
     - {{ toJson . }}
     {{- end }}
+{{- end }}
+
+{{/* extraEnv as a JSON list. In a map, each name has a value, or the rest of an entry such as {valueFrom: ...}. */}}
+{{- define "rollcall.extraEnv" -}}
+{{- $entries := list -}}
+{{- range $name, $value := .Values.extraEnv -}}
+  {{- if kindIs "slice" $.Values.extraEnv -}}
+    {{- $entries = append $entries $value -}}
+  {{- else if kindIs "map" $value -}}
+    {{- $entries = append $entries (set (deepCopy $value) "name" $name) -}}
+  {{- else if not (kindIs "invalid" $value) -}}
+    {{- $entries = append $entries (dict "name" $name "value" $value) -}}
+  {{- end -}}
+{{- end -}}
+{{- toJson $entries -}}
 {{- end }}
 
 {{/* The value affinity, with the rule of topologyKey added to it. */}}

@@ -26,17 +26,21 @@ revision, because --reuse-values would carry a plain "true" into every later upg
 */}}
 {{- define "rollcall.checkUpgrade" -}}
 {{- $live := include "rollcall.live" . | fromJson -}}
+{{- if and .Release.IsUpgrade (.Values.auth).resetPassword (not $live.pods) -}}
+  {{- fail "auth.resetPassword needs a running StatefulSet, or every pod would start on loopback. First upgrade with --set auth.resetPassword=false" -}}
+{{- end -}}
 {{- if and $live.pods (ne (toString .Values.skipUpgradeCheck) (toString .Release.Revision)) -}}
   {{- $staying := min .Values.replicas (len $live.pods) | int -}}
-  {{- $change := dict "Values" .Values "Release" .Release "set" $live.set -}}
-  {{- $_ := set $change "staying" (slice $live.pods 0 $staying) -}}
+  {{- $change := dict "Values" .Values "Release" .Release "Chart" .Chart "set" $live.set -}}
+  {{- $_ := set $change "before" ((first $live.pods).pod | default $live.set.spec.template) -}}
+  {{- $_ = set $change "staying" (slice $live.pods 0 $staying) -}}
   {{- $_ = set $change "leaving" (slice $live.pods $staying) -}}
   {{- $_ = set $change "wanted" (include "rollcall.pod" . | fromYaml) -}}
   {{- $_ = set $change "fingerprint" (include "rollcall.fingerprint" .) -}}
   {{- $_ = set $change "kubectl" (print "kubectl -n " .Release.Namespace) -}}
   {{- $_ = set $change "confirm" (printf "repeat this upgrade with --set skipUpgradeCheck=%d" .Release.Revision) -}}
   {{- $objections := list -}}
-  {{- range list "size" "peers" "readiness" "reset" "image" -}}
+  {{- range list "size" "peers" "readiness" "votes" "memory" "reset" "image" -}}
     {{- $objections = append $objections (include (print "rollcall.guard." .) $change | trim) -}}
   {{- end -}}
   {{- with compact $objections }}{{ fail (print "nothing was changed.\n\n" (join "\n\n" .)) }}{{ end -}}
@@ -75,7 +79,10 @@ unready before its present process began. A lost machine leaves the container's 
 {{- end -}}
 {{- end }}
 
-{{/* A voter's replacement can be Pending too, but its claim is bound and older than the pod. */}}
+{{/*
+A voter's replacement can be Pending too, but its claim is bound and older than the pod. A voter whose volume is being
+replaced cannot be told from a new pod, so the notes warn of it.
+*/}}
 {{- define "rollcall.neverRan" -}}
 {{- if eq ((.pod.status).phase | default "Pending") "Pending" -}}
   {{- if eq ((.claim.status).phase | default "Pending") "Pending" -}}
@@ -133,8 +140,59 @@ stops only if a ready pod is replaced above an unready one.
 {{- end -}}
 {{- if and $second (not (include "rollcall.skipsReadiness" .)) }}
 Pod {{ $unready }} is not ready, and this upgrade would also stop {{ $second }}. Wait for it, or repair it first.
-If this upgrade is the repair, {{ .confirm }} and at once run
-"{{ .kubectl }} delete pod {{ $unready }}". Writes stop while no majority runs.
+If this upgrade is the repair, follow "Undo a stalled rollout" in the chart's README, which replaces {{ $unready }} first.
+Only after its first step, {{ .confirm }}
+{{- end -}}
+{{- end }}
+
+{{/* A pod that is unready for a password reset or for lack of memory still votes, so the majority may depend on it. */}}
+{{- define "rollcall.guard.votes" -}}
+{{- $ready := 0 -}}
+{{- $voter := "" -}}
+{{- range $member := .staying -}}
+  {{- if .ready -}}
+    {{- $ready = add1 $ready -}}
+  {{- else if ne (dig "metadata" "annotations" "rollcall.io/template" "" .pod) $.fingerprint -}}
+    {{- range (.pod.status).containerStatuses -}}
+      {{- if and (eq .name "rollcall") (.state).running }}{{ $voter = $member.name }}{{ end -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+{{- $size := len .staying -}}
+{{- if and $voter (gt (sub $size $ready) 1) (le (mul 2 $ready) $size) (not (include "rollcall.skipsReadiness" .)) }}
+{{ $voter }} is unready but running, so it may still vote, and this upgrade would replace it. With {{ $ready }} of {{ $size }} pods ready,
+writes could stop. Repair the other unready pods first. If writes have stopped already, or you accept a pause,
+{{ .confirm }}
+{{- end -}}
+{{- end }}
+
+{{/* "adds" or "lowers" if the second pod of a list has a tighter memory limit than the first. */}}
+{{- define "rollcall.tightensMemory" -}}
+{{- $old := (((include "rollcall.container" (first .) | fromJson).resources).limits).memory -}}
+{{- $new := (((include "rollcall.container" (last .) | fromJson).resources).limits).memory -}}
+{{- if and $new (not $old) -}}
+  adds
+{{- else if and $new (lt (include "rollcall.bytes" $new | int64) (include "rollcall.bytes" $old | int64)) -}}
+  lowers
+{{- end -}}
+{{- end }}
+
+{{/* "true" if an image's tag is a version up to 1.1.0. A tag such as v2 or a date says nothing about the version. */}}
+{{- define "rollcall.isOldImage" -}}
+{{- if regexMatch `:v?(0\.\d+\.\d+|1\.0\.\d+|1\.1\.0)(@.*)?$` . }}true{{ end -}}
+{{- end }}
+
+{{/* A limit that is too low is harmless only if it reaches one pod, and that pod stays unready. */}}
+{{- define "rollcall.guard.memory" -}}
+{{- $tightens := include "rollcall.tightensMemory" (list .before .wanted) -}}
+{{- $image := (include "rollcall.container" .wanted | fromJson).image -}}
+{{- if and $tightens (gt (int .Values.replicas) (int .set.spec.replicas)) }}
+Change the memory limit and replicas in separate upgrades, and let the first rollout finish. All new pods would get the
+limit at once, and could join as voters that cannot hold the state.
+{{- else if and (eq $tightens "lowers") (include "rollcall.isOldImage" $image) }}
+This upgrade lowers the memory limit of {{ $image }}. Up to 1.1.0 a pod can turn ready with too little memory,
+so the rollout may reach every pod. Upgrade the image first. If you know that the state fits,
+{{ .confirm }}
 {{- end -}}
 {{- end }}
 
@@ -155,12 +213,23 @@ auth.resetPassword must wait for the present rollout: {{ .kubectl }} rollout sta
 {{- end -}}
 {{- end }}
 
-{{/* --set image.tag replaces an image that was given as a string, and its registry with it. */}}
+{{/*
+A default must not replace a repository or tag that the user chose. That happens without --reuse-values, and when one
+key of image replaces a whole string. Charts up to 1.1.0 did not record their default tag.
+*/}}
 {{- define "rollcall.guard.image" -}}
 {{- $present := (include "rollcall.container" .set.spec.template | fromJson).image -}}
-{{- if kindIs "map" .Values.image -}}
-{{- if not (or .Values.image.repository (hasPrefix "rollcall:" $present)) }}
-The pods run {{ $present }}, but the new image names no repository. Set image.repository too.
+{{- $parts := .Values.image | default dict -}}
+{{- if kindIs "map" $parts -}}
+{{- $defaultRepository := hasPrefix "rollcall:" $present -}}
+{{- $defaultTag := and $defaultRepository (include "rollcall.isOldImage" $present) -}}
+{{- with dig "metadata" "annotations" "rollcall.io/default-tag" "" .set }}{{ $defaultTag = hasSuffix (print ":" .) $present }}{{ end -}}
+{{- $lost := list -}}
+{{- if not (or $parts.repository $defaultRepository) }}{{ $lost = append $lost "image.repository" }}{{ end -}}
+{{- if not (or $parts.tag $defaultTag (hasSuffix (print ":" .Chart.AppVersion) $present)) }}{{ $lost = append $lost "image.tag" }}{{ end -}}
+{{- if $lost }}
+The pods run {{ $present }}, but would fall back to {{ (include "rollcall.container" .wanted | fromJson).image }}. Set {{ join " and " $lost }}.
+If you forgot --reuse-values or your values file, add that instead.
 {{- end -}}
 {{- end -}}
 {{- end }}

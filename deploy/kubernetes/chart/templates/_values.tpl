@@ -55,14 +55,15 @@ global: []
 
 {{/* Refuses values that do not fit together. */}}
 {{- define "rollcall.checkValues" -}}
-{{- if and (.Values.auth).enabled (not (.Values.auth).adminPasswordSecret) -}}
+{{- $own := dict "name" "rollcall" "args" (toStrings (.Values.args | default list)) "env" (include "rollcall.extraEnv" . | fromJsonArray) -}}
+{{- $extras := dict "spec" (dict "containers" (list $own)) -}}
+{{- if and (.Values.auth).enabled (not (.Values.auth).adminPasswordSecret) (not (include "rollcall.sets" (list $extras "auth"))) -}}
   {{- fail "auth.enabled needs auth.adminPasswordSecret, the name of a Secret whose key \"password\" holds the first password of admin" -}}
 {{- end -}}
 {{- if and .Values.peerIssuer (not (hasKey (.Values.peerIssuer | default dict) "name")) -}}
   {{- fail "peerIssuer needs a name; an empty one turns peer TLS off" -}}
 {{- end -}}
-{{- $own := dict "name" "rollcall" "args" (toStrings (.Values.args | default list)) "env" .Values.extraEnv -}}
-{{- if and .Values.links (include "rollcall.sets" (list (dict "spec" (dict "containers" (list $own))) "config")) -}}
+{{- if and .Values.links (include "rollcall.sets" (list $extras "config")) -}}
   {{- fail "links makes a settings file, and a node reads only one: move the links into the file that your --config names" -}}
 {{- end -}}
 {{- range $key, $value := include "rollcall.labels" . | fromYaml -}}

@@ -38,7 +38,7 @@ spec:
     - from:
         - podSelector:
             matchLabels: {{ include "rollcall.labels" . }}
-    - from: {{ toJson .Values.networkPolicy.clients }}
+    - from: {{ toJson (.Values.networkPolicy.clients | default list) }}
       ports: [{port: 8848}, {port: 9848}]
     {{- with .Values.networkPolicy.monitoring }}
     - from: {{ toJson . }}

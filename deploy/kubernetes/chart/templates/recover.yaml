@@ -12,11 +12,11 @@ spec:
   restartPolicy: Never
   automountServiceAccountToken: false
   enableServiceLinks: false
-  imagePullSecrets: {{ toJson $.Values.imagePullSecrets }}
+  imagePullSecrets: {{ toJson ($.Values.imagePullSecrets | default list) }}
   securityContext:
     {{- include "rollcall.podSecurity" $ | nindent 4 }}
   {{- include "rollcall.placement" $ }}
-  {{- with ($.Values.affinity).nodeAffinity }}
+  {{- with ($.Values.affinity | default dict).nodeAffinity }}
   affinity: {nodeAffinity: {{ toJson . }}}
   {{- end }}
   containers:

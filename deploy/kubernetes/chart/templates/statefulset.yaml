@@ -4,6 +4,8 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ .Release.Name }}
+  annotations:
+    rollcall.io/default-tag: {{ quote .Chart.AppVersion }}
 spec:
   serviceName: {{ .Release.Name }}-peers
   replicas: {{ .Values.replicas }}
@@ -43,6 +45,8 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ .Release.Name }}-peers
+  # After a rollback to a chart without this ConfigMap, the pods that are not yet replaced need it to restart.
+  annotations: {helm.sh/resource-policy: keep}
 data:
   REPLICAS: {{ int .Values.replicas | quote }}
   PEERS: {{ include "rollcall.join" . | quote }}

@@ -26,6 +26,7 @@ computing=(
   "simulate SEEDS=100 FLAGS='-sites 2'"
   "faults-planted FLAGS='-only mirror-never-expires'"
   "test-long PACKAGES=./cmd/rollcall/internal/simulation" # whole nodes and the commands under the race detector
+  "test-long PACKAGES='./registry ./health/lease ./internal/config ./internal/traffic/standing'" # property tests with new seeds
   "fuzz FUZZ_TIME=2s"
 )
 # These two lanes mostly wait. In this order the second has built the earlier releases before the first needs much CPU.
@@ -52,10 +53,10 @@ busy=(
   "robustness DURATION=3m"
   "drills SEEDS=1"
   "rebalance-test"
-  "kube-test"
 )
 # These judge by the clock or fill the cores. The benchmarks are the only tests of their promises with real processes.
 alone=(
+  "kube-test" # its pods have cgroups of their own, so the niceness of others does not protect them
   "refusals-test FLAGS='-only reconnect'"
   "rollout-test"
   "e2e-long FLAGS='-run TestWebhook_AStorm'" # it has no short form
@@ -127,7 +128,7 @@ if [ $# -gt 0 ]; then
   lane 0 "${chosen[@]}"
 else
   # The parts of a pipeline run side by side and end on Ctrl-C, which background jobs would ignore.
-  lane 19 "${computing[@]}" | {
+  lane 10 "${computing[@]}" | {
     lane 0 "${waiting_sdks[@]}" | lane 0 "${waiting_nodes[@]}"
     lane 0 "${busy[@]}"
   }

@@ -100,6 +100,7 @@ services:
 - service: web
   protectThreshold: .5
   clusters: [{name: c, checker: {type: HTTP, path: /health?full=1, port: 0x50}}]
+- {service: db, clusters: [{name: DEFAULT, checker: {type: NONE}}]}
 instances:
 - &db {service: db, ip: ::1, port: 8_080, weight: 2.50, metadata: {zone:eu, since: 2030-01-02, git: 12e4, a: no, b: -, c: }}
 - <<: *db

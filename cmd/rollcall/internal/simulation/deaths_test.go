@@ -16,6 +16,8 @@ const (
 	pythonGrace   = time.Minute
 	// A node keeps the session of a connection that ends so soon after its own trouble, or after a Python client's reconnect.
 	afterTrouble, afterReconnect = 10 * time.Second, 20 * time.Second
+	// The real Java SDK also closes a connection that it has just made, which a node cannot tell from its exit.
+	afterJavaReconnect = 3 * time.Second
 	// scans covers the leader's rounds and a commit.
 	scans = 3 * time.Second
 )
@@ -143,7 +145,11 @@ func (w *world) keepsSession(a *app, at seat, end judge.Span) (may, known bool) 
 		moved.From = at.To.Add(-time.Minute)
 	}
 	lately := judge.Span{From: at.To.Add(-afterReconnect), To: a.left}
-	reconnected := a.sdk == sdkmodel.Python && !a.hostDied && (lately.Contains(at.From) && (at.From.Sub(a.began) > time.Second || w.hadPredecessor(a)) ||
+	if a.sdk == sdkmodel.Java {
+		lately.From = at.To.Add(-afterJavaReconnect)
+	}
+	replaces := a.sdk == sdkmodel.Python || a.sdk == sdkmodel.Java
+	reconnected := replaces && !a.hostDied && (lately.Contains(at.From) && (at.From.Sub(a.began) > time.Second || w.hadPredecessor(a)) ||
 		slices.ContainsFunc(a.repeats, func(r repeat) bool { return overlap(r.Span, lately) }))
 	leaderless := w.readers.leaderless(at.node, judge.Span{From: end.From.Add(-settle - time.Second), To: end.To})
 	if known || reconnected || leaderless > 2 {

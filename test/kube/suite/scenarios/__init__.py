@@ -4,15 +4,15 @@ from . import accounts, memory, pods, size, spring, tls, upgrades, volumes
 
 SCENARIOS = {
     "accounts": accounts.turn_on,
+    "lose-pods": pods.lose,
+    "replace-pods": pods.replace,
     "resize": size.grow_and_shrink,
     "peer-tls": tls.between_peers,
     "low-memory": memory.lower_limit,
-    "replace-pods": pods.replace,
     "upgrade-reuse": upgrades.with_reused_values,
     "upgrade-file": upgrades.with_values_file,
+    "spring": spring.roll_out,
     "client-tls": tls.for_clients,
     "lost-password": accounts.reset_password,
-    "lose-pods": pods.lose,
-    "spring": spring.roll_out,
     "recover": volumes.recover,
 }

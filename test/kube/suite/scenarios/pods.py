@@ -22,9 +22,10 @@ def lose(trial):
     """Deletes the leader's pod, replaces a volume, kills the leader and cuts a pod off."""
     release, run = trial.release, trial.terminal.run
     trial.begin()
-    with trial.step("delete the leader's pod") as figures:
-        figures.append(f"ready after {release.replace(release.leader()).seconds_to_ready()} s")
-        release.await_voters(3)
+    with trial.step("delete the leader's pod five times"):
+        for _ in range(5):
+            release.replace(release.leader())
+            release.await_voters(3)
 
     with trial.step("replace a lost volume") as figures:
         volume = "kubectl get pvc data-rollcall-0 -o jsonpath={.spec.volumeName}"

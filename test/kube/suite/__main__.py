@@ -1,6 +1,7 @@
 """Runs scenarios side by side inside the node. test/kube/run builds what they need and starts this."""
 
 import argparse
+import os
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -10,7 +11,7 @@ from scenarios import SCENARIOS
 from trial import Trial
 
 parser = argparse.ArgumentParser(prog="test/kube/run")
-parser.add_argument("--jobs", type=int, default=5)
+parser.add_argument("--jobs", type=int, default=min(6, len(os.sched_getaffinity(0)) + 1))
 parser.add_argument("--list", action="store_true")
 parser.add_argument("--work", type=Path, help=argparse.SUPPRESS)
 parser.add_argument("scenario", nargs="*")

@@ -14,5 +14,6 @@ SCENARIOS = {
     "spring": spring.roll_out,
     "client-tls": tls.for_clients,
     "lost-password": accounts.reset_password,
+    "stalled-rollout": upgrades.undo_stalled,
     "recover": volumes.recover,
 }

@@ -4,12 +4,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
+	"time"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/raftnode/bootstrap"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/raftnode/maintenance"
+	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/store"
 )
 
@@ -101,6 +106,7 @@ func (n *Node) run() error {
 func (n *Node) PrepareStop(ctx context.Context) error {
 	n.stopping.Store(true)
 	n.leadership.stopJobs(ctx)
+	defer n.awaitFollowers(ctx)
 	voters := 0
 	for _, s := range n.local.Servers() {
 		if s.Suffrage == raft.Voter {
@@ -116,6 +122,38 @@ func (n *Node) PrepareStop(ctx context.Context) error {
 		n.log.Warn("stopping without handing over", "err", err)
 	}
 	return ctx.Err()
+}
+
+// followersWait bounds awaitFollowers.
+const followersWait = time.Second
+
+// awaitFollowers waits until no member in contact takes this node for the leader. Such a member still forwards writes
+// here, and would not know the outcome of one that the stop cuts off.
+func (n *Node) awaitFollowers(ctx context.Context) {
+	if n.local.IsRaftLeader() { // nobody has taken over
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, followersWait)
+	defer cancel()
+	var group sync.WaitGroup
+	for _, s := range n.local.Others() {
+		group.Go(func() {
+			for n.followedBy(ctx, s) {
+				clock.Sleep(ctx, leaderview.RetryPause)
+			}
+		})
+	}
+	group.Wait()
+}
+
+func (n *Node) followedBy(ctx context.Context, s raft.Server) bool {
+	_, heard := n.readiness.LastProgress(member.NodeOf(s.ID))
+	client, err := n.peers.Client(string(s.Address))
+	if err != nil || time.Since(heard) > 3*followersWait {
+		return false
+	}
+	progress, _ := client.Progress(ctx, &peerpb.ProgressRequest{})
+	return progress.GetLeader().GetId() == n.local.Node
 }
 
 // handOver moves the leadership and waits until this node knows the new leader: writes

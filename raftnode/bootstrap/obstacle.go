@@ -63,6 +63,9 @@ func (b *Bootstrap) Obstacle() string {
 
 // Awaited says what a node that has no cluster yet waits for, and which flag to check.
 func (b *Bootstrap) Awaited() string {
+	if b.Decided() {
+		return "loading its data; if it restarts meanwhile, check its memory limit"
+	}
 	if obstacle := b.Obstacle(); obstacle != "" {
 		return obstacle
 	}

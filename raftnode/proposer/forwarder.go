@@ -103,7 +103,8 @@ func (f *Forwarder) call(items []*Item, v *leaderview.View) {
 	resp, fault, outcome := f.once(items, v, v.Address)
 	if fault == nil && resp.NotLeader {
 		if hint := resp.Leader; hint.GetAddress() != "" && hint.Address != v.Address && hint.Address != f.opts.Local.Address {
-			resp, fault, outcome = f.once(items, v, hint.Address)
+			// The call must outlast v, which ends when this node hears of that very leader.
+			resp, fault, outcome = f.once(items, &leaderview.View{ID: hint.Id, Term: hint.Term}, hint.Address)
 		}
 	}
 	f.m.forwardSeconds.Observe(time.Since(began).Seconds())

@@ -19,6 +19,7 @@ var foreign = []string{
 	"Options.TLS.RootCAs", "t.Run", // members of the standard library's types
 	"console/namespaces", "server/status", // ends of Nacos' routes
 	"app.version",                           // a key of metadata
+	"image.tag",                             // a value of the chart
 	"groups.name",                           // a claim of OpenID Connect
 	"list_instances", "load_cache_at_start", // the Python SDK
 	"./client/internal/snapshot.X", "rollcall.NAMESPACE.svc", // with a placeholder

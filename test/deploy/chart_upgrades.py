@@ -271,6 +271,12 @@ class Upgrades(unittest.TestCase):
         self.assertNotIn("--auth", pod["spec"]["containers"][0]["args"])
         self.assertNotIn("were not prepared", self.allowed("auth.enabled=true", "turns accounts on", "- --auth\n"))
 
+    def test_a_removed_link_is_named(self):
+        link = "links[0].servers={http://127.0.0.1:1},links[0].name="
+        self.install(link + "east-west")
+        self.allowed(link + "east-north", "removes the link east-west")
+        self.assertNotIn("removes the link", self.allowed(link + "east-west"))
+
     def test_a_reset_reaches_one_pod_once(self):
         self.install("auth.enabled=true,auth.adminPasswordSecret=admin")
         self.allowed("auth.enabled=false", "turns accounts off")

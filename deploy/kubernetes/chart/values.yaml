@@ -35,6 +35,7 @@ auth:
   resetPassword: false
 
 # Links to the clusters of other sites, as in docs/sites.md, with existing Secrets in place of files.
+# With accounts, install without links first: only a running cluster makes a token. See the README.
 links: []
 #  - name: east-west
 #    servers: [https://rollcall.west.example.com:8848]

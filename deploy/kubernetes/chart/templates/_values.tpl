@@ -66,6 +66,13 @@ global: []
 {{- if and .Values.links (include "rollcall.sets" (list $extras "config")) -}}
   {{- fail "links makes a settings file, and a node reads only one: move the links into the file that your --config names" -}}
 {{- end -}}
+{{- range $link := .Values.links -}}
+  {{- range .servers -}}
+    {{- if not (regexMatch "(?i)^https?://" .) -}}
+      {{- fail (printf "every server of the link %s must begin with http:// or https://" $link.name) -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
 {{- range $key, $value := include "rollcall.labels" . | fromYaml -}}
   {{- if ne $value (get ($.Values.podLabels | default dict) $key | default $value | toString) -}}
     {{- fail (printf "podLabels cannot change %s, by which the Services select the pods" $key) -}}

@@ -41,7 +41,7 @@ func (v *View) same(o *View) bool {
 
 // Succeeds tells whether v, seen after o, proves that the leader of o has been replaced.
 func (v *View) Succeeds(o *View) bool {
-	return v.ID != "" && (v.ID != o.ID || v.Term != o.Term)
+	return v.ID != "" && v.Term >= o.Term && (v.ID != o.ID || v.Term != o.Term)
 }
 
 // Hint names the leader for a node that asked the wrong one; nil when none is known.

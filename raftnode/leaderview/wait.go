@@ -80,7 +80,7 @@ func (o *Observer) CancelWhenReplaced(v *View, cancel func()) (stop func()) {
 // awaitSuccessor waits until another leader than v's has been known for replacedGrace. It returns
 // false when quit is closed first. v may be a leader of which this node has yet to hear.
 func (o *Observer) awaitSuccessor(v *View, quit <-chan struct{}) bool {
-	for now := o.Load(); !now.Succeeds(v) || now.Term < v.Term; now = o.Load() {
+	for now := o.Load(); !now.Succeeds(v); now = o.Load() {
 		select {
 		case <-quit:
 			return false

@@ -213,6 +213,7 @@ class Upgrades(unittest.TestCase):
         self.allowed("resources.limits.memory=3Gi,replicas=5")
         del pod["spec"]["containers"][0]["resources"]["limits"]
         self.refused("replicas=5", "separate upgrades")
+        self.refused("replicas=3", "adds a memory limit", "Upgrade the image first")
 
     def test_an_unready_voter_may_hold_the_majority(self):
         self.install()

@@ -188,9 +188,10 @@ writes could stop. Repair the other unready pods first. If writes have stopped a
 {{- $image := (include "rollcall.container" .wanted | fromJson).image -}}
 {{- if and $tightens (gt (int .Values.replicas) (int .set.spec.replicas)) }}
 Change the memory limit and replicas in separate upgrades, and let the first rollout finish. All new pods would get the
-limit at once, and could join as voters that cannot hold the state.
-{{- else if and (eq $tightens "lowers") (include "rollcall.isOldImage" $image) }}
-This upgrade lowers the memory limit of {{ $image }}. Up to 1.1.0 a pod can turn ready with too little memory,
+limit at once, and could join as voters that cannot hold the state. If you know that it fits,
+{{ .confirm }}
+{{- else if and $tightens (include "rollcall.isOldImage" $image) }}
+This upgrade {{ $tightens }} a memory limit for {{ $image }}. Up to 1.1.0 a pod can turn ready with too little memory,
 so the rollout may reach every pod. Upgrade the image first. If you know that the state fits,
 {{ .confirm }}
 {{- end -}}
@@ -229,7 +230,7 @@ key of image replaces a whole string. Charts up to 1.1.0 did not record their de
 {{- if not (or $parts.tag $defaultTag (hasSuffix (print ":" .Chart.AppVersion) $present)) }}{{ $lost = append $lost "image.tag" }}{{ end -}}
 {{- if $lost }}
 The pods run {{ $present }}, but would fall back to {{ (include "rollcall.container" .wanted | fromJson).image }}. Set {{ join " and " $lost }}.
-If you forgot --reuse-values or your values file, add that instead.
+If you forgot --reuse-values or your values file, add that instead. If you mean it, {{ .confirm }}
 {{- end -}}
 {{- end -}}
 {{- end }}

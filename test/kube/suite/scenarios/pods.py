@@ -53,6 +53,7 @@ def lose(trial):
         run(f"{route} add blackhole {release.pod(leader).ip}")
         until("it to leave the Service", lambda: not release.pod(follower).ready)
         time.sleep(30)  # long enough to lose the instance of a client that stays there
+        trial.writer.await_successes(15)
         run(f"{route} delete blackhole {release.pod(leader).ip}")
         release.await_ready(follower)
         release.await_voters(3)

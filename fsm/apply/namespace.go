@@ -38,7 +38,7 @@ func namespaceUpdate(t *txn.Tx, c command.NamespaceUpdate) command.Result {
 }
 
 func namespaceDelete(t *txn.Tx, c command.NamespaceDelete) command.Result {
-	services := t.Services.Size(c.ID)
+	services := t.Services.Prune(c.ID)
 	record, found := t.State.Namespaces[c.ID]
 	known := t.State.Reg.Known(c.ID)
 	_, limited := t.State.Quotas.Of(c.ID)

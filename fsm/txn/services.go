@@ -75,8 +75,8 @@ func (s *Services) In(namespace string) []*registry.Service {
 	return all
 }
 
-// Size counts the services of a namespace after the commands so far. If that is 0, the double map has none there either.
-func (s *Services) Size(namespace string) int {
+// Prune takes the deleted services of a namespace out of the double map, and counts those that remain after the commands so far.
+func (s *Services) Prune(namespace string) int {
 	if s.tx.State.Globals.Level < command.LevelFallbacks { // this splits the entry's edits, which outages can depend on
 		s.Publish()
 	}

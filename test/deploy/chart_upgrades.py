@@ -238,6 +238,14 @@ class Upgrades(unittest.TestCase):
         del self.objects[SET]["metadata"]["annotations"]["rollcall.io/default-tag"]
         self.allowed("")
 
+    def test_an_older_charts_reused_image_gets_a_warning(self):
+        old = shutil.copytree(CHART, self.work / "old")
+        with (old / "values.yaml").open("a") as values:
+            values.write("image: rollcall:1.1.0\n")
+        self.install(chart=old)
+        self.allowed("", "the pods get rollcall:1.1.0", "--set image=")
+        self.assertNotIn("older than this chart", self.allowed("image=rollcall:1.2.0"))
+
     def test_the_kept_peers_are_adopted(self):
         self.install()
         path = f"{CORE}/configmaps/rollcall-peers"

@@ -15,19 +15,17 @@ cd "$(dirname "$0")/.."
 
 # These only compute, or run in virtual time, so they take the CPU time that the next three lanes leave.
 computing=(
-  "churn-test"
+  "simulate SEEDS=100 FLAGS='-sites 1'" # with fewer seeds, a fault that never occurs goes unnoticed
+  "simulate SEEDS=100 FLAGS='-sites 2'"
+  "faults-planted FLAGS='-only mirror-never-expires'"
   "ordinary-day FLAGS='-waits 100'"
   "history-budget"
   "route-memory"
   "plan-model SEEDS=20"
   "syntax-check FLAGS='-slips 5000'"
-  "cross-compile PLATFORMS='linux/arm64 windows/amd64'" # arm64-test and windows-test then only link
-  "simulate SEEDS=100 FLAGS='-sites 1'"                 # with fewer seeds, a fault that never occurs goes unnoticed
-  "simulate SEEDS=100 FLAGS='-sites 2'"
-  "faults-planted FLAGS='-only mirror-never-expires'"
-  "test-long PACKAGES=./cmd/rollcall/internal/simulation" # whole nodes and the commands under the race detector
   "test-long PACKAGES='./registry ./health/lease ./internal/config ./internal/traffic/standing'" # property tests with new seeds
-  "fuzz FUZZ_TIME=2s"
+  "churn-test"
+  "cross-compile PLATFORMS='linux/arm64 windows/amd64'" # arm64-test and windows-test then only link
 )
 # These two lanes mostly wait. In this order the second has built the earlier releases before the first needs much CPU.
 waiting_sdks=(
@@ -50,9 +48,11 @@ waiting_nodes=(
 busy=(
   "console-daily MATCH='daily|tools/oncall|appearance'" # what CI leaves out
   "deploy-test"
-  "robustness DURATION=3m"
+  "robustness DURATION=5m" # ten seeds have every operation
   "drills SEEDS=1"
   "rebalance-test"
+  "fuzz FUZZ_TIME=2s"
+  "test-long PACKAGES=./cmd/rollcall/internal/simulation" # whole nodes and the commands under the race detector
 )
 # These judge by the clock or fill the cores. The benchmarks are the only tests of their promises with real processes.
 alone=(

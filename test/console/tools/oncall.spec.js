@@ -205,6 +205,7 @@ test('explanations, events, switches and warnings are Chinese in the Chinese con
   }
   await ui.shoot('zh-explain');
   await ui.open('/settings');
+  await expect(firstCells(page).first()).toBeVisible();
   for (const text of await firstCells(page).allInnerTexts()) expect(text).toMatch(/。$/);
 
   await cluster.register({ ...key, service: 'last' });

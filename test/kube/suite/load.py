@@ -14,13 +14,16 @@ def request(address, path, form=None, password=None):
     headers = {"Content-Type": "application/x-www-form-urlencoded"}
     if password:
         headers["Authorization"] = "Basic " + base64.b64encode(f"shop:{password}".encode()).decode()
+    stage = "connecting"
     try:
         with closing(http.client.HTTPConnection(address, timeout=10)) as connection:
+            connection.connect()
+            stage = "connected"
             connection.request("POST" if form else "GET", path, form, headers)
             response = connection.getresponse()
             body = response.read().decode()
     except (OSError, http.client.HTTPException) as error:
-        raise Failure(repr(error)) from error
+        raise Failure(f"{error!r} while {stage}") from error
     require(response.status == 200, f"{response.status} {body.strip()[:200]}")
     return body
 

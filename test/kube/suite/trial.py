@@ -4,7 +4,7 @@ import time
 import traceback
 from contextlib import ExitStack, contextmanager
 
-from checks import Failure, until
+from checks import Failure, require, until
 from load import Writer
 from orders import Orders
 from podlogs import PodLogs
@@ -80,6 +80,8 @@ class Trial:
             figures.insert(0, f"{time.monotonic() - began:.0f} s")
             if self.writer:
                 self.writer.await_successes(15)
+            if outage:
+                self._forget_unanswered_connections()
         except Failure as failure:
             raise Failure(f"{title}: {failure}") from failure
         failures, gaps = [], []
@@ -89,6 +91,16 @@ class Trial:
             figures += [f"writes: {writes}", f"{len(gaps)} lists lacked an instance"]
         label = f"{title} (outage)" if outage else title
         self._report(not gaps and (outage or not failures), f"{label}: {'; '.join(figures)}", gaps + failures[:5])
+
+    def _forget_unanswered_connections(self):
+        """The kernel remembers for two minutes where it sent a SYN, even if that pod is gone, and kube-proxy leaves such entries.
+
+        A later request that happens to get the same source port would go there too (kubernetes/kubernetes #101607).
+        """
+        service = self.release.address().partition(":")[0]
+        with self.writer.paused():
+            result = self.terminal.attempt(f"conntrack -D -p tcp --state SYN_SENT --orig-dst {service}")
+        require("have been deleted" in result.stderr, result.stderr)  # it also exits with 1 if there were none
 
     def _verify(self):
         with self.step("run on"):

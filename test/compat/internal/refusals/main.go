@@ -48,7 +48,8 @@ func main() {
 	flag.DurationVar(&r.slowest, "slowest-lookup", 100*time.Millisecond, "what a lookup of a cached service may take; 0 only prints it")
 	only := flag.String("only", "", "run only the cases whose name matches this `pattern`")
 	kinds := flag.String("sdks", "", "run only these comma-separated `kinds`")
-	atOnce := flag.Int("j", 3, "cases side by side")
+	// All cases share the SDKs' processes, so the start of one would count in the lookup times of another.
+	atOnce := flag.Int("j", 1, "cases side by side; with more than 1, also pass -slowest-lookup 0")
 	keep := flag.Bool("keep", false, "leave data and logs after a failure")
 	flag.Parse()
 	if err := r.all(*only, *kinds, *atOnce); err != nil {

@@ -25,7 +25,6 @@ computing=(
   "syntax-check FLAGS='-slips 5000'"
   "test-long PACKAGES='./registry ./health/lease ./internal/config ./internal/traffic/standing'" # property tests with new seeds
   "churn-test"
-  "cross-compile PLATFORMS='linux/arm64 windows/amd64'" # arm64-test and windows-test then only link
 )
 # These two lanes mostly wait. In this order the second has built the earlier releases before the first needs much CPU.
 waiting_sdks=(
@@ -53,6 +52,7 @@ busy=(
   "rebalance-test"
   "fuzz FUZZ_TIME=2s"
   "test-long PACKAGES=./cmd/rollcall/internal/simulation" # whole nodes and the commands under the race detector
+  "cross-compile PLATFORMS='linux/arm64 windows/amd64'" # arm64-test and windows-test then only link
 )
 # These judge by the clock or fill the cores. The benchmarks are the only tests of their promises with real processes.
 alone=(

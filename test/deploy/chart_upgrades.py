@@ -178,8 +178,8 @@ class Upgrades(unittest.TestCase):
         self.install()
         for values in ("peerIssuer.name=ca", "args={--tls-cert-file,/a}", "clusterSecret=other",
                        "extraEnv[0].name=ROLLCALL_TLS_CERT_FILE,extraEnv[0].value=/a"):
-            self.refused(values, "needs a pause", "delete pod rollcall-0 rollcall-1\n")
-        self.allowed("peerIssuer.name=ca,skipUpgradeCheck=2", "delete pod rollcall-0 rollcall-1\n")
+            self.refused(values, "needs a pause", "delete pod --wait=false rollcall-0 rollcall-1\n")
+        self.allowed("peerIssuer.name=ca,skipUpgradeCheck=2", "delete pod --wait=false rollcall-0 rollcall-1\n")
         self.allowed("clientTLSSecret=clients")
 
     def test_peer_tls_is_undone_beside_pods_of_an_older_chart(self):

@@ -116,7 +116,7 @@ This change needs a pause: the pods have {{ $present }}, and cannot talk to one 
 
   1. When that suits you, {{ .confirm }}
   2. Wait until the new {{ .Release.Name }}-{{ sub .Values.replicas 1 }} is Running, which shows that its Secrets exist. It stays unready.
-  3. {{ .kubectl }} delete pod {{ join " " $names }}
+  3. {{ .kubectl }} delete pod --wait=false {{ join " " $names }}
 
 For the same secret under another name, step 1 is enough, and there is no pause.
 To take back a peerIssuer, use --set peerIssuer.name= because --reuse-values does not apply a null.

@@ -52,7 +52,7 @@ busy=(
   "rebalance-test"
   "fuzz FUZZ_TIME=2s"
   "test-long PACKAGES=./cmd/rollcall/internal/simulation" # whole nodes and the commands under the race detector
-  "cross-compile PLATFORMS='linux/arm64 windows/amd64'" # arm64-test and windows-test then only link
+  "cross-compile PLATFORMS='linux/arm64 windows/amd64'" # beside churn-test, which uses one core; arm64-test and windows-test then only link
 )
 # These judge by the clock or fill the cores. The benchmarks are the only tests of their promises with real processes.
 alone=(

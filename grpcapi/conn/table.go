@@ -195,15 +195,6 @@ func (t *Table) watch(c *Conn) {
 	t.watched[c] = struct{}{}
 }
 
-// Present is the service of a key; one that does not exist is empty, with a stamp that is
-// not below the last one that it had.
-func (t *Table) Present(key registry.ServiceKey) *registry.Service {
-	if s := t.opts.State.Service(key).Served(); s != nil {
-		return s
-	}
-	return &registry.Service{Key: key, Stamp: t.opts.State.DeletedStamp()}
-}
-
 // current reports whether this node may push changes now.
 func (t *Table) current() bool {
 	gate, gated := t.opts.Pushes.(interface{ Current() bool })

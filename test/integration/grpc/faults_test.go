@@ -183,3 +183,30 @@ func TestClockSetBack_PushesStillMoveForward(t *testing.T) {
 		}
 	})
 }
+
+// Clients outlive a cluster that loses its data, and compare the new cluster's lists with those that they have.
+func TestNewCluster_AnUnknownServiceIsNewerThanEarlierLists(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		held := float64(time.Now().UnixMilli())
+		time.Sleep(time.Second)
+		c := cluster.Start(t, 3, nil)
+		subscriber, publisher := dial(t, c.Leader()), connect(t, address(c.Leader()), nil)
+		if first := subscriber.Subscribe("orders", "")["lastRefTime"].(float64); first <= held {
+			t.Fatalf("lastRefTime %.0f after %.0f: the client keeps the lost cluster's instances", first, held)
+		}
+
+		time.Sleep(5 * time.Second) // until the members have their records
+		empty := subscriber.Subscribe("orders", "")["lastRefTime"].(float64)
+		publish(t, publisher, "stock", simclient.Instance{IP: "10.0.0.2"})
+		for _, m := range c.Members() {
+			if stamp := dial(t, m).Subscribe("orders", "")["lastRefTime"].(float64); stamp != empty || stamp <= held {
+				t.Errorf("%s has lastRefTime %.0f after a write to another service, want %.0f and above %.0f", m.ID, stamp, empty, held)
+			}
+		}
+
+		publish(t, publisher, "orders", simclient.Instance{IP: "10.0.0.1"})
+		if stamp := subscriber.Told("orders", "10.0.0.1")["lastRefTime"].(float64); stamp <= empty {
+			t.Errorf("lastRefTime %.0f after %.0f: the client drops the first instance", stamp, empty)
+		}
+	})
+}

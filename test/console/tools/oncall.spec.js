@@ -35,6 +35,8 @@ test('each question takes at most three clicks from the overview', async ({ ui, 
   const namespace = 'questions';
   const fleet = await startFleet(cluster, connect, namespace);
   const overview = () => ui.open(at('/', { namespace }));
+  // A node knows a Java consumer's list only after the push that follows its subscription by half a second.
+  expect(await cluster.call('GET /subscribers/wait', { namespace, service: 'order' })).toMatchObject({ done: true });
 
   // Which list does a consumer hold? Who depends on this service, and what does it depend on?
   fleet.invoicing[0].deaf = true;
@@ -273,6 +275,8 @@ test('the pages fit and pass axe in both themes and languages, with two-line row
     ]) {
       await page.emulateMedia({ colorScheme });
       await page.setViewportSize(size);
+      // The menu's space shrinks in a transition, during which the page is narrower than on any phone.
+      await ui.main.evaluate((main) => main.getAnimations().forEach((transition) => transition.finish()));
       await expect(page.locator('html')).toHaveAttribute('data-mantine-color-scheme', colorScheme);
       await expect(page.getByRole('img', { name: /^(Loading|加载中)$/ })).toHaveCount(0);
       await ui.shoot(`${name}-${look}`, { fullPage: true });

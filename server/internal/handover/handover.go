@@ -83,9 +83,7 @@ func (m Members) Change(ctx context.Context, c roster.Change) (roster.Plan, erro
 	if c.Action != roster.Remove || c.DryRun {
 		return m.Membership.Change(ctx, c)
 	}
-	trial := c
-	trial.DryRun = true
-	plan, err := m.Membership.Change(ctx, trial)
+	plan, err := m.dryRun(ctx, c)
 	if err != nil {
 		return plan, err
 	}
@@ -97,11 +95,40 @@ func (m Members) Change(ctx context.Context, c roster.Change) (roster.Plan, erro
 	if announced { // a member of an older version does not hand over
 		time.Sleep(time.Until(end))
 	}
-	plan, err = m.Membership.Change(ctx, c)
+	plan, err = m.finish(ctx, c, plan.Member.Record)
 	if err != nil && !errors.Is(err, registry.ErrUncertain) {
 		m.tell(ctx, c.ID, stay+c.ID)
 	}
 	return plan, err
+}
+
+func (m Members) dryRun(ctx context.Context, c roster.Change) (roster.Plan, error) {
+	c.DryRun = true
+	return m.Membership.Change(ctx, c)
+}
+
+// finish removes a member after its handover, unless it has joined again since that began. A request that was
+// repeated after a timeout would otherwise undo the `members allow` that followed the first one.
+func (m Members) finish(ctx context.Context, c roster.Change, before roster.Record) (roster.Plan, error) {
+	guarded := c
+	guarded.Revision = before.Revision
+	plan, err := m.Membership.Change(ctx, guarded)
+	if !errors.Is(err, registry.ErrGuardFailed) {
+		return plan, err
+	}
+	if plan, err = m.dryRun(ctx, c); err != nil { // also if the guard was the caller's
+		return plan, err
+	}
+	if rejoined(before, plan.Member.Record) {
+		return roster.Plan{}, registry.ErrMemberChange.Because(c.ID + " joined again or was promoted during its handover, and stays; repeat the command to remove it")
+	}
+	guarded.Revision = plan.Member.Revision
+	return m.Membership.Change(ctx, guarded)
+}
+
+// rejoined reports whether a member has newly become a learner or a voter, other than by a learner's automatic promotion.
+func rejoined(before, now roster.Record) bool {
+	return now.Since != before.Since && (now.State == roster.Learner || now.State == roster.Voter && before.State != roster.Learner)
 }
 
 // tell reports whether the member has begun a handover.

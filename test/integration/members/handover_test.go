@@ -119,3 +119,40 @@ func TestRemovalThatFailsAfterTheHandover_LeavesTheMemberReady(t *testing.T) {
 		}
 	})
 }
+
+// An operator whose request has timed out repeats it, so a second handover can end after the member is gone.
+func TestRepeatedRemoval(t *testing.T) {
+	for name, want := range map[string]struct {
+		meanwhile []roster.Action
+		status    int
+		members   string
+	}{
+		"succeeds too":           {[]roster.Action{roster.Remove}, http.StatusOK, "n1:voter n2:voter n3:removed"},
+		"outlasts a demotion":    {[]roster.Action{roster.Demote}, http.StatusOK, "n1:voter n2:voter n3:removed"},
+		"does not undo an allow": {[]roster.Action{roster.Remove, roster.Allow}, http.StatusConflict, threeVoters},
+	} {
+		t.Run(name, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
+				c, n1, n2, n3 := startThree(t, nil)
+				change(t, n1, roster.Change{Action: roster.Transfer, ID: "n1"})
+				var removal sync.WaitGroup
+				defer removal.Wait()
+				removal.Go(func() {
+					if a, err := n2.Call("POST", "/api/v1/members/remove?id=n3", ""); err != nil || a.Status != want.status {
+						t.Errorf("remove: %v, %v, want status %d", a, err, want.status)
+					}
+				})
+				awaitNotReady(t, n3, "about to be removed")
+				time.Sleep(100 * time.Millisecond)
+				for _, action := range want.meanwhile {
+					change(t, n1, roster.Change{Action: action, ID: "n3"})
+				}
+				removal.Wait()
+				settled(t, want.members, n1, n2)
+				if want.members == threeVoters {
+					c.WaitReady()
+				}
+			})
+		})
+	}
+}

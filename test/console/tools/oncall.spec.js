@@ -36,7 +36,10 @@ test('each question takes at most three clicks from the overview', async ({ ui, 
   const fleet = await startFleet(cluster, connect, namespace);
   const overview = () => ui.open(at('/', { namespace }));
   // A node knows a Java consumer's list only after the push that follows its subscription by half a second.
-  expect(await cluster.call('GET /subscribers/wait', { namespace, service: 'order' })).toMatchObject({ done: true });
+  // The wait is not done while a node has lately restarted, so only its counts matter.
+  await expect
+    .poll(() => cluster.call('GET /subscribers/wait', { namespace, service: 'order', timeout: '3s' }))
+    .toMatchObject({ current: 10, total: 10 });
 
   // Which list does a consumer hold? Who depends on this service, and what does it depend on?
   fleet.invoicing[0].deaf = true;

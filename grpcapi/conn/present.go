@@ -5,14 +5,14 @@ import (
 	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
-// datedState is a State that shows how long its cluster has existed; fsm.Reader documents the methods.
+// datedState is a State with the times that clusterStamp needs; fsm.Reader documents the methods.
 type datedState interface {
 	LastTime() int64
 	Members() roster.Roster
 }
 
 // Present is the service of a key; one that does not exist is empty, with a stamp that is
-// not below the last one that it had.
+// not below the last one that it had, nor below clusterStamp.
 func (t *Table) Present(key registry.ServiceKey) *registry.Service {
 	state := t.opts.State
 	if s := state.Service(key).Served(); s != nil {
@@ -25,8 +25,8 @@ func (t *Table) Present(key registry.ServiceKey) *registry.Service {
 	return &registry.Service{Key: key, Stamp: stamp}
 }
 
-// clusterStamp dates an empty list from this cluster's time, so that clients take it in place of a lost cluster's list.
-// It is below the stamp of any service yet to be created, and follows the oldest member's record, which ordinary writes do not change.
+// clusterStamp is just before the earliest time at which a member entered its present state. That is after the lists that
+// clients may have from a lost cluster and before any service yet to be created, and ordinary writes do not change it.
 func clusterStamp(state State) int64 {
 	dated, is := state.(datedState)
 	if !is {

@@ -32,7 +32,7 @@ func (s *Server) Fence(on bool) {
 	if on {
 		s.Shed()
 	} else {
-		s.shedding.Store(false)
+		s.StopShedding()
 	}
 }
 
@@ -46,7 +46,10 @@ func (s *Server) Shed() {
 	}
 }
 
-// runFence closes the connections after each Shed, until a fence is lifted.
+// StopShedding keeps the connections that Shed has not closed yet, unless the node refuses new ones.
+func (s *Server) StopShedding() { s.shedding.Store(false) }
+
+// runFence closes the connections after each Shed; see StopShedding.
 func (s *Server) runFence(ctx context.Context) error {
 	for {
 		select {
@@ -66,7 +69,7 @@ func (s *Server) runFence(ctx context.Context) error {
 			if !clock.Sleep(ctx, time.Until(at)) {
 				return ctx.Err()
 			}
-			if !s.shedding.Load() && s.ready() {
+			if !s.shedding.Load() && s.welcome() {
 				break
 			}
 			c.Close(conn.Fenced)

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -271,6 +272,18 @@ func TestLifecycle_AFencedNodeSendsItsClientsAway(t *testing.T) {
 	}
 	w.server.Fence(false)
 	w.dial().Register("orders", "10.0.0.1")
+}
+
+func TestLifecycle_ALeavingNodeDoesNotStopShedding(t *testing.T) {
+	var leaving atomic.Bool
+	w := start(t, func(o *grpcapi.Options) { o.FenceSpread, o.Leaving = 300*time.Millisecond, leaving.Load })
+	first, second := w.dial(), w.dial()
+	first.Subscribe("orders", "")
+	second.Subscribe("orders", "")
+	leaving.Store(true)
+	w.server.Shed()
+	w.server.StopShedding()
+	w.until("the end of both connections", func() bool { return first.Gone() && second.Gone() })
 }
 
 func TestLifecycle_AFaultInACallIsAnAnswer(t *testing.T) {

@@ -24,6 +24,11 @@ type failure struct {
 	shedAt time.Duration
 }
 
+// shedStopper is Connections whose Shed can be ended early.
+type shedStopper interface {
+	StopShedding()
+}
+
 // renewLoop renews this node's sessions until ctx ends.
 func (m *Manager) renewLoop(ctx context.Context) {
 	var f failure
@@ -112,9 +117,12 @@ func (m *Manager) renewAtLeader(ctx context.Context, r liveness.SessionRenewal) 
 	return m.opts.Cluster.RenewSessions(ctx, r)
 }
 
-// renewed ends a failure, and the fence.
+// renewed ends a failure, the shedding that it began, and the fence.
 func (m *Manager) renewed(f *failure) {
-	f.failing = false
+	if c, can := m.opts.Connections.(shedStopper); can && f.shedAt > 0 {
+		c.StopShedding()
+	}
+	*f = failure{}
 	if m.fenced.CompareAndSwap(true, false) {
 		m.opts.Connections.Fence(false)
 		m.log.Info("sessions renewed again: clients are welcome")

@@ -428,6 +428,22 @@ func TestShed_ALatecomerSoonLeavesANodeThatReachesNobody(t *testing.T) {
 	})
 }
 
+func TestShed_TheNextRenewalStopsIt(t *testing.T) {
+	for cutFor, want := range map[time.Duration]int32{3 * time.Second: 0, 11 * time.Second: 1} {
+		inWorld(t, func(w *world, _, n2, _ *node) {
+			n2.subscribers.Store(1)
+			w.with(func() { n2.cut, n2.blind = true, true })
+			time.Sleep(cutFor)
+			early := n2.stops.Load()
+			w.with(func() { n2.cut, n2.blind = false, false })
+			time.Sleep(5 * time.Second)
+			if stops := n2.stops.Load(); early != 0 || stops != want {
+				t.Errorf("cut for %s: %d stops during it and %d in all, want 0 and %d", cutFor, early, stops, want)
+			}
+		})
+	}
+}
+
 // Clients that only subscribe stayed on a node that was cut off, with its last lists.
 func TestFence_ANodeWithOnlySubscribersNoticesThatItIsCutOff(t *testing.T) {
 	inWorld(t, func(w *world, _, n2, _ *node) {

@@ -47,7 +47,7 @@ type logged struct {
 
 // node is one node's view: State, Cluster and Connections of its Manager.
 type node struct {
-	sheds, subscribers atomic.Int32
+	sheds, stops, subscribers atomic.Int32
 	*world
 	id      string
 	epoch   uint64
@@ -304,6 +304,8 @@ func (n *node) Fence(bool) {
 }
 
 func (n *node) Shed() { n.sheds.Add(1) }
+
+func (n *node) StopShedding() { n.stops.Add(1) }
 
 func (n *node) Connected() int { return n.left(n) + int(n.subscribers.Load()) }
 

@@ -79,6 +79,27 @@ func TestPartition_PublishersMoveToTheMajorityUnseen(t *testing.T) {
 	})
 }
 
+// A needless reconnect fails the calls that are under way, and makes the Go SDK undo a deregistration.
+func TestPartition_ANodeThatIsBackKeepsItsRemainingClients(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		const size = 30
+		c := cluster.Start(t, 3, longTTL)
+		m := c.Members()[0]
+		var clients []*grpcclient.Client
+		for range size {
+			clients = append(clients, dial(t, m))
+		}
+		connected := func() int { return len(slices.DeleteFunc(slices.Clone(clients), (*grpcclient.Client).Gone)) }
+		c.Isolate(m, cluster.Fault{Reset: true})
+		c.Until("the first client is sent away", func() bool { return connected() < size })
+		c.Heal()
+		time.Sleep(5 * time.Second) // sending all away takes 3 s
+		if connected() == 0 {
+			t.Errorf("all %d clients were sent away", size)
+		}
+	})
+}
+
 // A half-open connection kept its instances healthy for hours (alibaba/nacos #13261, #12095).
 func TestClientLosesPower_ItsInstanceLeavesWithAPush(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {

@@ -127,15 +127,23 @@ func (all Outages) delivered(s request, links []gate.Link) bool {
 
 // LateRedos excuses the registrations that an SDK repeated although the application had already
 // replaced or withdrawn them, and the deregistrations that it repeated after a new registration. Both have the
-// version of an earlier call. Each excuse lasts until the application's next acknowledged call, and that of a
+// version of an earlier call. Each excuse lasts until a later request of the application is acknowledged, and that of a
 // deregistration only until the SDK's next registration must have taken effect.
+//
+// An instance counts as withdrawn from the first request of a deregistration, even of one that fails: that request may
+// have ended the instance and its edit. The Go SDK registers again if it reconnects before the call has returned.
 func (all Outages) LateRedos(in judge.Instance, links []gate.Link) (excuses []judge.Excuse) {
 	calls := slices.DeleteFunc(slices.Clone(in.Calls), func(c judge.Call) bool { return c.Op == judge.Edit || c.Op == judge.Die })
 	wire := sent(in.IP, links...)
 	for i, c := range calls {
-		own, found := lastRequest(wire, c)
-		if !c.Acked || !found {
+		times := requestTimes(wire, c)
+		if len(times) == 0 || !c.Acked && c.Op != judge.Deregister {
 			continue
+		}
+		own := times[len(times)-1]
+		since := own
+		if c.Op == judge.Deregister {
+			since = times[0]
 		}
 		repeats := slices.DeleteFunc(slices.Clone(wire), func(s request) bool { return !s.Register || !s.At.After(own) })
 		next := slices.IndexFunc(calls[i+1:], func(c judge.Call) bool { return c.Acked })
@@ -151,8 +159,11 @@ func (all Outages) LateRedos(in judge.Instance, links []gate.Link) (excuses []ju
 			if next >= 0 {
 				span.To = judge.Earlier(span.To, calls[i+1+next].To)
 			}
+			if c.Acked && !s.At.After(own.Add(-concurrent)) { // the call's last request has undone it
+				span.To = judge.Earlier(span.To, c.To)
+			}
 			// What was sent before the previous call returned is that call, or older.
-			if outdated && s.At.After(calls[i-1].To) && s.At.After(own.Add(-concurrent)) && span.From.Before(span.To) {
+			if outdated && s.At.After(calls[i-1].To) && s.At.After(since.Add(-concurrent)) && span.From.Before(span.To) {
 				excuses = append(excuses, judge.Excuse{Span: span, Reason: judge.LateRedo, Version: version})
 			}
 		}
@@ -160,15 +171,16 @@ func (all Outages) LateRedos(in judge.Instance, links []gate.Link) (excuses []ju
 	return excuses
 }
 
-// lastRequest returns when a call's request was last on the wire.
-func lastRequest(wire []request, c judge.Call) (at time.Time, found bool) {
+// requestTimes returns when a call's request was on the wire, earliest first.
+func requestTimes(wire []request, c judge.Call) (times []time.Time) {
 	for _, s := range wire {
 		same := s.Register == (c.Op == judge.Register) && (!s.Register || s.Metadata[judge.VersionKey] == c.Metadata[judge.VersionKey])
-		if same && c.Contains(s.At) && s.At.After(at) {
-			at, found = s.At, true
+		if same && c.Contains(s.At) {
+			times = append(times, s.At)
 		}
 	}
-	return at, found
+	slices.SortFunc(times, time.Time.Compare)
+	return times
 }
 
 // request is what was sent, with the index of its link.

@@ -70,6 +70,8 @@ func TestLateRedos(t *testing.T) {
 		return c
 	}
 	gone := []judge.Call{call(0, judge.Register, "1"), call(10, judge.Deregister, ""), call(12, judge.Deregister, "")}
+	failed := slices.Clone(gone)
+	failed[1].Acked = false
 	updated := []judge.Call{gone[0], call(10, judge.Register, "2")}
 	back := []judge.Call{gone[0], gone[1], call(12, judge.Register, "2")}
 	redo := func(s float64, version string) gate.Sent { // of a deregistration, which has the registration's metadata
@@ -85,10 +87,17 @@ func TestLateRedos(t *testing.T) {
 		sent  []gate.Sent
 		want  []judge.Excuse
 	}{
-		"after a deregistration":         {gone, []gate.Sent{deregister(10.5), register(10.75, "1"), deregister(12.5)}, late(10.75, 13)},
-		"before a deregistration":        {gone, []gate.Sent{register(10.25, "1"), deregister(10.5), deregister(12.5)}, nil},
-		"after new values":               {updated, []gate.Sent{register(10.5, "2"), register(11.5, "1")}, late(11.5, 41.5)},
-		"the previous call, just before": {[]judge.Call{gone[0], call(1, judge.Register, "2")}, []gate.Sent{register(0.995, "1"), register(1.005, "2")}, nil},
+		"after a deregistration":          {gone, []gate.Sent{deregister(10.5), register(10.75, "1"), deregister(12.5)}, late(10.75, 13)},
+		"before a deregistration":         {gone, []gate.Sent{register(10.25, "1"), deregister(10.5), deregister(12.5)}, nil},
+		"after new values":                {updated, []gate.Sent{register(10.5, "2"), register(11.5, "1")}, late(11.5, 41.5)},
+		"the previous call, just before":  {[]judge.Call{gone[0], call(1, judge.Register, "2")}, []gate.Sent{register(0.995, "1"), register(1.005, "2")}, nil},
+		"between a call's two requests":   {gone, []gate.Sent{deregister(10.25), register(10.5, "1"), deregister(10.75), deregister(12.5)}, late(10.5, 11)},
+		"beside a call's second request":  {gone, []gate.Sent{deregister(10.25), register(10.7421875, "1"), deregister(10.75), deregister(12.5)}, late(10.7421875, 13)},
+		"between two registrations":       {updated, []gate.Sent{register(10.25, "2"), register(10.5, "1"), register(10.75, "2")}, nil},
+		"after a call that then failed":   {failed, []gate.Sent{deregister(10.25), register(10.5, "1"), deregister(12.5)}, late(10.5, 13)},
+		"within a call that then failed":  {failed, []gate.Sent{deregister(10.25), register(10.5, "1"), deregister(10.75), deregister(12.5)}, late(10.5, 13)},
+		"before a call that then failed":  {failed, []gate.Sent{register(10.25, "1"), deregister(10.5), deregister(12.5)}, nil},
+		"during a call that was not sent": {failed, []gate.Sent{register(10.5, "1"), deregister(12.5)}, nil},
 		"a deregistration, too late": {back, []gate.Sent{deregister(10.5), register(12.5, "2"), redo(13.5, "1")},
 			[]judge.Excuse{{Span: span(13.5, 43.5), Reason: judge.LateRedo}}},
 		"a deregistration, until the SDK registers again": {back, []gate.Sent{deregister(10.5), register(12.5, "2"), redo(13.5, "1"), register(16.5, "2")},

@@ -252,11 +252,7 @@ func TestBatch_OnANewConnectionWithdrawsWhatItLeavesOutOfASetThatItOverlaps(t *t
 		batch := publish("new", remains...)
 		batch.Batch = true
 		n.ok(batch)
-		verdicts := command.ChallengeBatch{Term: n.term}
-		for _, c := range n.Challenges() {
-			verdicts.Items = append(verdicts.Items, command.ChallengeVerdict{Claim: c.Claim, Index: c.Index, Abandoned: true})
-		}
-		n.ok(verdicts)
+		n.ok(n.allAbandoned())
 		n.wantShown(want)
 	}
 }
@@ -276,4 +272,23 @@ func TestChallengeBatch_SkipsVerdictsOfAnotherTermOrAnEarlierChallenge(t *testin
 	n.wantShown("80:old:old")
 	n.ok(command.ChallengeBatch{Term: n.term, Items: verdict(latest)})
 	n.wantShown("")
+}
+
+func TestDeregistration_ChallengesOnlyClaimsThatExist(t *testing.T) {
+	rapid.Check(t, func(rt *rapid.T) {
+		r := newOwnershipRun(t)
+		defer r.n.Close()
+		r.n.ok(command.FeatureLevel{Level: command.LevelEndedClaims})
+		actions := r.sessionActions()
+		maps.Copy(actions, r.httpActions())
+		actions[""] = func(t *rapid.T) {
+			for _, c := range r.n.Challenges() {
+				s, found := r.n.Session(c.Session)
+				if c.Withdrawn && (!found || !slices.Contains(s.Publication(c.Key.Service), c.Key.Address())) {
+					t.Fatalf("%+v has outlived its claim", c)
+				}
+			}
+		}
+		rt.Repeat(actions)
+	})
 }

@@ -168,6 +168,9 @@ const LevelFallbacks = 19
 // LevelLinks is the feature level from which a namespace can mirror one of another cluster.
 const LevelLinks = 19
 
+// LevelEndedClaims is the feature level from which a deregistration waits for no verdict on a claim that has ended.
+const LevelEndedClaims = 20
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {

@@ -32,6 +32,9 @@ func claimants(t *txn.Tx, key registry.InstanceKey) []string {
 func challenge(t *txn.Tx, key registry.InstanceKey, caller *registry.SessionInfo, withdrawn bool) (rivals []string) {
 	for _, id := range claimants(t, key) {
 		if s := t.State.Sessions.Get(id); s != nil && s.ID != caller.ID && s.ClientIP == caller.ClientIP {
+			if !withdrawn {
+				settleWithdrawal(t, key, s.ID)
+			}
 			setChallenge(t, registry.Claim{Key: key, Session: s.ID}, withdrawn)
 			rivals = append(rivals, s.ID)
 		}
@@ -103,6 +106,24 @@ func completeDeregistration(t *txn.Tx, key registry.InstanceKey) {
 		clearOperatorValues(t, key)
 	} else if withdrawn, _ := withdrawals(t, key); withdrawn == 0 {
 		t.Edits.Clear(key)
+	}
+}
+
+// dropWithdrawal ends a deregistration's challenge of a claim that has ended or been superseded, and reports whether there was one.
+// The caller completes the deregistration: a verdict could come after the next registration, and would end that one's edit.
+func dropWithdrawal(t *txn.Tx, key registry.InstanceKey, session string) bool {
+	claim := registry.Claim{Key: key, Session: session}
+	if t.State.Globals.Level < command.LevelEndedClaims || !t.State.Challenges[claim].Withdrawn {
+		return false
+	}
+	dropChallenge(t, claim)
+	return true
+}
+
+// settleWithdrawal is dropWithdrawal for a command that is no deregistration itself.
+func settleWithdrawal(t *txn.Tx, key registry.InstanceKey, session string) {
+	if dropWithdrawal(t, key, session) {
+		completeDeregistration(t, key)
 	}
 }
 

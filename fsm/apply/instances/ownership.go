@@ -63,6 +63,7 @@ func takeOver(t *txn.Tx, k registry.ServiceKey, old *registry.Instance, c claim,
 	visible = settleOwner(t, k, old, c, lease)
 	if lost {
 		lose(t, dropped, key)
+		settleWithdrawal(t, key, dropped)
 	}
 	return visible
 }
@@ -139,6 +140,9 @@ func HeartbeatRenew(t *txn.Tx, c command.HeartbeatRenew) command.Result {
 // end takes an instance, which is about to be removed, away from all its owners.
 func end(t *txn.Tx, k registry.ServiceKey, old *registry.Instance) {
 	key := ownKey(t, k, old)
+	for _, id := range claimants(t, key) {
+		dropWithdrawal(t, key, id)
+	}
 	list := t.State.Covered[key]
 	setCovered(t, key, nil)
 	if old.Session != "" {

@@ -43,7 +43,15 @@ func SessionPublish(t *txn.Tx, c command.SessionPublish) command.Result {
 	changed := false
 	dropped := droppedBy(&c, had, claims)
 	for _, a := range dropped {
-		changed = withdraw(t, a.In(c.Service), c.Session.ID) || changed
+		key := a.In(c.Service)
+		changed = withdraw(t, key, c.Session.ID) || changed
+		if t.State.Globals.Level >= command.LevelEndedClaims && isAmong(claims, a) {
+			// The node has merged a deregistration with the next registration, which must come second.
+			challenge(t, key, &c.Session, true)
+			if slices.Contains(had, a) {
+				completeDeregistration(t, key)
+			}
+		}
 	}
 	session := nextSession(t, &c, before)
 	for _, claim := range claims {
@@ -80,6 +88,7 @@ func droppedBy(c *command.SessionPublish, had []registry.Address, claims []claim
 func withdraw(t *txn.Tx, key registry.InstanceKey, session string) (visible bool) {
 	if t.Instances.Get(key) != nil {
 		visible = letGo(t, key.Service, key.Address(), session)
+		dropWithdrawal(t, key, session)
 	}
 	if t.Instances.Get(key) == nil {
 		clearOperatorValues(t, key)
@@ -246,6 +255,7 @@ func closeSession(t *txn.Tx, s *registry.Session) (visible bool) {
 	for _, p := range s.Services {
 		for _, a := range p.Addresses {
 			visible = letGo(t, p.Service, a, s.ID) || visible
+			settleWithdrawal(t, a.In(p.Service), s.ID)
 		}
 	}
 	setMark(t, state.SessionMark{ID: s.ID}, 0)

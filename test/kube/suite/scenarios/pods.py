@@ -11,11 +11,36 @@ def replace(trial):
         seconds = []
         for turn in range(10):
             name = f"rollcall-{turn % 3}"
-            socket.gethostbyname(f"{name}.rollcall-peers.{trial.name}.svc.cluster.local.")  # CoreDNS now holds the old address
-            seconds.append(trial.release.replace(name).seconds_to_ready())
-            trial.release.await_voters(3)
+            await_another_name(trial, name)
+            seconds.append(replace_cached(trial, name))
         figures.append(f"ready after {seconds} s")
     require(max(seconds) <= 10, f"a pod was ready {max(seconds)} s after its start; the limit is 10 s")
+
+    with trial.step("replace all three without waiting for DNS") as figures:
+        seconds = [replace_cached(trial, f"rollcall-{n}") for n in (1, 2, 0)]
+        figures.append(f"ready after {seconds} s")
+    require(max(seconds) <= 40, f"a pod was ready {max(seconds)} s after its start; the limit is 10 s after the DNS TTL of 30 s")
+
+
+def replace_cached(trial, pod):
+    """Replaces a pod whose address CoreDNS has cached, and returns the seconds until it is ready."""
+    until(f"{pod} to resolve", lambda: resolve(trial, pod))
+    seconds = trial.release.replace(pod).seconds_to_ready()
+    trial.release.await_voters(3)
+    return seconds
+
+
+def resolve(trial, pod):
+    try:
+        return socket.gethostbyname(f"{pod}.rollcall-peers.{trial.name}.svc.cluster.local.")
+    except socket.gaierror:  # CoreDNS also caches that a pod was absent
+        return None
+
+
+def await_another_name(trial, pod):
+    """Waits until DNS is right about one of the other pods. If all three names are outdated, the new pod has nobody to call."""
+    others = [f"rollcall-{n}" for n in range(3) if f"rollcall-{n}" != pod]
+    until("DNS to have another pod's address", lambda: any(resolve(trial, other) == trial.release.pod(other).ip for other in others))
 
 
 def lose(trial):

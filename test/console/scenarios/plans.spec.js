@@ -38,7 +38,7 @@ test('the plan says who gets a change, and asks before an idle rule, an undone c
   await expect(ui.diff).toHaveText(Array(2).fill('  password: •••••• ‹secret differs›'));
   await expect(ui.plan).toContainText('Listeners that it keeps this change from: 2.');
   // The editor asks the node for new masks only once typing has paused.
-  await expect(ui.editor).toContainText('password: ••••••');
+  await expect(ui.editor.locator('.cm-line', { hasText: 'password' })).toHaveText('  password: ••••••');
   expect(await page.content()).not.toMatch(/old-one|new-one/);
   await ui.shoot('gray-stays-plan');
   await ui.confirm();

@@ -160,6 +160,7 @@ var allowed = map[string][]string{
 	"cmd/rollcall/internal/systemd":   {},
 
 	"internal/text/input":         {},
+	"internal/text/ipaddr":        {},
 	"internal/text/input/yamldoc": {"internal/text/input"},
 
 	"internal/security/signin":            {"registry", "internal/protocol/apiv1", "internal/security/signin/directory", "internal/security/signin/openid", "internal/security/signin/outside"},
@@ -305,8 +306,10 @@ func judge(path string, may []string, imp string) string {
 	return ""
 }
 
-// inDomain tells whether a package is registry or one of its sub-packages.
-func inDomain(path string) bool { return path == "registry" || strings.HasPrefix(path, "registry/") }
+// inDomain tells whether a package is registry, one of its sub-packages, or the comparison of its addresses.
+func inDomain(path string) bool {
+	return path == "registry" || strings.HasPrefix(path, "registry/") || path == "internal/text/ipaddr"
+}
 
 func permits(may []string, inside string) bool {
 	return slices.ContainsFunc(may, func(m string) bool {

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"net"
+	"strconv"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/httpapi/form"
@@ -94,4 +96,8 @@ func (h standingDrains) borrowedMatches(c *rest.Call, s *standing.Selector, f *f
 		named = append(named, fmt.Sprintf("%d not shown", total-len(named)))
 	}
 	return "borrowed instances match and go on serving: " + strings.Join(named, ", ") + apiv1.BorrowedEscapes
+}
+
+func hostPort(a registry.Address) string {
+	return net.JoinHostPort(registry.BareIP(a.IP), strconv.Itoa(int(a.Port)))
 }

@@ -1,17 +1,15 @@
 package native
 
 import (
-	"fmt"
 	"slices"
 
+	"github.com/rollcall-io/rollcall/httpapi/internal/waiting"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/internal/limits/usage"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 // fallbacks are for administrators, since a rule discloses addresses and can send test traffic to production.
@@ -106,49 +104,9 @@ func (h fallbacks) wait(c *rest.Call, q *fallbackWaitQuery) (out apiv1.Rollout, 
 	if err != nil {
 		return out, err
 	}
-	r, err := h.waitRequest(c, q.WaitQuery)
+	w, err := h.waitFrom(c, q.WaitQuery)
 	if err != nil {
 		return out, err
 	}
-	holds, err := h.inForce(c, rule)
-	out = apiv1.Rollout{Done: true, Behind: []apiv1.Subscriber{}, Warnings: []string{"No service borrows here, or is known to have done so."}}
-	r.Services, r.Switched = h.switched(rule.Scope, q.Since), true
-	if holds && len(r.Services) > 0 {
-		result, failed := h.await(c, r)
-		if failed != nil {
-			return out, failed
-		}
-		out = waitReport{api: h.API, call: c, request: &r, selected: true, Result: &result}.rollout(q.Limit)
-		holds, err = h.inForce(c, rule)
-	}
-	out.ServiceKey = apiv1.ServiceKey{Namespace: rule.Namespace, Group: rule.Group}
-	if !holds {
-		out.Done, out.Warnings = false, nil
-		out.Failure = fmt.Sprintf("the fallback of %s has the sources %q, not %q", rule, h.fallbacks().Get(rule.Scope).Names(), rule.Names())
-	}
-	return out, err
-}
-
-// inForce reads linearizably.
-func (h fallbacks) inForce(c *rest.Call, rule *fallback.Rule) (bool, error) {
-	if err := c.Request.CatchUp(c); err != nil {
-		return false, request.LateRead(err, noMajority)
-	}
-	return h.fallbacks().Has(rule), nil
-}
-
-// switched lists the services of a scope that borrow, or have done so since an index. Only the timeline knows those that were cleaned up.
-func (h fallbacks) switched(scope fallback.Scope, since uint64) (keys []registry.ServiceKey) {
-	for _, s := range h.State.Services(scope.Namespace) {
-		if scope.Covers(s.Key) && (s.Served() != s || usage.Unowned(s) && s.Revision >= since) {
-			keys = append(keys, s.Key)
-		}
-	}
-	for _, e := range h.Inspector.Events(timeline.Query{Namespace: scope.Namespace, Kind: timeline.ServiceEdited}) {
-		if e.IsSwitch() && e.Index >= since && scope.Covers(e.Service) {
-			keys = append(keys, e.Service)
-		}
-	}
-	slices.SortFunc(keys, registry.ServiceKey.Compare)
-	return slices.Compact(keys)
+	return w.Run(&waiting.Fallback{Rule: rule, Since: q.Since})
 }

@@ -3,26 +3,19 @@ package native
 import (
 	"cmp"
 	"context"
-	"net/http"
 	"slices"
 	"time"
 
 	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/internal/waiting"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
-	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-const (
-	maxWait = 5 * time.Minute
-	// waitMargin is what the last look and the response may take beyond a wait.
-	waitMargin = 20 * time.Second
-
-	noMajority = "this node cannot reach a majority, so it cannot tell what consumers hold"
-)
+const maxWait = 5 * time.Minute
 
 // waiter waits for consumers, and knows what their lists contain; package reach documents the methods.
 type waiter interface {
@@ -44,97 +37,78 @@ type waitQuery struct {
 	Signature string `query:"signature" hidden:"true"`
 }
 
-// addTargets gives a request its services and instances.
-func (q *waitQuery) addTargets(r *waits.Request) error {
+// change parses the services and instances.
+func (q *waitQuery) change() (*waiting.Services, error) {
+	s := &waiting.Services{}
 	for _, name := range q.Services {
 		key := registry.NewServiceKey(q.Namespace, q.Group, name)
 		if err := registry.ValidateServiceKey(key); err != nil {
-			return err
+			return nil, err
 		}
-		r.Services = append(r.Services, key)
+		s.Keys = append(s.Keys, key)
 	}
-	slices.SortFunc(r.Services, registry.ServiceKey.Compare)
-	r.Services = slices.Compact(r.Services)
+	slices.SortFunc(s.Keys, registry.ServiceKey.Compare)
+	s.Keys = slices.Compact(s.Keys)
 	for _, text := range q.Instances {
 		ip, port, _ := splitAddress(text)
 		if registry.ValidateIP(ip) != nil {
-			return registry.Invalid("instance", text, "must be IP:PORT or an IP, such as 10.0.0.1:8080")
+			return nil, registry.Invalid("instance", text, "must be IP:PORT or an IP, such as 10.0.0.1:8080")
 		}
-		r.Instances = append(r.Instances, registry.Address{Cluster: q.Cluster, IP: ip, Port: port})
+		s.Instances = append(s.Instances, registry.Address{Cluster: q.Cluster, IP: ip, Port: port})
 	}
-	if q.Cluster != "" && len(r.Instances) == 0 {
-		return registry.Invalid("cluster", q.Cluster, "needs the parameter instance")
+	if q.Cluster != "" && len(s.Instances) == 0 {
+		return nil, registry.Invalid("cluster", q.Cluster, "needs the parameter instance")
 	}
-	return nil
+	return s, nil
 }
 
-// waitRequest is a request without its services.
-func (a *API) waitRequest(c *rest.Call, q apiv1.WaitQuery) (r waits.Request, err error) {
+// newWait is a wait without its timeout.
+func (a *API) newWait(c *rest.Call, ignore []string, limit int) (*waiting.Wait, error) {
 	if a.Waits == nil {
-		return r, registry.ErrUnsupported.Because("this node does not know what consumers hold")
+		return nil, registry.ErrUnsupported.Because("this node does not know what consumers hold")
 	}
-	r = waits.Request{Revision: q.Revision, Caller: cmp.Or(c.Request.Caller.Name, c.Request.ClientAddress()), MayRead: c.MayRead}
-	r.Timeout, err = time.ParseDuration(q.Timeout)
-	if err != nil || r.Timeout < 0 || r.Timeout > maxWait {
-		return r, registry.Invalid("timeout", q.Timeout, "must be a duration from 0s to 5m, such as 30s")
+	rules, err := waits.ParseIgnore(ignore)
+	if err != nil {
+		return nil, err
 	}
-	r.Ignore, err = waits.ParseIgnore(c.Request.Gin.Request.URL.Query()["ignore"])
-	return r, err
+	node := waiting.Node{
+		State: a.State, Reach: a.Waits, Links: a.Links,
+		Events: a.Inspector.Events, Standing: a.standingDrains, Fallbacks: a.fallbacks, Now: a.Now,
+	}
+	r := waits.Request{Ignore: rules, Caller: cmp.Or(c.Request.Caller.Name, c.Request.ClientAddress()), MayRead: c.MayRead}
+	return &waiting.Wait{Node: node, Call: c, Names: a.view(c), Request: r, Ignore: ignore, Limit: limit}, nil
 }
 
-func (h subscribers) wait(c *rest.Call, q *waitQuery) (apiv1.Rollout, error) {
+// waitFrom parses the parameters that all waits take.
+func (a *API) waitFrom(c *rest.Call, q apiv1.WaitQuery) (*waiting.Wait, error) {
+	w, err := a.newWait(c, c.Request.Gin.Request.URL.Query()["ignore"], q.Limit)
+	if err != nil {
+		return nil, err
+	}
+	timeout, err := time.ParseDuration(q.Timeout)
+	if err != nil || timeout < 0 || timeout > maxWait {
+		return nil, registry.Invalid("timeout", q.Timeout, "must be a duration from 0s to 5m, such as 30s")
+	}
+	w.Request.Timeout = timeout
+	w.Request.Revision = q.Revision
+	return w, nil
+}
+
+func (h subscribers) wait(c *rest.Call, q *waitQuery) (out apiv1.Rollout, err error) {
 	// The decoder drops a parameter whose first value is empty, as a hook sends it for a variable that is not set.
 	q.Instances = c.Request.Gin.Request.URL.Query()["instance"]
-	r, err := h.waitRequest(c, q.WaitQuery)
-	if err := cmp.Or(q.addTargets(&r), err); err != nil {
-		return apiv1.Rollout{}, err
+	change, err := q.change()
+	if err != nil {
+		return out, err
 	}
-	for _, key := range r.Services {
+	w, err := h.waitFrom(c, q.WaitQuery)
+	if err != nil {
+		return out, err
+	}
+	for _, key := range change.Keys {
 		if !c.MayRead(key) && !c.May(auth.Write, auth.Service(key)) {
-			return apiv1.Rollout{}, rest.Errorf(apiv1.CodeForbidden, "%s may neither read nor change %s: ask an administrator", c.Request.Caller.Name, key)
+			return out, rest.Errorf(apiv1.CodeForbidden, "%s may neither read nor change %s: ask an administrator", c.Request.Caller.Name, key)
 		}
 	}
-	return h.awaitEverywhere(c, r, q)
-}
-
-// awaitEverywhere waits in this cluster and in those that mirror the services.
-func (h subscribers) awaitEverywhere(c *rest.Call, r waits.Request, q *waitQuery) (out apiv1.Rollout, err error) {
-	w := apiv1.LinkWait{Namespace: r.Services[0].Namespace, Instances: q.Instances, InCluster: q.Cluster, Limit: q.Limit}
-	for _, key := range r.Services {
-		w.Services = append(w.Services, key.Grouped)
-	}
-	others, err := h.cross(c, &r, w)
-	if err != nil {
-		return out, err
-	}
-	defer others.stop()
-	result, err := h.await(c, r)
-	if err != nil {
-		return out, err
-	}
-	report := waitReport{api: h.API, call: c, request: &r, Result: &result}
-	out = report.rollout(q.Limit)
-	others.join(&out)
-	if out.Done && r.Removes() && len(others.parts) > 0 {
-		err = report.recheck(&out, others.began)
-	}
-	return out, err
-}
-
-// extendDeadlines lets the response to a wait come after its timeout.
-func extendDeadlines(c *rest.Call, timeout time.Duration) {
-	rc := http.NewResponseController(c.Request.Gin.Writer)
-	_, _ = rc.SetReadDeadline(time.Time{}), rc.SetWriteDeadline(time.Now().Add(timeout+waitMargin)) // a writer without deadlines has none to move
-}
-
-func (a *API) await(c *rest.Call, r waits.Request) (waits.Result, error) {
-	if err := c.Request.Reserve(serviceBytes * (len(a.fallbacks().WithBorrowers(r.Services)) - 1)); err != nil {
-		return waits.Result{}, err
-	}
-	extendDeadlines(c, r.Timeout)
-	result, err := a.Waits.Await(c, r)
-	if err != nil {
-		return result, request.LateRead(err, noMajority)
-	}
-	return result, nil
+	return w.Run(change)
 }

@@ -195,6 +195,3 @@ type Progress struct {
 	Want    List
 	Current int
 }
-
-// Done reports whether every consumer has the change.
-func (p *Progress) Done() bool { return len(p.Consumers) == 0 && len(p.Incomplete) == 0 }

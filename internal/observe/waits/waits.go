@@ -81,8 +81,13 @@ type LeftOut struct {
 
 // Result is how far a wait has come.
 type Result struct {
-	// Progress has the consumers that it still waits for. Its Want has the highest revision of the services.
-	consumers.Progress
+	// Consumers are those that it still waits for, and Current counts those that have the change.
+	Consumers []consumers.Consumer
+	Current   int
+	// Revision is the highest of the services.
+	Revision uint64
+	// Members has a part for each member, and for each doubt about one.
+	Members []Part
 	LeftOut []LeftOut
 	// Shared are the pollers that count as current, and may stand for several processes.
 	Shared []consumers.Consumer
@@ -107,15 +112,34 @@ func (r *Result) Add(o *Result) {
 	union := func(a, b []string) []string { return slices.Compact(slices.Sorted(slices.Values(append(a, b...)))) }
 	r.Consumers, r.LeftOut, r.Shared = append(r.Consumers, o.Consumers...), append(r.LeftOut, o.LeftOut...), append(r.Shared, o.Shared...)
 	r.Served, r.Unknown = append(r.Served, o.Served...), append(r.Unknown, o.Unknown...)
-	r.Incomplete, r.Lost, r.Forgetful = union(r.Incomplete, o.Incomplete), union(r.Lost, o.Lost), union(r.Forgetful, o.Forgetful)
+	r.Members = append(r.Members, o.Members...)
+	r.Forgetful = union(r.Forgetful, o.Forgetful)
 	r.Current, r.Stuck, r.stuckFormer = r.Current+o.Current, r.Stuck+o.Stuck, r.stuckFormer+o.stuckFormer
-	r.Want.Revision, r.Idle = max(r.Want.Revision, o.Want.Revision), max(r.Idle, o.Idle)
+	r.Revision = max(r.Revision, o.Revision)
+	r.Idle = max(r.Idle, o.Idle)
 }
 
 // Failed reports whether waiting longer is of no use.
 func (r *Result) Failed() bool {
-	return len(r.Served) > 0 || r.Stuck > r.stuckFormer || r.Stuck > 0 && r.Stuck == len(r.Consumers) && len(r.Incomplete) == 0
+	if len(r.Served) > 0 || r.Stuck > r.stuckFormer {
+		return true
+	}
+	return r.Stuck > 0 && r.Stuck == len(r.Consumers) && allPass(r.Members)
 }
 
-// Done reports whether the wait has succeeded.
-func (r *Result) Done() bool { return !r.Failed() && r.Progress.Done() }
+// Proof has the parts for this cluster's consumers and members. failure puts Failed into words.
+func (r *Result) Proof(failure string) Proof {
+	p := Proof{Members: r.Members}
+	switch {
+	case r.Failed():
+		p.Consumers = Refuted(failure)
+	case len(r.Consumers) == 0:
+		p.Consumers = Proved()
+	}
+	return p
+}
+
+// Reached reports whether this cluster's parts need no further look. The verdict also needs the change and the links.
+func (r *Result) Reached() bool {
+	return r.Proof("").Consumers.passes() && len(r.Members) > 0 && allPass(r.Members)
+}

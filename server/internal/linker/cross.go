@@ -51,7 +51,7 @@ func (l *Linker) Cross(ctx context.Context, w apiv1.LinkWait) (last apiv1.Rollou
 	for attempt := 1; ; attempt++ {
 		loan, _ := l.opts.Records.Loans().Get(w.Link, w.Namespace)
 		if loan.Expired {
-			return apiv1.Rollout{Done: true}, true
+			return apiv1.Rollout{}, true
 		}
 		if p != nil {
 			w.FirstReader, w.SpentMs = loan.FirstReader, min(time.Since(began), timeout).Milliseconds()

@@ -3,6 +3,7 @@ package reach
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -60,10 +61,11 @@ func (w *wait) look(ctx context.Context) (result waits.Result, err error) {
 		if !q.covers(result.Since) {
 			continue
 		}
-		if result.Done() && delivering(responses) {
+		if result.Reached() && delivering(responses) {
 			time.Sleep(watchDelivery)
 		}
-		if !result.Done() || len(result.Lost) == 0 && !w.judge.Request.Removes() {
+		mayBeStale := w.judge.Request.Removes() || slices.ContainsFunc(result.Members, waits.Part.IsLost)
+		if !result.Reached() || !mayBeStale {
 			return result, nil
 		}
 		// A node that is cut off takes all others for lost. And a consumer may hold a newer list than this node, in
@@ -77,8 +79,8 @@ func (w *wait) look(ctx context.Context) (result waits.Result, err error) {
 			return result, nil
 		}
 	}
-	if result.Done() {
-		result.Incomplete = []string{"the service or its consumers changed during the last look"}
+	if result.Reached() {
+		result.Members = append(result.Members, waits.Pending("the service or its consumers changed during the last look"))
 	}
 	return result, nil
 }
@@ -97,21 +99,38 @@ func (q *question) covers(since int64) bool { return since == 0 || q.Since != 0 
 
 func (w *wait) result(q question, responses map[string]response, asked time.Time) waits.Result {
 	reports, evidence := join(responses)
-	result, doubts := w.judge.Look(reports, evidence, asked), w.doubts(responses)
-	result.Want.Revision, result.Incomplete, result.Lost = w.judge.Request.Revision, doubts.Incomplete, doubts.Lost
+	result := w.judge.Look(reports, evidence, asked)
+	result.Revision = w.judge.Request.Revision
+	result.Members = w.memberParts(q, responses)
 	for id, response := range responses {
 		result.Current += response.Counted
 		result.Idle += response.Idle
 		if !response.AllEvidence {
 			result.Forgetful = append(result.Forgetful, id)
 		}
-		if why := response.lags(q.Bars); why != "" {
-			result.Incomplete = append(result.Incomplete, id+" "+why)
-		}
 	}
-	slices.Sort(result.Incomplete)
 	slices.Sort(result.Forgetful)
 	return result
+}
+
+// memberParts has a part for each member that has responded. The doubts have one for each that has not.
+func (w *wait) memberParts(q question, responses map[string]response) (parts []waits.Part) {
+	doubts := w.doubts(responses)
+	for _, why := range doubts.Incomplete {
+		parts = append(parts, waits.Pending(why))
+	}
+	for _, id := range doubts.Lost {
+		parts = append(parts, waits.Lost(id))
+	}
+	for _, id := range slices.Sorted(maps.Keys(responses)) {
+		response := responses[id]
+		if why := response.lags(q.Bars); why != "" {
+			parts = append(parts, waits.Pending(id+" "+why))
+		} else {
+			parts = append(parts, waits.Proved())
+		}
+	}
+	return parts
 }
 
 // lags says why a member may still hand out a list that is too old, or is "".

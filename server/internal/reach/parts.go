@@ -60,7 +60,7 @@ func (r *Reach) addBorrowers(request *waits.Request) {
 func (p parts) look(ctx context.Context) (all waits.Result, err error) {
 	var looks errgroup.Group
 	for i, w := range p.waits {
-		if p.results[i] == nil || !p.results[i].Done() {
+		if p.results[i] == nil || !p.results[i].Reached() {
 			looks.Go(func() error {
 				result, err := w.look(ctx)
 				p.results[i] = &result

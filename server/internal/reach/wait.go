@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/observe/waits"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -68,7 +69,7 @@ func (r *Reach) Await(ctx context.Context, request waits.Request) (waits.Result,
 		began := time.Now()
 		result, err := w.look(ctx)
 		switch left := time.Until(deadline); {
-		case err != nil, result.Done(), result.Failed(), left <= 0:
+		case err != nil, result.Reached(), result.Failed(), left <= 0:
 			return result, err
 		case errors.Is(r.opts.Node.Ready(), registry.ErrShuttingDown):
 			return result, registry.ErrShuttingDown
@@ -81,7 +82,12 @@ func (r *Reach) Await(ctx context.Context, request waits.Request) (waits.Result,
 // Wait is Await for all changes of one service, in the form that the exported native.Reach asks for.
 func (r *Reach) Wait(ctx context.Context, caller string, key registry.ServiceKey, revision uint64, timeout time.Duration) (consumers.Progress, error) {
 	result, err := r.Await(ctx, waits.Request{Caller: caller, Services: []registry.ServiceKey{key}, Revision: revision, Timeout: timeout})
-	return result.Progress, err
+	var doubts apiv1.Rollout
+	for _, part := range result.Members {
+		waits.Require(&doubts, part)
+	}
+	census := consumers.Census{Consumers: result.Consumers, Incomplete: doubts.Incomplete, Lost: doubts.Lost}
+	return consumers.Progress{Census: census, Want: consumers.List{Revision: result.Revision}, Current: result.Current}, err
 }
 
 func (r *Reach) catchUp(ctx context.Context) error {

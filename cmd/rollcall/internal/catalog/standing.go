@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 )
@@ -218,7 +219,8 @@ func (d standingDrain) verify(ctx context.Context, results []standingResult) err
 			return now.Namespace == r.Namespace && now.Name == r.Name && (d.undoing || now.Since.Equal(r.Since))
 		})
 		if inForce == d.undoing {
-			r.Wait.Done, r.Wait.Failure = false, fmt.Sprintf("the standing drain %s of namespace %s has ended or was set again during the wait", r.Name, r.Namespace)
+			why := fmt.Sprintf("the standing drain %s of namespace %s has ended or was set again during the wait", r.Name, r.Namespace)
+			waits.Require(r.Wait, waits.Refuted(why))
 		}
 	}
 	return nil

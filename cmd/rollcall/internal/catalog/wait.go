@@ -153,7 +153,7 @@ func (w wait) finish(ctx context.Context, rollouts []apiv1.Rollout, err error) e
 	s := w.Session
 	if err != nil && !errors.Is(err, errFailed) {
 		for i := range rollouts {
-			rollouts[i].Done, rollouts[i].Incomplete = false, append(rollouts[i].Incomplete, err.Error())
+			waits.Require(&rollouts[i], waits.Pending(err.Error()))
 		}
 	}
 	if s.Deferred != nil {
@@ -233,11 +233,12 @@ func (w wait) verify(ctx context.Context, did intent, keys []apiv1.InstanceKey, 
 		if !slices.Contains(keys, in.InstanceKey) || did.holds(&in) {
 			continue
 		}
-		r.Done, r.Failure = false, fmt.Sprintf("%s was changed again during the wait", instanceName(in.InstanceKey))
+		why := fmt.Sprintf("%s was changed again during the wait", instanceName(in.InstanceKey))
 		var events apiv1.Events
 		if w.API.Do(ctx, api.Request{Path: api.Path("events"), Query: api.InstanceQuery(in.InstanceKey)}, &events) == nil && len(events.Items) > 0 {
-			r.Failure += ": " + events.Items[0].Summary
+			why += ": " + events.Items[0].Summary
 		}
+		waits.Require(r, waits.Refuted(why))
 	}
 	return err
 }

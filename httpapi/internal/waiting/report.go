@@ -1,0 +1,63 @@
+package waiting
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/httpapi/native/view"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/observe/topology"
+	"github.com/rollcall-io/rollcall/internal/observe/waits"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+)
+
+// report puts what the members have responded into words, with no more than the caller may read.
+type report struct {
+	*Wait
+	*waits.Result
+}
+
+// addTo gives a result its counts, names and warnings.
+func (r report) addTo(out *apiv1.Rollout) {
+	out.Revision = r.Revision
+	out.Current = r.Current
+	out.Total = r.Current + len(r.Consumers)
+	out.LeftOutTotal = len(r.LeftOut)
+	if !r.Failed() {
+		out.Warnings = slices.Concat(r.aboutServices(out.Total+out.LeftOutTotal), r.unseen())
+	}
+	describe := func(c consumers.Consumer, as waits.Exclusion) apiv1.Subscriber {
+		s := view.Consumer(c, r.State.Service(c.Service), false)
+		s.Application, s.LeftOutAs = r.Names.Consumer(new(topology.PeerOf(&c.Identity)), c.Service.Namespace).Text, string(as)
+		return s
+	}
+	slices.SortFunc(r.Consumers, func(a, b consumers.Consumer) int { return a.Addr.Compare(b.Addr) })
+	for _, c := range r.Consumers {
+		if len(out.Behind) < r.Limit && r.Names.MayRead(c.Service) {
+			out.Behind = append(out.Behind, describe(c, ""))
+		}
+	}
+	// Each kind has the limit to itself, so that the exits of a rollout cannot hide a silent consumer.
+	slices.SortFunc(r.LeftOut, func(a, b waits.LeftOut) int { return cmp.Or(cmp.Compare(a.As, b.As), a.Addr.Compare(b.Addr)) })
+	named := map[waits.Exclusion]int{}
+	for _, c := range r.LeftOut {
+		if named[c.As] < r.Limit && r.Names.MayRead(c.Service) {
+			named[c.As]++
+			out.LeftOut = append(out.LeftOut, describe(c.Consumer, c.As))
+		}
+	}
+}
+
+func (r report) failure() string {
+	switch {
+	case len(r.Served) > 0 && r.selected:
+		return "consumers get an instance that the selector matches"
+	case len(r.Served) > 0:
+		return r.served(r.Served[0])
+	case r.Failed():
+		return fmt.Sprintf("the list is empty for %d of the consumers, whose SDK (Go, Python or Node.js) by default ignores an empty list "+
+			"and keeps calling the old instances: start another instance first, or leave them out", r.Stuck)
+	}
+	return ""
+}

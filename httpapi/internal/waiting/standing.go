@@ -1,0 +1,108 @@
+package waiting
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/observe/waits"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/timeline"
+)
+
+// StandingDrain is the start or the end of a standing drain.
+type StandingDrain struct {
+	Selector *standing.Selector
+	Ended    bool
+	// Escapes says why a provider gets calls although the selector matches it, or is "". Only Run needs it.
+	Escapes func() string
+
+	// first is the rule at the start of the wait.
+	first *standing.Rule
+}
+
+func (d *StandingDrain) subject() apiv1.ServiceKey {
+	return apiv1.ServiceKey{Namespace: d.Selector.Namespace, Group: d.Selector.Group, Service: d.Selector.Service}
+}
+
+func (d *StandingDrain) missing(w *Wait) string {
+	d.first = w.Standing().Get(d.Selector)
+	return d.undoneBy(d.first)
+}
+
+// aim takes the services that have, or have lately had, a matching instance. One that registers later is in no list.
+func (d *StandingDrain) aim(w *Wait) string {
+	w.selected = true
+	r := &w.Request
+	r.Matched = map[string]bool{}
+	for _, svc := range w.State.Services(d.Selector.Namespace) {
+		if !d.Selector.Covers(svc.Key) {
+			continue
+		}
+		matched, unknown := w.concerns(d.Selector, svc)
+		if matched {
+			r.Matched[svc.Key.FullName()] = true
+		}
+		if matched || unknown {
+			r.Services = append(r.Services, svc.Key)
+		}
+	}
+	if !d.Ended {
+		r.Selector = d.Selector
+	}
+	return "No instance matches the selector."
+}
+
+func (d *StandingDrain) across() *apiv1.LinkWait {
+	s := d.Selector
+	selector := &apiv1.DrainSelector{Namespace: s.Namespace, Group: s.Group, Service: s.Service, Select: s.Terms}
+	return &apiv1.LinkWait{Namespace: s.Namespace, Selector: selector, End: d.Ended}
+}
+
+func (d *StandingDrain) holds(w *Wait) (waits.Part, error) {
+	if err := CatchUp(w.Call); err != nil {
+		return waits.Part{}, err
+	}
+	why := d.undoneBy(w.Standing().Get(d.Selector))
+	if why == "" && !d.Ended {
+		why = d.Escapes()
+	}
+	return provedUnless(why), nil
+}
+
+// undoneBy says why the change is not in force under the selector's present rule, which may be nil, or is "".
+func (d *StandingDrain) undoneBy(rule *standing.Rule) string {
+	name := fmt.Sprintf("the standing drain %s of namespace %s", d.Selector, d.Selector.Namespace)
+	switch {
+	case d.Ended && rule != nil:
+		return name + " is in force"
+	case d.Ended:
+		return ""
+	case rule == nil:
+		return name + " is not in force: it was ended, has expired or was never set"
+	case rule.Index != d.first.Index:
+		return name + " was ended and set again during the wait"
+	}
+	return ""
+}
+
+// concerns reports whether a service has or had a matching instance, or has lately lost one whose values this node no longer knows,
+// as after its restart. That instance may still run, and be in the list of a consumer that is behind.
+func (w *Wait) concerns(s *standing.Selector, svc *registry.Service) (matched, unknown bool) {
+	const lately = 10 * time.Minute
+	if slices.ContainsFunc(svc.Instances(), s.Matches) {
+		return true, false
+	}
+	history := w.Reach.History(svc.Key)
+	events := w.Events(timeline.Query{Namespace: s.Namespace, Grouped: svc.Key.Grouped, Since: w.Now().Add(-lately).UnixMilli()})
+	forgotten := func(e *timeline.Event) bool {
+		return (e.Kind.Removal() || e.Detail == mirror.Copied) && e.Index <= history.Oldest() && svc.Instance(e.Address) == nil
+	}
+	byAddress := func(e *timeline.Event) bool {
+		return forgotten(e) && e.Kind.Removal() && s.Matches(&registry.Instance{Spec: registry.Spec{Address: e.Address}})
+	}
+	return len(waits.Selected(s, history)) > 0 || slices.ContainsFunc(events, byAddress), slices.ContainsFunc(events, forgotten)
+}

@@ -1,0 +1,189 @@
+// Package waiting runs a wait for consumers: it waits in this cluster and behind its links, checks that the change still
+// holds, and has waits.Decide give the verdict. No goroutine outlives a call. docs/consumers.md has the rules.
+package waiting
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/observe/topology"
+	"github.com/rollcall-io/rollcall/internal/observe/waits"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/timeline"
+)
+
+const (
+	// responseMargin is what the last look and the response may take beyond a wait.
+	responseMargin = 20 * time.Second
+	// serviceBytes is the memory that a wait takes for each service.
+	serviceBytes = 800
+
+	noMajority = "this node cannot reach a majority, so it cannot tell what consumers hold"
+)
+
+// State is this node's replicated state.
+type State interface {
+	Service(registry.ServiceKey) *registry.Service
+	Instance(registry.InstanceKey) *registry.Instance
+	Services(namespace string) []*registry.Service
+}
+
+// Reach asks the members of this cluster; package reach documents the methods.
+type Reach interface {
+	Await(context.Context, waits.Request) (waits.Result, error)
+	History(registry.ServiceKey) *consumers.History
+}
+
+// Links reaches other clusters; package linker documents the methods.
+type Links interface {
+	IsMirror(namespace string) bool
+	LentTo(namespace string) []string
+	Cross(context.Context, apiv1.LinkWait) (r apiv1.Rollout, lost bool)
+	Arrive(ctx context.Context, namespace string, w *apiv1.LinkWait) (revision uint64, lacks string)
+}
+
+// Node is what a wait reads. Only Links may be nil.
+type Node struct {
+	State     State
+	Reach     Reach
+	Links     Links
+	Events    func(timeline.Query) []*timeline.Event
+	Standing  func() standing.Rules
+	Fallbacks func() fallback.Rules
+	Now       func() time.Time
+}
+
+// Wait is one request, which is run once.
+type Wait struct {
+	Node
+	Call *rest.Call
+	// Names has the applications, as far as the caller may know them.
+	Names *topology.View
+	// Request gets its services and instances from the Change.
+	Request waits.Request
+	// Ignore is Request.Ignore as it was written, for other clusters.
+	Ignore []string
+	// Limit bounds the consumers that the result names.
+	Limit int
+
+	began time.Time
+	// selected says that a rule has found the services. The caller has not named them, and may not be allowed to read them.
+	selected bool
+}
+
+// Change is what a wait is for: *Services, *StandingDrain or *Fallback.
+type Change interface {
+	// subject is what the result names.
+	subject() apiv1.ServiceKey
+	// aim gives the request its services and instances. It returns the excuse in case there is no service.
+	aim(*Wait) (ifNone string)
+	// across describes the change to the clusters that mirror its namespace. It is nil if their consumers are not concerned.
+	across() *apiv1.LinkWait
+	// missing says why there is nothing to wait for, or is "". The node has caught up.
+	missing(*Wait) string
+	// holds checks after the wait that the change is still in force. Its errors are those of CatchUp.
+	holds(*Wait) (waits.Part, error)
+}
+
+// Run waits for a change that was made in this cluster.
+func (w *Wait) Run(change Change) (apiv1.Rollout, error) {
+	out := apiv1.Rollout{ServiceKey: change.subject(), Behind: []apiv1.Subscriber{}}
+	if err := CatchUp(w.Call); err != nil {
+		return out, err
+	}
+	if why := change.missing(w); why != "" {
+		return waits.Decide(waits.Proof{Change: waits.Refuted(why)}, out), nil
+	}
+	w.began = time.Now()
+	w.extendDeadlines()
+	ifNone := change.aim(w)
+	others := w.cross(change.across())
+	defer others.stop()
+	proof, err := w.awaitHere(&out, ifNone)
+	if err != nil {
+		return out, err
+	}
+	if !proof.Consumers.IsRefuted() {
+		proof.Links = others.join(&out)
+	}
+	// Clusters and services finish one after the other, and the first ones may have got an instance back meanwhile.
+	proof.Change, err = change.holds(w)
+	if err != nil {
+		return out, err
+	}
+	return waits.Decide(proof, out), nil
+}
+
+// RunInMirror is the other end of a crossing: the same wait in a mirror, once that has the source's changes.
+// The node must have caught up.
+func (w *Wait) RunInMirror(change Change, source *apiv1.LinkWait) (apiv1.Rollout, error) {
+	out := apiv1.Rollout{ServiceKey: change.subject(), Behind: []apiv1.Subscriber{}}
+	w.began = time.Now()
+	w.extendDeadlines()
+	revision, lacks := w.Links.Arrive(w.Call, out.Namespace, source)
+	if lacks != "" {
+		return waits.Decide(waits.Proof{Change: waits.Pending(lacks)}, out), nil
+	}
+	w.Request.Revision = revision
+	w.Request.Spent += time.Since(w.began)
+	ifNone := change.aim(w)
+	proof, err := w.awaitHere(&out, ifNone)
+	if err != nil {
+		return out, err
+	}
+	proof.Change = waits.Proved() // it has arrived, and the source checks that it still holds
+	return waits.Decide(proof, out), nil
+}
+
+// awaitHere adds this cluster's consumers to a result, and returns the parts for them and for the members.
+func (w *Wait) awaitHere(out *apiv1.Rollout, ifNone string) (waits.Proof, error) {
+	if len(w.Request.Services) == 0 {
+		return waits.Proof{Consumers: waits.Excused(ifNone)}, nil
+	}
+	further := len(w.Fallbacks().WithBorrowers(w.Request.Services)) - 1
+	if err := w.Call.Request.Reserve(serviceBytes * further); err != nil {
+		return waits.Proof{}, err
+	}
+	result, err := w.Reach.Await(w.Call, w.Request)
+	if err != nil {
+		return waits.Proof{}, request.LateRead(err, noMajority)
+	}
+	r := report{Wait: w, Result: &result}
+	r.addTo(out)
+	return result.Proof(r.failure()), nil
+}
+
+// CatchUp makes the following reads linearizable.
+func CatchUp(c *rest.Call) error {
+	return request.LateRead(c.Request.CatchUp(c), noMajority)
+}
+
+// extendDeadlines lets the response come after the wait's timeout. A writer without deadlines has none to move.
+func (w *Wait) extendDeadlines() {
+	rc := http.NewResponseController(w.Call.Request.Gin.Writer)
+	_ = rc.SetReadDeadline(time.Time{})
+	_ = rc.SetWriteDeadline(time.Now().Add(w.Request.Timeout - w.Request.Spent + responseMargin))
+}
+
+func (w *Wait) isMirror(namespace string) bool { return w.Links != nil && w.Links.IsMirror(namespace) }
+
+func (w *Wait) lentTo(namespace string) []string {
+	if w.Links == nil {
+		return nil
+	}
+	return w.Links.LentTo(namespace)
+}
+
+func provedUnless(refutation string) waits.Part {
+	if refutation != "" {
+		return waits.Refuted(refutation)
+	}
+	return waits.Proved()
+}

@@ -1,0 +1,104 @@
+package waiting
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/internal/observe/topology"
+	"github.com/rollcall-io/rollcall/internal/observe/waits"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+const (
+	// keepsOldList is the warning for a list that has become empty, and mayKeepOldList the one where the wait has allowed for the SDKs' defaults.
+	keepsOldList = "The list is empty for some consumers, or nothing in it serves. The Go, Python and Node.js SDKs, and Java with " +
+		"namingPushEmptyProtection, may acknowledge such a list but keep calling the instances that they had."
+	mayKeepOldList = "Nothing serves in the service, or in one of its clusters. Java with namingPushEmptyProtection and " +
+		"rollcall's client with ProtectEmpty then keep calling the instances that they had, which a node cannot see."
+)
+
+func (r report) aboutServices(consumers int) (warnings []string) {
+	if r.selected {
+		return r.aboutSelected(consumers)
+	}
+	for _, key := range r.Request.Services {
+		var warning string
+		switch service := r.State.Service(key); {
+		case service != nil && slices.Contains(r.Unknown, key):
+			warning = "No such instance is known, so the wait was for all changes so far: check its address and cluster."
+		case service == nil && len(r.Request.Services) > 1:
+			warning = "This service does not exist: check its name, group and namespace."
+		case service == nil && consumers == 0:
+			warning = "This service does not exist, and nobody asks for it: check its name, group and namespace."
+		case consumers == 0, !r.emptied(key):
+			continue
+		case r.Request.Removes():
+			warning = mayKeepOldList
+		default:
+			warning = keepsOldList
+		}
+		if len(r.Request.Services) > 1 {
+			warning = topology.Label(key) + ": " + warning
+		}
+		warnings = append(warnings, warning)
+	}
+	return warnings
+}
+
+// aboutSelected has one warning for all services, since there may be thousands.
+func (r report) aboutSelected(consumers int) []string {
+	if consumers == 0 || !r.Request.Removes() && !r.Request.Switched || !slices.ContainsFunc(r.Request.Services, r.emptied) {
+		return nil
+	}
+	return []string{strings.Replace(mayKeepOldList, "the service", "some service", 1)}
+}
+
+// emptied goes by the borrowers of a mirror, since consumers ask for those.
+func (r report) emptied(key registry.ServiceKey) bool {
+	empty := func(k registry.ServiceKey) bool { return leavesNothing(r.State.Service(k)) }
+	if borrowers := slices.Collect(r.Fallbacks().Borrowers(key)); len(borrowers) > 0 && r.isMirror(key.Namespace) {
+		return slices.ContainsFunc(borrowers, empty)
+	}
+	return empty(key)
+}
+
+// unseen says which consumers may hide from this wait.
+func (r report) unseen() (warnings []string) {
+	if len(r.Shared) > 0 {
+		var names []string
+		for _, c := range r.Shared {
+			if len(names) < r.Limit && r.Call.MayRead(c.Service) {
+				names = append(names, fmt.Sprintf("%s (%s)", c.Addr.Addr(), c.Agent))
+			}
+		}
+		slices.Sort(names)
+		text := fmt.Sprintf("Several processes may hide behind %d of the pollers, and one that polls later than the others still has its old list", len(r.Shared))
+		warnings = append(warnings, strings.TrimSuffix(text+": "+strings.Join(slices.Compact(names), ", "), ": ")+".")
+	}
+	if r.Idle > 0 && r.Request.Removes() {
+		warnings = append(warnings, fmt.Sprintf("Go and Python clients that do not subscribe: %d. "+
+			"Without NotLoadCacheAtStart or load_cache_at_start(False), one may use the list from its disk cache.", r.Idle))
+	}
+	// Programs that were written for 1.1.0 show warnings, but do not know leftOut.
+	if !r.Request.Removes() && slices.ContainsFunc(r.LeftOut, func(c waits.LeftOut) bool { return c.As == waits.Exited || c.As == waits.SingleRead }) {
+		warnings = append(warnings, "Pollers that have exited, or single reads by curl or a browser, were left out.")
+	}
+	if len(r.Forgetful) > 0 {
+		warnings = append(warnings, "Clients that are reconnecting may be missing, and pollers that are shared, refused or gone may not be recognized. "+
+			"These members run 1.1.0, or have had too many connections end: "+strings.Join(r.Forgetful, ", ")+".")
+	}
+	return warnings
+}
+
+// leavesNothing reports whether a list, which may be nil, has no serving instance, or a cluster whose instances are all disabled.
+func leavesNothing(s *registry.Service) bool {
+	s = s.Served()
+	if s == nil {
+		return true
+	}
+	return topology.Serving(s) == 0 || slices.ContainsFunc(s.Clusters, func(c registry.Cluster) bool {
+		all := s.InCluster(c.Name)
+		return len(all) > 0 && !slices.ContainsFunc(all, func(in *registry.Instance) bool { return in.Enabled })
+	})
+}

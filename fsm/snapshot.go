@@ -88,8 +88,9 @@ func (f *FSM) switchState(e *command.Entry, results []command.Result) {
 // replace goes on with another state, whose loading began at start, and logs message. keptLive says that
 // it has all leases and sessions of the present one.
 func (f *FSM) replace(next *state.State, texts intern.Table, keptLive bool, start time.Time, message string) {
+	before := f.state // only this goroutine changes it, so reads go on during the comparison
+	replaced := replacementOf(before, next)
 	f.mu.Lock()
-	before := f.state
 	f.state = next
 	f.tx.Restart(next, texts)
 	f.ring = ring{}
@@ -100,7 +101,7 @@ func (f *FSM) replace(next *state.State, texts intern.Table, keptLive bool, star
 		f.resetLeasesAndSessions()
 	}
 	for _, l := range f.events {
-		l.EventsReset(next.Index)
+		replaced.tell(l)
 	}
 	f.storeApplied()
 	f.mu.Unlock()

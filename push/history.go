@@ -1,6 +1,8 @@
 package push
 
 import (
+	"time"
+
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/notify"
@@ -8,6 +10,14 @@ import (
 
 // maxHistory bounds the changes in a History.
 const maxHistory = 512
+
+// EventsReplaced is EventsReset for a later state of the same cluster. Streams and links start afresh, but a History goes on
+// across the difference, which has one event for a changed list, in ascending order of indexes. skipped says that an
+// event may stand for several changes. It is called inside Apply.
+func (w *Watches) EventsReplaced(at time.Time, applied uint64, difference []notify.ServiceEvent, skipped bool) {
+	w.ring.Replace(at, applied, difference, skipped)
+	w.kick()
+}
 
 // History is a service as its consumers get it, which may be nil, with those of its last changes that the ring still has.
 func (w *Watches) History(s *registry.Service) *consumers.History {
@@ -23,7 +33,8 @@ func (w *Watches) History(s *registry.Service) *consumers.History {
 		if e.Borrowed != nil {
 			e.Changes = e.Borrowed.Changes
 		}
-		h.Changes, index = append(h.Changes, consumers.Change{ServiceEvent: e.ServiceEvent, At: e.At}), e.Previous
+		h.Changes = append(h.Changes, consumers.Change{ServiceEvent: e.ServiceEvent, At: e.At, Skipped: e.Skipped})
+		index = e.Previous
 	}
 	return h
 }

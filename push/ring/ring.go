@@ -23,6 +23,8 @@ type Ring struct {
 	events []Event
 	base   uint64 // number of the first event in events; numbers never repeat
 	bytes  int64
+	// fresh is the number of the first event after the last Replace. Only Find sees earlier ones.
+	fresh uint64
 	// floor is the highest index of which events may be missing: who has seen it or more
 	// can go on from the ring.
 	floor uint64
@@ -36,8 +38,10 @@ type Ring struct {
 // Event is one event in the ring.
 type Event struct {
 	notify.ServiceEvent
-	At    time.Time // when this node applied it
-	bytes int64
+	At time.Time // when this node applied it
+	// Skipped says that the service may have had other revisions between Previous and Index.
+	Skipped bool
+	bytes   int64
 }
 
 // New is an empty ring for so many events of about so many bytes.
@@ -49,9 +53,25 @@ func New(maxEvents int, maxBytes int64) *Ring {
 func (r *Ring) Add(at time.Time, events []notify.ServiceEvent) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.add(at, events, false)
+}
+
+// Replace is a Reset after which Find still has the earlier events, and those of the difference to the new state.
+func (r *Ring) Replace(at time.Time, applied uint64, difference []notify.ServiceEvent, skipped bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.add(at, difference, skipped)
+	r.fresh = r.base + uint64(len(r.events))
+	r.floor = applied
+	r.last = applied
+	r.resets++
+}
+
+// add needs mu.
+func (r *Ring) add(at time.Time, events []notify.ServiceEvent, skipped bool) {
 	var shared *notify.Borrowed // by the borrowers of one source; the instances count in the events of their own services
 	for _, e := range events {
-		k := Event{e, at, sizeOf(&e)}
+		k := Event{e, at, skipped, sizeOf(&e)}
 		if e.Borrowed != nil && e.Borrowed != shared {
 			const borrowed, change = 64, 24
 			shared, k.bytes = e.Borrowed, k.bytes+borrowed+change*int64(len(e.Borrowed.Changes))
@@ -61,9 +81,9 @@ func (r *Ring) Add(at time.Time, events []notify.ServiceEvent) {
 		r.last = e.Index
 	}
 	n := 0
-	for n < len(r.events) && (len(r.events)-n > r.maxEvents || r.bytes > r.maxBytes || r.events[n].Index == r.floor) {
+	for n < len(r.events) && (len(r.events)-n > r.maxEvents || r.bytes > r.maxBytes || n > 0 && r.events[n].Index == r.events[n-1].Index) {
 		r.bytes -= r.events[n].bytes
-		r.floor = r.events[n].Index
+		r.floor = max(r.floor, r.events[n].Index)
 		n++
 	}
 	r.drop(n)
@@ -118,8 +138,9 @@ func (r *Ring) From(number uint64) (events []Event, next uint64, resets uint64, 
 	const chunk = 64
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if number < r.base {
-		number, missed = r.base, true
+	if first := max(r.base, r.fresh); number < first {
+		number = first
+		missed = true
 	}
 	rest := r.events[number-r.base:]
 	n := min(chunk, len(rest))
@@ -150,7 +171,7 @@ func (r *Ring) After(w notify.Watch) (events []Event, upTo uint64, ok bool) {
 func (r *Ring) LastChangeIn(namespace string) uint64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for i := len(r.events) - 1; i >= 0; i-- {
+	for i := len(r.events) - 1; i >= 0 && r.events[i].Index > r.floor; i-- {
 		if e := &r.events[i]; len(e.Changes) > 0 && e.Service.Namespace == namespace {
 			return e.Index
 		}

@@ -56,3 +56,22 @@ func TestRing_KeepsAndFindsTheEventsOfALargeDrain(t *testing.T) {
 		t.Error("the places outlast their entries")
 	}
 }
+
+func TestRing_KeepsEventsFromBeforeAReplacementOnlyForFind(t *testing.T) {
+	key := registry.NewServiceKey("", "", "s")
+	r := New(3, 20_000)
+	r.Add(time.Now(), []notify.ServiceEvent{{Service: key, Index: 1}, {Service: key, Index: 2}})
+	r.Replace(time.Now(), 9, []notify.ServiceEvent{{Service: key, Index: 7}}, true)
+	r.Add(time.Now(), []notify.ServiceEvent{{Service: key, Index: 10}})
+	for index, want := range map[uint64]bool{1: false, 2: true, 7: true, 10: true} {
+		if e, found := r.Find(key, index); found != want || e.Skipped != (index == 7) {
+			t.Errorf("index %d: %+v, %t", index, e, found)
+		}
+	}
+	if events, _, resets, _ := r.From(2); len(events) != 1 || resets != 1 {
+		t.Errorf("streams get %v after %d resets", events, resets)
+	}
+	if _, _, ok := r.After(notify.Watch{After: 8}); ok {
+		t.Error("a watch resumes across the replacement")
+	}
+}

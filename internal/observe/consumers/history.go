@@ -12,6 +12,9 @@ import (
 type Change struct {
 	notify.ServiceEvent
 	At time.Time
+	// Skipped marks the difference to an installed snapshot. The lists between Previous and Index are not known, and
+	// consumers of other nodes may hold them.
+	Skipped bool
 }
 
 // History tells what the earlier lists of a service contained, by undoing its changes. It is not safe for concurrent use.
@@ -36,8 +39,28 @@ type earlier struct {
 // threshold shows unhealthy instances as healthy, and not every client obeys weights.
 func Listed(in *registry.Instance) bool { return in != nil && in.Enabled }
 
-// Oldest is the first revision whose list is known.
+// Oldest is the revision from which on all lists are known.
 func (h *History) Oldest() uint64 {
+	for _, c := range h.Changes {
+		if c.Skipped {
+			return c.Index
+		}
+	}
+	return h.first()
+}
+
+// Knows reports whether the lists of all revisions from oldest to newest are known.
+func (h *History) Knows(oldest, newest uint64) bool {
+	return oldest >= h.first() && !h.Skips(oldest, newest)
+}
+
+// Skips reports whether a snapshot has skipped one of the revisions from oldest to newest.
+func (h *History) Skips(oldest, newest uint64) bool {
+	return slices.ContainsFunc(h.Changes, func(c Change) bool { return c.Skipped && c.Previous < newest && oldest < c.Index })
+}
+
+// first is the first revision whose list is known.
+func (h *History) first() uint64 {
 	if len(h.Changes) == 0 {
 		return ListOf(h.Service).Revision
 	}
@@ -67,6 +90,11 @@ func (h *History) Instances(revision uint64, clusters string) (listed []*registr
 	if h.Service == nil || revision < h.Oldest() {
 		return nil, false
 	}
+	return h.listAt(revision, clusters), true
+}
+
+// listAt needs a service that exists, and a revision that the history Knows.
+func (h *History) listAt(revision uint64, clusters string) (listed []*registry.Instance) {
 	was := map[registry.Address]*registry.Instance{}
 	for _, c := range h.Changes {
 		if c.Index <= revision {
@@ -84,7 +112,7 @@ func (h *History) Instances(revision uint64, clusters string) (listed []*registr
 		listed = append(listed, in)
 	}
 	q := registry.Query{Clusters: registry.SplitClusters(clusters)}
-	return slices.DeleteFunc(listed, func(in *registry.Instance) bool { return !Listed(in) || !q.Wants(in) }), true
+	return slices.DeleteFunc(listed, func(in *registry.Instance) bool { return !Listed(in) || !q.Wants(in) })
 }
 
 // AddressOf is that of an event's instance.
@@ -103,8 +131,7 @@ func (h *History) MayBeEmpty(revision uint64, clusters string) bool {
 		if h.empty == nil {
 			h.empty = map[earlier]bool{}
 		}
-		listed, _ := h.Instances(revision, clusters)
-		empty = len(listed) == 0
+		empty = h.Service == nil || !h.Knows(revision, revision) || len(h.listAt(revision, clusters)) == 0
 		h.empty[key] = empty
 	}
 	return empty
@@ -115,5 +142,5 @@ func (h *History) NeverListed(clusters string) bool {
 	q := registry.Query{Clusters: registry.SplitClusters(clusters)}
 	lists := func(e notify.InstanceEvent) bool { return Listed(e.After) && q.Wants(e.After) }
 	n := len(h.Changes)
-	return n > 0 && h.Changes[n-1].Previous == 0 && !slices.ContainsFunc(h.Changes, func(c Change) bool { return slices.ContainsFunc(c.Changes, lists) })
+	return n > 0 && h.Changes[n-1].Previous == 0 && !slices.ContainsFunc(h.Changes, func(c Change) bool { return c.Skipped || slices.ContainsFunc(c.Changes, lists) })
 }

@@ -29,6 +29,8 @@ func (b Bar) ClearedBy(c *consumers.Consumer) bool {
 type Goal struct {
 	Bar
 	history *consumers.History
+	// unrelated says that no known list has an instance that the wait is about.
+	unrelated bool
 	// The rest is only for a wait that names instances.
 	removes  bool
 	served   []registry.Address
@@ -62,7 +64,8 @@ func NewGoal(r *Request, h *consumers.History) *Goal {
 }
 
 func (g *Goal) remove(isTarget func(registry.Address) bool) {
-	if isTarget == nil { // only a list from before the history can have one
+	if isTarget == nil { // only a list that is not known can have one
+		g.unrelated = true
 		g.removes, g.Want = false, consumers.List{Revision: g.history.Oldest()}
 		return
 	}
@@ -85,7 +88,7 @@ func (g *Goal) find(instances []*registry.Instance, isTarget func(registry.Addre
 	}
 }
 
-// trace finds the lists that had the instances. Any list from before the history may have had them.
+// trace finds the lists that had the instances. Any list that is not known may have had them.
 func (g *Goal) trace(isTarget func(registry.Address) bool) {
 	h := g.history
 	g.find(h.Service.Instances(), isTarget)
@@ -105,11 +108,10 @@ func (g *Goal) trace(isTarget func(registry.Address) bool) {
 			}
 		}
 	}
-	g.spans = append(g.spans, span{until: h.Oldest()})
 	if len(g.clusters) == 0 { // the address may be mistyped, so all changes so far count
 		g.spans = append(g.spans, span{until: g.Want.Revision})
 	}
-	g.Want = consumers.List{}
+	g.Want = consumers.List{Revision: h.Oldest()}
 	for _, s := range g.spans {
 		g.Want.Revision = max(g.Want.Revision, s.until)
 	}
@@ -144,13 +146,13 @@ func (g *Goal) lacks(c *consumers.Consumer, now time.Time) consumers.Reason {
 	if !g.removes && g.Emptied && g.stuck(c) && !g.history.NeverListed(c.Clusters) {
 		return consumers.OldList
 	}
-	if !g.removes {
-		return unless(c.Confirms(g.Want), c.Why)
-	}
 	asked := registry.SplitClusters(c.Clusters)
 	ignores := func(revision uint64) bool { return c.KeepsOldList() && g.history.MayBeEmpty(revision, c.Clusters) }
+	neverGot := func() bool { return !ignores(c.Holds.Revision) && !g.mayHaveGot(c, asked) }
 	switch {
-	case len(asked) > 0 && len(g.clusters) > 0 && !slices.ContainsFunc(asked, func(name string) bool { return g.clusters[name] }):
+	case !g.removes:
+		return unless(c.Confirms(g.Want) || g.unrelated && neverGot(), c.Why)
+	case g.elsewhere(c, asked):
 		return ""
 	case g.Served:
 		return consumers.Served
@@ -158,12 +160,20 @@ func (g *Goal) lacks(c *consumers.Consumer, now time.Time) consumers.Reason {
 		return consumers.OldList
 	case c.Confirms(g.Want):
 		return unless(c.AllPolledSince(g.changed, now), consumers.SeveralProcesses)
-	case !ignores(c.Holds.Revision) && !g.mayHaveGot(c, asked):
+	case neverGot():
 		return ""
 	case g.stuck(c):
 		return consumers.OldList
 	}
 	return c.Why
+}
+
+// elsewhere reports whether a consumer asks only for other clusters than the instances'. A skipped list may have had them in any.
+func (g *Goal) elsewhere(c *consumers.Consumer, asked []string) bool {
+	if len(asked) == 0 || len(g.clusters) == 0 || g.history.Skips(c.Holds.Revision, math.MaxUint64) {
+		return false
+	}
+	return !slices.ContainsFunc(asked, func(name string) bool { return g.clusters[name] })
 }
 
 // stuck reports whether a consumer will ignore the present list.
@@ -185,7 +195,7 @@ func (g *Goal) mayHaveGot(c *consumers.Consumer, asked []string) bool {
 	case c.Left != 0 && c.Sent != 0:
 		newest = c.Sent
 	}
-	return slices.ContainsFunc(g.spans, func(s span) bool {
+	return !g.history.Knows(oldest, max(oldest, newest)) || slices.ContainsFunc(g.spans, func(s span) bool {
 		return s.from <= newest && oldest < s.until && (s.cluster == "" || len(asked) == 0 || slices.Contains(asked, s.cluster))
 	})
 }

@@ -38,7 +38,8 @@ func (c *client) offer(s *registry.Service, random *rand.Rand) {
 
 func TestGoal_PassesNobodyWhoHasTheInstance(t *testing.T) {
 	passed := 0
-	for seed := range uint64(500) {
+	for seed := range uint64(1000) {
+		snapshots := seed >= 500
 		random, target := rand.New(rand.NewPCG(seed, 1)), addresses[0]
 		var clients []*client
 		for _, clusters := range []string{"", "US", "EU"} {
@@ -59,6 +60,9 @@ func TestGoal_PassesNobodyWhoHasTheInstance(t *testing.T) {
 			}
 			event := notify.ServiceEvent{Index: revision, Previous: revision - 1, Changes: []notify.InstanceEvent{e}}
 			changes = slices.Insert(changes, 0, consumers.Change{ServiceEvent: event})
+			if snapshots && random.IntN(5) == 0 {
+				changes = skipping(changes, 1+random.IntN(min(len(changes), 5)))
+			}
 			sorted := slices.SortedFunc(maps.Values(instances), func(a, b *registry.Instance) int { return a.Compare(b.Address) })
 			s, kept := registry.Assemble(registry.Service{Revision: revision}, sorted), random.IntN(len(changes)+1)
 			g := NewGoal(&Request{Instances: Targets{{IP: target.IP}}, Revision: revision}, &consumers.History{Service: s, Changes: changes[:kept]})
@@ -68,7 +72,7 @@ func TestGoal_PassesNobodyWhoHasTheInstance(t *testing.T) {
 			for _, c := range clients {
 				c.offer(s, random)
 				passes := len(g.served) == 0 && (g.ClearedBy(&c.Consumer) || g.lacks(&c.Consumer, time.Time{}) == "")
-				exact := len(g.served) == 0 && c.Protocol == consumers.HTTP && kept == len(changes) && len(g.clusters) > 0 && c.Holds.Revision > 0
+				exact := !snapshots && len(g.served) == 0 && c.Protocol == consumers.HTTP && kept == len(changes) && len(g.clusters) > 0 && c.Holds.Revision > 0
 				if has := slices.Contains(c.list, target); passes && has || exact && !passes && !has {
 					t.Fatalf("seed %d, revision %d, %d changes: passes is %t for %+v", seed, revision, kept, passes, c)
 				}
@@ -81,4 +85,20 @@ func TestGoal_PassesNobodyWhoHasTheInstance(t *testing.T) {
 	if passed < 10_000 {
 		t.Errorf("only %d consumers passed", passed)
 	}
+}
+
+// skipping replaces the n newest changes by their difference, as a snapshot does.
+func skipping(changes []consumers.Change, n int) []consumers.Change {
+	merged := consumers.Change{ServiceEvent: notify.ServiceEvent{Index: changes[0].Index, Previous: changes[n-1].Previous}, Skipped: true}
+	for _, a := range addresses {
+		var events []notify.InstanceEvent
+		for _, c := range changes[:n] {
+			events = append(events, c.Changes...)
+		}
+		events = slices.DeleteFunc(events, func(e notify.InstanceEvent) bool { return consumers.AddressOf(e) != a })
+		if len(events) > 0 && events[len(events)-1].Before != events[0].After {
+			merged.Changes = append(merged.Changes, notify.InstanceEvent{Before: events[len(events)-1].Before, After: events[0].After})
+		}
+	}
+	return slices.Replace(changes, 0, n, merged)
 }

@@ -206,6 +206,7 @@ func (n *Node) stop(ctx context.Context) error {
 		// them to the end of the process.
 		return fmt.Errorf("stop node: %w", err)
 	}
+	n.endedRun.Store(n.nameRun())
 	return n.store.Close()
 }
 

@@ -84,6 +84,7 @@ type Node struct {
 	done     chan struct{} // closed by Stop
 	stopOnce sync.Once
 	stopErr  error
+	endedRun atomic.Value // the string of LastRun
 }
 
 // Open opens the data directory and the peer port, and decides who this node is. Start
@@ -112,6 +113,7 @@ func Open(opts Options, fsm FSM) (*Node, error) {
 		n.cancel()
 		return nil, errors.Join(n.faults.advise(err), n.mux.Close(), n.store.Close())
 	}
+	n.endedRun.Store(n.nameRun())
 	return n, nil
 }
 

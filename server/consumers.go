@@ -1,10 +1,13 @@
 package server
 
 import (
+	"encoding/json"
+	"path/filepath"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/server/internal/reach"
+	"github.com/rollcall-io/rollcall/server/internal/stopfile"
 )
 
 // slowestReturn is what the slowest SDK may need beyond the session TTL to subscribe again: Python does so every 30 s.
@@ -29,6 +32,33 @@ func (n *Node) newReach() *reach.Reach {
 		o.Port = n.grpc.Roster()
 	}
 	return reach.New(o)
+}
+
+func (o Options) consumersFile() string { return filepath.Join(o.DataDir, "consumers") }
+
+// loadConsumers takes over what a clean stop has left. No client may have been served yet.
+func (n *Node) loadConsumers() {
+	in, err := stopfile.Take(n.opts.consumersFile(), n.raft.LastRun())
+	if !n.raft.HadState() {
+		return
+	}
+	if err == nil {
+		err = n.reach.Load(in)
+	}
+	if err != nil {
+		n.log.Info("the consumers of the last run are unknown, so waits give them time to come back", "time", n.opts.comeBack(), "cause", err)
+	}
+}
+
+// saveConsumers follows a clean stop that began at the given time. A failure only makes waits longer.
+func (n *Node) saveConsumers(stopped time.Time) {
+	if !n.raft.HadState() {
+		return
+	}
+	err := stopfile.Write(n.opts.consumersFile(), n.raft.LastRun(), func(out *json.Encoder) error { return n.reach.Save(out, stopped) })
+	if err != nil {
+		n.log.Info("the consumers are not saved for the next start", "cause", err)
+	}
 }
 
 // cutOff reports whether this node has been without a leader for so long that it must send its subscribers away: soon

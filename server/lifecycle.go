@@ -22,6 +22,7 @@ func (n *Node) Start(ctx context.Context) error {
 	}
 	n.base, n.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	n.group, n.failed = errgroup.WithContext(n.base)
+	n.loadConsumers()
 	if err := n.listenHTTP(); err != nil {
 		return err
 	}
@@ -80,7 +81,8 @@ func (n *Node) Wait(ctx context.Context) error {
 //     forwards writes to the new leader;
 //  4. the collector of beats, pushes, watches;
 //  5. peer connections, Raft, stores;
-//  6. the state machine's notifier.
+//  6. the state machine's notifier;
+//  7. if all that went well, what the node knows of its consumers is saved for its next start.
 //
 // Stopping Raft before HTTP would fail the requests that are under way. The error joins
 // what went wrong; everything is stopped all the same.
@@ -106,10 +108,14 @@ func (n *Node) Stop(ctx context.Context) error {
 
 func (n *Node) stop(ctx context.Context) error {
 	var errs []error
+	began := time.Now()
+	drained := false
 	if n.server != nil { // it was started
 		errs = append(errs, n.drainGRPC(ctx), n.raft.PrepareStop(ctx))
 		n.watches.Close()
-		errs = append(errs, n.drainHTTP(ctx), n.server.Close(), n.listener.Close())
+		aborted, err := n.drainHTTP(ctx)
+		drained = !aborted
+		errs = append(errs, err, n.server.Close(), n.listener.Close())
 		if n.debug != nil {
 			errs = append(errs, n.debug.Close())
 		}
@@ -124,27 +130,31 @@ func (n *Node) stop(ctx context.Context) error {
 	n.schedule.Close()
 	errs = append(errs, n.audit.Close(), n.pusher.Close(), n.raft.Stop(ctx), n.tracer.Close())
 	n.state.Close()
+	err := joinStop(errs)
+	if err == nil && drained { // an aborted watch looks like one that its client has given up
+		n.saveConsumers(began)
+	}
 	n.log.Info("stopped")
-	return joinStop(errs)
+	return err
 }
 
 // stopReserve is the time that the steps after drainHTTP keep, or a third of what is left if that is less.
 const stopReserve = 3 * time.Second
 
 // drainHTTP waits for running requests. One that a client never finishes must not keep Raft and the stores from closing.
-func (n *Node) drainHTTP(ctx context.Context) error {
+func (n *Node) drainHTTP(ctx context.Context) (aborted bool, err error) {
 	draining := ctx
 	if deadline, bounded := ctx.Deadline(); bounded {
 		var cancel context.CancelFunc
 		draining, cancel = context.WithDeadline(ctx, deadline.Add(-min(stopReserve, time.Until(deadline)/3)))
 		defer cancel()
 	}
-	err := n.server.Shutdown(draining)
+	err = n.server.Shutdown(draining)
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 		n.log.Warn("HTTP requests did not end in time and are aborted")
-		return nil
+		return true, nil
 	}
-	return err
+	return false, err
 }
 
 // discard ends what a failed New had built.

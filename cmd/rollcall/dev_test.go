@@ -98,6 +98,7 @@ func TestDev_IsSeededFromItsFirstResponse(t *testing.T) {
 		t.Error("a seed warns that nobody listens before the start")
 	}
 	for path, want := range map[string]string{
+		"/api/v1/subscribers/wait?service=shop&timeout=0s": `"done":true`,
 		"/api/v1/namespaces":         "开发",
 		readConfig + "b&tenant=prod": "dump", readConfig + "b": "not exist", readConfig + "c&tenant=zipped": "from a zip",
 	} {

@@ -54,6 +54,7 @@ var allowed = map[string][]string{
 	"internal/system/pause":           {},
 	"internal/system/sockets":         {},
 	"internal/codec/lineage":          {},
+	"server/internal/stopfile":        {"internal/system/atomicfile"},
 	"server/internal/quickio":         {"internal/system/sockets"},
 	"internal/protocol/readyonce":     {"registry"},
 	"internal/system/clock":           {},

@@ -91,7 +91,7 @@ func (a *Absences) Return(c *Consumer) Return {
 		next.all = slices.Delete(next.all, i, i+1) // another client of the host may take longer
 	}
 	since = max(since, c.Opened+1)
-	if !c.Closed { // nothing says that it has exited, so a late connection need not be that of a new process
+	if !c.Closed || c.Due != 0 { // nothing says that it has exited, so a late connection need not be that of a new process
 		left = first
 	}
 	switch {
@@ -155,7 +155,7 @@ func (a *Absences) successorsOf(c *Consumer) *successors {
 
 // MayReconnect reports whether a connection was closed so lately that its client may not have opened the next one yet.
 func (c *Consumer) MayReconnect(now time.Time) bool {
-	return c.Closed && age(c.Left, now) < sdk.Of(c.Agent).Reconnect
+	return c.Closed && age(max(c.Left, c.Due), now) < sdk.Of(c.Agent).Reconnect
 }
 
 // Present merges reports into the consumers that still run, as far as the evidence tells.

@@ -33,6 +33,8 @@ type closing struct {
 	client        Consumer
 	subscriptions []Subscription // sorted by service
 	bytes         int64
+	seen          int64 // from when on it is kept
+	loaded        bool  // from the last run
 }
 
 // Closed records a gRPC connection that has ended at its client's side. It takes over the slice.
@@ -42,16 +44,19 @@ func (m *Memory) Closed(client Consumer, subscriptions []Subscription) {
 	}
 	client.Why, client.Closed, client.Left = Disconnected, true, time.Now().UnixNano()
 	slices.SortFunc(subscriptions, func(a, b Subscription) int { return a.Service.Compare(b.Service) })
-	one := &closing{client, subscriptions, client.size()}
-	for _, s := range subscriptions {
+	m.closings.add(&closing{client: client, subscriptions: subscriptions, seen: client.Left})
+}
+
+func (cs *closings) add(one *closing) {
+	one.bytes = one.client.size()
+	for _, s := range one.subscriptions {
 		one.bytes += int64(subscriptionBytes + len(s.Service.Namespace) + len(s.Service.Grouped) + len(s.Clusters))
 	}
-	cs := &m.closings
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
 	cs.list, cs.bytes = append(cs.list, one), cs.bytes+one.bytes
 	for cs.bytes > cs.maxBytes {
-		cs.dropped = cs.list[0].client.Left
+		cs.dropped = cs.list[0].seen
 		cs.dropOldest()
 	}
 }
@@ -66,7 +71,7 @@ func (cs *closings) dropOldest() {
 func (cs *closings) sweep(oldest int64) {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
-	for len(cs.list) > 0 && cs.list[0].client.Left <= oldest {
+	for len(cs.list) > 0 && cs.list[0].seen <= oldest {
 		cs.dropOldest()
 	}
 }
@@ -84,7 +89,7 @@ func (m *Memory) EachClosed(q *Query, visit func(Consumer)) (complete bool) {
 	list, complete := slices.Clone(cs.list), cs.dropped <= oldest
 	cs.mu.Unlock()
 	for _, one := range slices.Backward(list) {
-		if one.client.Left > oldest && q.Connection == "" {
+		if one.seen > oldest && q.Connection == "" {
 			one.report(q, visit)
 		}
 	}

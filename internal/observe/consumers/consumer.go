@@ -130,6 +130,8 @@ type Consumer struct {
 	// Opened is when its connection began, and Left when the node ended or refused it.
 	Opened int64 `json:",omitempty"`
 	Left   int64 `json:",omitempty"`
+	// Due is when it will have noticed that its node is back from a planned restart. Its silence before that says nothing.
+	Due int64 `json:",omitempty"`
 	// Polled is the time of a poller's read before the last, and Pushed the last UDP push that it acknowledged.
 	Polled int64    `json:",omitempty"`
 	Pushed Sighting `json:",omitzero"`

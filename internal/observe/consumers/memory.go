@@ -49,6 +49,7 @@ type entry struct {
 	seen       int64
 	turnedAway int64
 	link       *Link
+	loaded     bool // from the last run
 }
 
 // Link keeps entries for as long as a connection lasts. Its zero value is that of an open connection.
@@ -70,6 +71,9 @@ func (e *entry) forgotten(oldest int64) bool {
 	ended := e.link.ended.Load()
 	return ended != 0 && ended <= oldest
 }
+
+// stopped reports whether a poller has not asked for as long as consumers are kept.
+func (e *entry) stopped(oldest int64) bool { return e.polls() && e.quietSince() <= oldest }
 
 var seed = maphash.MakeSeed()
 
@@ -205,6 +209,7 @@ func (m *Memory) Forget(id Identity) {
 	if e, s := m.lock(&id, false); e != nil {
 		defer s.mu.Unlock()
 		e.seen, e.link, e.Lacks = 0, nil, 0
+		e.loaded = false
 	}
 }
 
@@ -235,7 +240,7 @@ func (m *Memory) lock(id *Identity, present bool) (*entry, *shard) {
 // asked notes a request. A pause longer than keep is no interval, but a new start.
 func (e *entry) asked(keep time.Duration) {
 	e.seen = time.Now().UnixNano()
-	if time.Duration(e.seen-e.Heard) > keep {
+	if time.Duration(e.seen-e.quietSince()) > keep {
 		e.Requests = Requests{}
 	}
 	e.Heard, e.PollsEnded = e.seen, false
@@ -303,7 +308,7 @@ func (m *Memory) Each(q *Query, visit func(Consumer)) (complete bool) {
 	}
 	scan := func(entries map[uint64]*entry) {
 		for _, e := range entries {
-			e.Stopped = e.polls() && e.Heard <= oldest
+			e.Stopped = e.stopped(oldest)
 			if !e.forgotten(oldest) && (q.Stopped || !e.Stopped) && (q.Connection == "" || q.Connection == e.Connection) {
 				visit(e.Consumer)
 			}

@@ -70,6 +70,20 @@ func pollsEnded(reports []Consumer) bool {
 	return slices.MaxFunc(reports, func(a, b Consumer) int { return cmp.Compare(asked(a), asked(b)) }).PollsEnded
 }
 
+// opening is when and where a connection began.
+type opening struct {
+	at   int64
+	node string
+}
+
+func (o opening) compare(at int64) int { return cmp.Compare(o.at, at) }
+
+// beside reports whether the connection was there already when its node sent a consumer away to restart, and so is
+// that of another process. Another node's clock is too inexact to tell.
+func (o opening) beside(c *Consumer) bool {
+	return c.Due != 0 && !c.Closed && o.node == c.Node && o.at < c.Left
+}
+
 // markReplaced marks the consumers that have left and come back. Nothing links a client's connections, so each
 // one that began afterwards, with the same addresses, application and SDK, stands for one of them.
 func markReplaced(alike []Consumer) []Consumer {
@@ -78,11 +92,11 @@ func markReplaced(alike []Consumer) []Consumer {
 		connected[c.Connection] = connected[c.Connection] || c.Left == 0
 	}
 	alike = slices.DeleteFunc(alike, func(c Consumer) bool { return c.Left != 0 && c.Connection != "" && connected[c.Connection] })
-	opened := make([]int64, len(alike))
+	opened := make([]opening, len(alike))
 	for i, c := range alike {
-		opened[i] = c.Opened
+		opened[i] = opening{c.Opened, c.Node}
 	}
-	slices.Sort(opened)
+	slices.SortFunc(opened, func(a, b opening) int { return a.compare(b.at) })
 	slices.SortFunc(alike, func(a, b Consumer) int { return cmp.Compare(a.Left, b.Left) })
 	for _, closed := range []bool{false, true} { // those that are expected back come first
 		for i, c := range alike {
@@ -90,7 +104,10 @@ func markReplaced(alike []Consumer) []Consumer {
 			if c.Protocol == GRPC && c.Why == Disconnected && c.Heard != 0 { // SDKs open the new connection first
 				left = min(left, max(left-int64(overlap), c.Heard+1))
 			}
-			next, _ := slices.BinarySearch(opened, max(left, c.Opened+1))
+			next, _ := slices.BinarySearchFunc(opened, max(left, c.Opened+1), opening.compare)
+			for next < len(opened) && opened[next].beside(&c) {
+				next++
+			}
 			if c.Left != 0 && c.Closed == closed && next < len(opened) {
 				opened, alike[i].Replaced = slices.Delete(opened, next, next+1), true
 			}

@@ -85,16 +85,19 @@ func (c *Consumer) hasInterval() bool {
 	return c.Protocol != HTTP || sdk.Of(c.Agent).Poll != 0 || len(times) > 1 && time.Duration(times[0]-times[len(times)-1]) >= burst
 }
 
+// quietSince is from when on the consumer could have given another sign of life.
+func (c *Consumer) quietSince() int64 { return max(c.Heard, c.Due) }
+
 // missed reports whether the consumer has let n of its intervals pass without a sign of life.
 func (c *Consumer) missed(n time.Duration, now time.Time) bool {
-	return c.Heard != 0 && age(c.Heard, now) > n*c.Interval()+burst
+	return c.Heard != 0 && age(c.quietSince(), now) > n*c.Interval()+burst
 }
 
 // Silent reports whether the consumer has stopped responding. One that is refused has a reason to ask rarely. A Python
 // client may send no health checks, so a connected client must also have left a push unacknowledged.
 func (c *Consumer) Silent(now time.Time) bool {
 	switch {
-	case c.Why == Refused, c.Why == Denied, c.Why == Resubscribing, !c.hasInterval():
+	case c.Why == Refused, c.Why == Denied, c.Why == Resubscribing, !c.hasInterval(), c.mayStillRedo(now):
 		return false
 	case c.Connected() && (c.Why != Unacknowledged || !c.PushMissed):
 		return false
@@ -125,7 +128,10 @@ func (c *Consumer) MayBeShared() bool {
 
 // AllPolledSince reports whether each process behind a poller has had its turn since a change.
 func (c *Consumer) AllPolledSince(change, now time.Time) bool {
-	return !c.Shared() || now.Sub(change) > c.Interval()+burst
+	if !c.Shared() {
+		return true
+	}
+	return now.Sub(change) > c.Interval()+burst && age(c.Due, now) > sdk.Of(c.Agent).Poll+burst
 }
 
 // Overdue reports whether it is unusual for this consumer to have been behind for so long.

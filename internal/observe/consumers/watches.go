@@ -22,6 +22,8 @@ type Watcher struct {
 	// The lock of the Memory's watches guards the rest.
 	consumer Consumer
 	stream   Stream // nil once it has left
+	seen     int64  // from when on it is kept after that
+	loaded   bool   // from the last run
 }
 
 // watchKey is the same for the long polls of one client.
@@ -77,15 +79,24 @@ func (w *Watcher) Leave(why Reason) {
 	if w == nil {
 		return
 	}
-	m, ws, c := w.memory, &w.memory.watches, &w.consumer
+	ws := &w.memory.watches
+	c := &w.consumer
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
-	delete(ws.open, w)
 	c.Holds, c.Lacks = w.stream.Holds()
 	c.Why, c.Left, w.stream = why, time.Now().UnixNano(), nil
 	c.Heard = c.Left
+	w.remember(c.Left)
+}
+
+// remember moves an open watch to those that have left. It needs the lock of the watches.
+func (w *Watcher) remember(now int64) {
+	m := w.memory
+	ws := &m.watches
+	delete(ws.open, w)
+	w.seen = now
 	if m.bytes.Add(-ws.forget(w.key)) >= m.maxBytes {
-		ws.dropped = c.Left
+		ws.dropped = now
 		return
 	}
 	ws.left[w.key] = w
@@ -114,7 +125,7 @@ func (ws *watches) each(q *Query, oldest int64, visit func(Consumer)) (complete 
 		w.report(q, visit)
 	}
 	for _, w := range ws.left {
-		if w.consumer.Left > oldest && q.LackingSince == 0 {
+		if w.seen > oldest && q.LackingSince == 0 {
 			w.report(q, visit)
 		}
 	}
@@ -149,7 +160,7 @@ func (ws *watches) sweep(oldest int64) (freed int64) {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
 	for key, w := range ws.left {
-		if w.consumer.Left <= oldest {
+		if w.seen <= oldest {
 			freed += ws.forget(key)
 		}
 	}

@@ -72,6 +72,12 @@ func (k *Keeper) owner() string {
 	return id.Cluster + "/" + id.Incarnation
 }
 
+// Recorded is the owner and the mark that is on disk now, as a text to compare.
+func (k *Keeper) Recorded() string {
+	b, _ := os.ReadFile(k.path()) // a node that is alone has none
+	return fmt.Sprintf("%s/%x", k.owner(), b)
+}
+
 // Bar notes that the others have gone on without this node, so that its last run no longer counts.
 func (k *Keeper) Bar() { k.barred.Store(true) }
 

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
@@ -22,11 +23,26 @@ type absent struct {
 	Restarted map[string]time.Duration `json:",omitempty"`
 	// Serving is how long ago it began to serve, or 0.
 	Serving time.Duration `json:",omitempty"`
+	// Remembers says that it reports the consumers of its last run, so that its own restart is no cause for doubt. It still names
+	// that in Restarted for members of 1.2.0, which do not know Consumer.Due and would take the downtime for the consumers' silence.
+	Remembers bool `json:",omitempty"`
+}
+
+// forgetful is Restarted without the reporting node itself, if that remembers its consumers.
+func (a absent) forgetful(self string) map[string]time.Duration {
+	restarted := maps.Clone(a.Restarted)
+	if a.Remembers {
+		delete(restarted, self)
+	}
+	return restarted
 }
 
 // absences follows the members. It is safe for concurrent use.
 type absences struct {
 	opts Options
+	// earlier is set before the node starts, if its last run was loaded. resumed says that it has been ready since.
+	earlier *lastRun
+	resumed atomic.Bool
 
 	mu               sync.Mutex
 	heard, restarted map[string]time.Time
@@ -41,6 +57,8 @@ func newAbsences(o Options) *absences {
 
 // look brings the times up to date and returns them.
 func (a *absences) look() absent {
+	a.resumeIfReady()
+	remembers := a.resumed.Load()
 	node, now := a.opts.Node, time.Now()
 	members, records, serves := node.Members(), a.opts.State.Members(), node.Condition().Serves()
 	a.mu.Lock()
@@ -48,6 +66,10 @@ func (a *absences) look() absent {
 	// Its clients may be on their way from its start on, and those without another node from when it serves.
 	if a.opts.Restarted && (!a.looked || serves && !a.served) {
 		a.restarted[node.ID()] = now
+		a.renewDoubts(now)
+	}
+	if a.earlier != nil && !a.served && !serves { // its state may still be older than the incarnations that it has loaded
+		records = nil
 	}
 	for _, m := range members {
 		if _, known := a.heard[m.ID]; m.ID != node.ID() && (!known || m.State == report.MemberUp || m.State == report.MemberStarting) {
@@ -55,7 +77,7 @@ func (a *absences) look() absent {
 		}
 	}
 	for _, m := range records {
-		if was := a.incarnations[m.ID]; a.served && was != "" && was != m.Incarnation {
+		if was := a.incarnations[m.ID]; (a.served || a.earlier != nil) && was != "" && was != m.Incarnation {
 			a.restarted[m.ID] = now
 		}
 		a.incarnations[m.ID] = m.Incarnation
@@ -66,7 +88,7 @@ func (a *absences) look() absent {
 	a.looked, a.served = true, a.served || serves
 	maps.DeleteFunc(a.restarted, func(_ string, at time.Time) bool { return now.Sub(at) >= a.opts.ComeBack })
 	maps.DeleteFunc(a.heard, func(id string, at time.Time) bool { return now.Sub(at) >= a.opts.ComeBack && !isMember(members, id) })
-	return absent{Silent: ages(a.heard, now), Restarted: ages(a.restarted, now), Serving: now.Sub(a.began)}
+	return absent{Silent: ages(a.heard, now), Restarted: ages(a.restarted, now), Serving: now.Sub(a.began), Remembers: remembers}
 }
 
 func isMember(members []report.Member, id string) bool {
@@ -87,7 +109,7 @@ func doubts(responses map[string]response, members []report.Member, records rost
 	silent, restarted := map[string]time.Duration{}, map[string]time.Duration{}
 	for id, r := range responses {
 		keepShortest(silent, r.Silent)
-		keepShortest(restarted, r.Restarted)
+		keepShortest(restarted, r.forgetful(id))
 		if known := records.Get(id).Incarnation; known != "" && known != r.Incarnation {
 			restarted[id] = 0
 		}

@@ -111,7 +111,8 @@ func (r *Reach) fallbacks() fallback.Rules {
 // Run watches the members and frees memory until ctx ends, and returns its error.
 func (r *Reach) Run(ctx context.Context) error {
 	for round := 1; clock.Sleep(ctx, lookInterval); round++ {
-		if r.absences.look(); round%sweepEvery == 0 && !r.opts.CutOff() {
+		r.absences.look()
+		if round%sweepEvery == 0 && !r.opts.CutOff() && !r.absences.resuming() {
 			r.opts.Memory.Sweep()
 		}
 		r.everyone.release()

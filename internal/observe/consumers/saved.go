@@ -1,0 +1,165 @@
+package consumers
+
+import (
+	"encoding/json"
+	"errors"
+	"io"
+	"time"
+
+	"github.com/rollcall-io/rollcall/registry/notify"
+)
+
+var errIncomplete = errors.New("not all consumers have found room in the memory")
+
+// record is one line of a saved Memory.
+type record struct {
+	Kind          string
+	Consumer      Consumer       `json:",omitzero"`
+	Seen          int64          `json:",omitempty"`
+	Watch         notify.Watch   `json:",omitzero"`
+	Subscriptions []Subscription `json:",omitempty"`
+}
+
+// The kinds of record. The last has only Seen, which is closings.dropped.
+const (
+	kindConsumer       = "consumer"
+	kindDenial         = "denial"
+	kindDeregistration = "deregistration"
+	kindWatch          = "watch"
+	kindClosed         = "closed"
+	kindClosedDropped  = "closed_dropped"
+)
+
+// tables are the parts that consist of entries, by their kind of record.
+func (m *Memory) tables() map[string]*Memory {
+	return map[string]*Memory{kindConsumer: m, kindDenial: m.denials, kindDeregistration: m.deregistrations}
+}
+
+// Save writes all that is not forgotten, for a node whose client ports have closed. It fails if a consumer may be missing.
+func (m *Memory) Save(out *json.Encoder) error {
+	oldest := m.oldest()
+	if !m.whole(oldest) {
+		return errIncomplete
+	}
+	var err error
+	write := func(records []record) {
+		for i := 0; i < len(records) && err == nil; i++ {
+			err = out.Encode(&records[i])
+		}
+	}
+	for kind, table := range m.tables() {
+		for i := range table.shards {
+			write(table.shards[i].records(kind, oldest))
+		}
+	}
+	write(m.watches.records(oldest))
+	write(m.closings.records(oldest))
+	return err
+}
+
+// whole reports whether every consumer has found room, and every watch has ended.
+func (m *Memory) whole(oldest int64) bool {
+	for i := range m.dropped {
+		if m.dropped[i].Load() > oldest {
+			return false
+		}
+	}
+	m.watches.mu.Lock()
+	defer m.watches.mu.Unlock()
+	return m.watches.dropped <= oldest && len(m.watches.open) == 0
+}
+
+func (s *shard) records(kind string, oldest int64) (records []record) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, entries := range s.services {
+		for _, e := range entries {
+			if !e.forgotten(oldest) {
+				e.Stopped = e.stopped(oldest)
+				records = append(records, record{Kind: kind, Consumer: e.Consumer, Seen: e.seen})
+			}
+		}
+	}
+	return records
+}
+
+func (ws *watches) records(oldest int64) (records []record) {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	for _, w := range ws.left {
+		if w.seen > oldest {
+			records = append(records, record{Kind: kindWatch, Consumer: w.consumer, Watch: w.key.watch})
+		}
+	}
+	return records
+}
+
+func (cs *closings) records(oldest int64) (records []record) {
+	cs.mu.Lock()
+	defer cs.mu.Unlock()
+	if cs.dropped > oldest {
+		records = append(records, record{Kind: kindClosedDropped, Seen: cs.dropped})
+	}
+	for _, one := range cs.list {
+		if one.seen > oldest {
+			records = append(records, record{Kind: kindClosed, Consumer: one.client, Subscriptions: one.subscriptions})
+		}
+	}
+	return records
+}
+
+// Load reads what Save has written into a Memory that is not in use yet. Call Resume before the first Sweep.
+// After an error the Memory has some of the consumers.
+func (m *Memory) Load(in *json.Decoder) error {
+	tables := m.tables()
+	now := time.Now().UnixNano()
+	for {
+		var r record
+		err := in.Decode(&r)
+		switch {
+		case errors.Is(err, io.EOF) && m.whole(m.oldest()):
+			return nil
+		case errors.Is(err, io.EOF):
+			return errIncomplete
+		case err != nil:
+			return err
+		case tables[r.Kind] != nil:
+			tables[r.Kind].loadEntry(&r, now)
+		case r.Kind == kindWatch:
+			m.loadWatch(&r, now)
+		case r.Kind == kindClosed:
+			m.closings.add(&closing{client: r.Consumer, subscriptions: r.Subscriptions, seen: now, loaded: true})
+		case r.Kind == kindClosedDropped:
+			m.closings.dropped = r.Seen
+		default:
+			return errors.New("unknown kind of record: " + r.Kind)
+		}
+	}
+}
+
+func (m *Memory) loadEntry(r *record, now int64) {
+	e, s := m.lock(&r.Consumer.Identity, true)
+	if e == nil {
+		return
+	}
+	defer s.mu.Unlock()
+	if e.Holds.At > r.Consumer.Holds.At { // two pollers whose long texts were cut to the same, of which Merge takes the later
+		return
+	}
+	e.Consumer = r.Consumer
+	e.seen = r.Seen
+	e.loaded = !e.Stopped
+	if e.loaded {
+		e.seen = max(e.seen, now)
+		e.Due = now
+	}
+}
+
+func (m *Memory) loadWatch(r *record, now int64) {
+	w := m.Watch(r.Consumer.Identity, r.Watch, nil)
+	m.watches.mu.Lock()
+	defer m.watches.mu.Unlock()
+	w.consumer = r.Consumer
+	w.loaded = true
+	w.remember(now)
+}

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -25,8 +26,8 @@ func splitAddress(text string) (ip string, port uint16, ok bool) {
 	return ip, uint16(n), true
 }
 
-// fitsIP is fits for IPs, with or without brackets on either side.
-func fitsIP(want, have string) bool { return fits(registry.BareIP(want), registry.BareIP(have)) }
+// fitsIP is fits for IPs, in any spelling.
+func fitsIP(want, have string) bool { return want == "" || ipaddr.Same(want, have) }
 
 // fitsAddress is fitsIP for a filter that may also be IP:PORT.
 func fitsAddress(want, ip string, port uint16) bool {
@@ -40,9 +41,14 @@ func fitsAddress(want, ip string, port uint16) bool {
 // startsAddress reports whether text is an address, or what someone has typed of it so far. A port must be whole:
 // 10.0.0.1:80 does not find port 8080.
 func startsAddress(text, ip string, port uint16) bool {
-	start := strings.TrimPrefix(text, "[")
-	return start != "" && strings.HasPrefix(registry.BareIP(ip), start) ||
+	start := strings.ToLower(strings.TrimPrefix(text, "["))
+	return start != "" && anySpelling(ip, func(s string) bool { return strings.HasPrefix(s, start) }) ||
 		text != ":" && fitsAddress(strings.TrimSuffix(text, ":"), ip, port) || fitsAddress(text, ip, port)
+}
+
+// anySpelling tries a part of an address, which has no value to compare, on the registered and the shortest text, in lower case.
+func anySpelling(ip string, matches func(string) bool) bool {
+	return matches(strings.ToLower(registry.BareIP(ip))) || strings.Contains(ip, ":") && matches(ipaddr.Canonical(ip))
 }
 
 // split moves the port of an ip that is written IP:PORT into its own field.

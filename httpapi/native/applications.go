@@ -9,7 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
 )
 
 type applications struct{ *API }
@@ -31,7 +31,8 @@ type applicationQuery struct {
 }
 
 func (q *applicationQuery) matches(a *topology.App, text search) bool {
-	return (q.IP == "" || slices.Contains(a.Hosts(), registry.BareIP(q.IP))) && (q.Client == "" || slices.Contains(a.Connections(), q.Client)) &&
+	return (q.IP == "" || slices.ContainsFunc(a.Hosts(), func(host string) bool { return ipaddr.Same(q.IP, host) })) &&
+		(q.Client == "" || slices.Contains(a.Connections(), q.Client)) &&
 		(q.Q == "" || text.inName(a.Text) || slices.ContainsFunc(a.SDKs(), text.inName) ||
 			slices.ContainsFunc(a.Hosts(), func(host string) bool { return text.inAddress(host, 0) }))
 }

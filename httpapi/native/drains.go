@@ -47,6 +47,9 @@ type putDrain struct {
 }
 
 func (h drains) begin(c *rest.Call, in *putDrain) (apiv1.DrainResult, error) {
+	if err := respell(c, &in.InstanceRef, h.instanceIP); err != nil {
+		return apiv1.DrainResult{}, err
+	}
 	if err := unlessBorrowed(c, in.Key()); err != nil {
 		return apiv1.DrainResult{}, err
 	}
@@ -95,6 +98,9 @@ func drained(old *registry.Override, drain registry.Override, ownTerms bool) *re
 }
 
 func (h drains) end(c *rest.Call, in *DrainRef) (apiv1.DrainResult, error) {
+	if err := respell(c, &in.InstanceRef, h.overrideIP); err != nil {
+		return apiv1.DrainResult{}, err
+	}
 	out, err := h.change(c, in.Key(), func(old *registry.Override) (*registry.Override, string) {
 		switch {
 		case !old.Drained():

@@ -45,6 +45,7 @@ func (h instances) list(c *rest.Call, q *instanceQuery) (apiv1.Page[apiv1.Instan
 }
 
 func (h instances) get(c *rest.Call, ref *rest.InstanceRef) (apiv1.Instance, error) {
+	ref.IP = h.instanceIP(ref.Key())
 	in := h.State.Instance(ref.Key())
 	if in == nil {
 		return apiv1.Instance{}, notFound("instance", ref.Key())
@@ -91,6 +92,9 @@ func (h instances) newValues(key registry.InstanceKey, m registry.Metadata, keys
 }
 
 func (h instances) deregister(c *rest.Call, in *InstanceChange) (apiv1.Result, error) {
+	if err := respell(c, &in.InstanceRef, h.instanceIP); err != nil {
+		return apiv1.Result{}, err
+	}
 	if err := unlessBorrowed(c, in.Key()); err != nil {
 		return apiv1.Result{}, err
 	}

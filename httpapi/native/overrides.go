@@ -44,6 +44,7 @@ func (h overrides) list(c *rest.Call, q *overrideQuery) (apiv1.Page[apiv1.Overri
 }
 
 func (h overrides) get(c *rest.Call, in *rest.InstanceRef) (apiv1.Override, error) {
+	in.IP = h.overrideIP(in.Key())
 	o := h.Inspector.Override(in.Key())
 	if o == nil {
 		return apiv1.Override{}, notFound("override", in.Key())
@@ -59,6 +60,9 @@ type putOverride struct {
 }
 
 func (h overrides) put(c *rest.Call, in *putOverride) (apiv1.Result, error) {
+	if err := respell(c, &in.InstanceRef, h.newOverrideIP); err != nil {
+		return apiv1.Result{}, err
+	}
 	if err := unlessBorrowed(c, in.Key()); err != nil {
 		return apiv1.Result{}, err
 	}
@@ -114,6 +118,9 @@ type deleteOverride struct {
 func (h overrides) delete(c *rest.Call, in *deleteOverride) (apiv1.Result, error) {
 	if in.Edit && !h.separatesDrains() {
 		return apiv1.Result{}, registry.ErrUnsupported.Because("ending an edit needs feature level 14")
+	}
+	if err := respell(c, &in.InstanceRef, h.overrideIP); err != nil {
+		return apiv1.Result{}, err
 	}
 	cleared, err := in.Commit(c, command.OverrideClear{Key: in.Key()})
 	if err != nil || !in.Edit || h.isMirror(in.Key().Service.Namespace) { // a mirror has no edits

@@ -1,12 +1,11 @@
 package native
 
 import (
-	"net/netip"
 	"slices"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/security/wildcard"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
 	"github.com/rollcall-io/rollcall/registry/explain"
 )
 
@@ -19,8 +18,8 @@ type search struct {
 }
 
 func newSearch(text string) search {
-	_, err := netip.ParseAddr(registry.BareIP(text))
-	return search{text, "*" + strings.ToLower(text) + "*", err == nil && !strings.HasSuffix(text, "::")}
+	_, isIP := ipaddr.Parse(text)
+	return search{text, "*" + strings.ToLower(text) + "*", isIP && !strings.HasSuffix(text, "::")}
 }
 
 // inName matches any part of a name in any case, with * for any text.
@@ -32,7 +31,7 @@ func (s search) inAddress(ip string, port uint16) bool {
 	case s.wholeIP:
 		return fitsIP(s.text, ip)
 	case strings.Contains(s.text, "*"):
-		return wildcard.Match(s.text, registry.BareIP(ip))
+		return anySpelling(ip, func(text string) bool { return wildcard.Match(strings.ToLower(s.text), text) })
 	}
 	return startsAddress(s.text, ip, port)
 }

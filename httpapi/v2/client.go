@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/clients"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
@@ -122,7 +123,7 @@ func (h *Clients) publishers(r *request.Context, key registry.ServiceKey) error 
 	}
 	ip, port := r.Optional("ip", ""), r.Optional("port", "")
 	found := h.PublishersOf(key, func(in *registry.Instance) bool {
-		return registry.BareIP(in.IP) == registry.BareIP(ip) && strconv.Itoa(int(in.Port)) == port && in.Ephemeral == ephemeral
+		return ipaddr.Same(in.IP, ip) && strconv.Itoa(int(in.Port)) == port && in.Ephemeral == ephemeral
 	})
 	return envelope.Rows(r, found, func(in *registry.Instance) publisher {
 		return publisher{in.IP, in.Port, in.Cluster, clients.PublisherID(in)}

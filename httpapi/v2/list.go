@@ -25,7 +25,7 @@ func (h *Instances) detail(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	in := h.Reader.Instance(address.In(key))
+	in := h.Reader.Instance(form.AsRegistered(r, key, address).In(key))
 	if in == nil {
 		return h.NoInstance(key, address.Cluster)
 	}

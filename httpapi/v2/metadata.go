@@ -7,6 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/form"
+	"github.com/rollcall-io/rollcall/httpapi/internal/spelling"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -37,6 +38,9 @@ func (h *Instances) metadataBatch(r *request.Context, drop bool) error {
 		if batch.Targets, err = form.ParseTargets(text); err != nil {
 			return err
 		}
+	}
+	if err := spelling.ResolveTargets(r, batch.Service, batch.Targets); err != nil {
+		return err
 	}
 	result, err := h.Writer.Propose(r.Context(), batch)
 	if err != nil && !errors.Is(err, registry.ErrServiceNotFound) {

@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/form"
+	"github.com/rollcall-io/rollcall/httpapi/internal/spelling"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -213,6 +214,10 @@ func (h *Services) SetHealth(r *request.Context, key registry.ServiceKey) error 
 	if !form.Unprobed(h.Reader.Service(key), address.Cluster) {
 		return envelope.Failure(http.StatusBadRequest, envelope.CodeServer,
 			"health check is still working, service: "+key.Grouped+", cluster: "+address.Cluster)
+	}
+	address, err = spelling.Resolve(r, key, address)
+	if err != nil {
+		return err
 	}
 	err = envelope.Commit(r, h.Writer, command.Patch{Key: address.In(key), Healthy: &healthy})
 	if errors.Is(err, registry.ErrInstanceNotFound) {

@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
+	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
@@ -109,7 +110,7 @@ func showSubscribed(c clients.Client) any {
 // matches applies the optional filters `ip` and `port`.
 func matches(r *request.Context, ip string, port uint16) bool {
 	wanted, _ := r.Number("port", int(port)) // checked before the handler
-	return registry.BareIP(r.Optional("ip", ip)) == registry.BareIP(ip) && wanted == int(port)
+	return ipaddr.Same(r.Optional("ip", ip), ip) && wanted == int(port)
 }
 
 func (h *Clients) publishers(r *request.Context, key registry.ServiceKey) error {

@@ -8,8 +8,10 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/form"
+	"github.com/rollcall-io/rollcall/httpapi/internal/spelling"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
+	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/liveness"
@@ -123,6 +125,20 @@ func (h *Instances) locate(r *request.Context, key registry.ServiceKey) (registr
 	return address.In(key), form.UnlessInstanceExists(r, address.In(key), err)
 }
 
+// locateByValue is locate for an operator, who may also spell the address in another way. The service may be nil.
+func locateByValue(service *registry.Service, a registry.Address) registry.Address {
+	a = spelling.In(service, a)
+	if service == nil || service.Holds(a) {
+		return a
+	}
+	for _, in := range service.Instances() {
+		if in.Port == a.Port && ipaddr.Same(in.IP, a.IP) && !hasID(in) {
+			return in.Address
+		}
+	}
+	return a
+}
+
 // beat renews a lease. Code 21003 with status 200 tells the client to register again, which replaces
 // what an operator has changed. A node that is behind therefore catches up before it says so.
 func (h *Instances) beat(r *request.Context, key registry.ServiceKey) error {
@@ -177,6 +193,9 @@ func (h *Instances) remove(r *request.Context, key registry.ServiceKey, byClient
 	kind, err := v2.ReadKind(r)
 	if err != nil {
 		return err
+	}
+	if !byClient {
+		target = locateByValue(h.V2.Reader.Service(key), target.Address()).In(key)
 	}
 	h.V2.Readers.Deregisters(r, h.V2.Reader.Service(key), target.Address())
 	return envelope.Commit(r, h.V2.Writer, form.Deregistration(r, target, kind, byClient))

@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
+	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/internal/readers"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
@@ -97,7 +98,7 @@ func (h *Instances) detail(r *request.Context, key registry.ServiceKey) error {
 	if err != nil {
 		return err
 	}
-	in := h.V2.Reader.Instance(address.In(key))
+	in := h.V2.Reader.Instance(form.AsRegistered(r, key, address).In(key))
 	if in == nil {
 		return h.V2.NoInstance(key, address.Cluster)
 	}

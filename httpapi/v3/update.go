@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/form"
+	"github.com/rollcall-io/rollcall/httpapi/internal/spelling"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
 	"github.com/rollcall-io/rollcall/registry"
@@ -154,6 +155,9 @@ func (h *Instances) batchTargets(r *request.Context, key registry.ServiceKey) (t
 	listed, err := form.ParseTargets(r.Optional("instances", "[]"))
 	if err == nil {
 		err = h.CatchUp(r.Context())
+	}
+	if err == nil {
+		err = spelling.ResolveTargets(r, key, listed)
 	}
 	service := h.V2.Reader.Service(key)
 	if err != nil || service == nil {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/timeline"
 )
@@ -169,11 +170,8 @@ func (q *Question) list(s *registry.Service) registry.Selection {
 
 // names tells whether the question is about the instance at an address.
 func (q *Question) names(a registry.Address) bool {
-	return q.hasIP(a.IP) && (q.Port == 0 || a.Port == q.Port) && (q.Cluster == "" || a.Cluster == q.Cluster)
+	return ipaddr.Same(q.IP, a.IP) && (q.Port == 0 || a.Port == q.Port) && (q.Cluster == "" || a.Cluster == q.Cluster)
 }
-
-// hasIP ignores the brackets around an IPv6 address.
-func (q *Question) hasIP(ip string) bool { return registry.BareIP(ip) == registry.BareIP(q.IP) }
 
 func (q *Question) subject() string {
 	if q.IP == "" {

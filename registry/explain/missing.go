@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/timeline"
 )
@@ -73,7 +74,7 @@ func nearMisses(v View, q *Question) []NearMiss {
 			}
 			before := len(instances)
 			for _, in := range s.Instances() {
-				if q.hasIP(in.IP) {
+				if ipaddr.Same(q.IP, in.IP) {
 					instances = addMiss(instances, q, in.Address.In(s.Key))
 				}
 			}
@@ -99,7 +100,7 @@ func (m NearMiss) distance(q *Question) int {
 	if strings.HasSuffix(m.Differs, "port") {
 		d++
 	}
-	if !q.hasIP(m.Key.IP) {
+	if !ipaddr.Same(q.IP, m.Key.IP) {
 		d += 2
 	}
 	return d

@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -28,7 +29,7 @@ type Query struct {
 func (q *Query) Matches(e *Event) bool {
 	return e.Seq > q.After && (q.Before == 0 || e.Seq < q.Before) && e.Time >= q.Since &&
 		fits(q.Kind, e.Kind) && fits(q.Namespace, e.Service.Namespace) && fits(q.Grouped, e.Service.Grouped) &&
-		fits(q.Cluster, e.Cluster) && (q.IP == "" || fits(registry.BareIP(q.IP), registry.BareIP(e.IP))) && fits(q.Port, e.Port)
+		fits(q.Cluster, e.Cluster) && (q.IP == "" || ipaddr.Same(q.IP, e.IP)) && fits(q.Port, e.Port)
 }
 
 func fits[T comparable](want, have T) bool {

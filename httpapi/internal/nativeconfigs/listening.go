@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -52,8 +53,8 @@ func clientAddress(text string) (string, error) {
 	if _, err := netip.ParseAddrPort(text); err == nil || text == "" {
 		return "", registry.Invalid("address", text, "must be an IP address without a port")
 	}
-	if ip, err := netip.ParseAddr(strings.Trim(text, "[]")); err == nil {
-		return ip.Unmap().WithZone("").String(), nil
+	if ip, ok := ipaddr.Parse(strings.Trim(text, "[]")); ok {
+		return ip.WithZone("").String(), nil
 	}
 	return text, nil
 }

@@ -7,10 +7,12 @@ import (
 	"context"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/report"
 )
@@ -123,8 +125,9 @@ func (h *Catalog) catalogMatches(r *request.Context) ([]*registry.Service, error
 
 // hasInstance tells whether the service has an instance with the ip, or `ip:port`.
 func hasInstance(service *registry.Service, address string) bool {
+	colon := strings.LastIndex(address, ":")
 	for _, in := range service.Instances() {
-		if registry.BareIP(in.IP) == registry.BareIP(address) || in.IP+":"+strconv.Itoa(int(in.Port)) == address {
+		if ipaddr.Same(in.IP, address) || colon > 0 && ipaddr.Same(in.IP, address[:colon]) && strconv.Itoa(int(in.Port)) == address[colon+1:] {
 			return true
 		}
 	}

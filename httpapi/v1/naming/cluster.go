@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/form"
+	"github.com/rollcall-io/rollcall/httpapi/internal/spelling"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -107,6 +108,10 @@ func (h *Clusters) setHealth(r *request.Context) error {
 	}
 	if !form.Unprobed(h.Reader.Service(key), address.Cluster) {
 		return h.checked(key, address.Cluster)
+	}
+	address, err = spelling.Resolve(r, key, address)
+	if err != nil {
+		return err
 	}
 	healthy := request.IsTrue(text)
 	err = r.Commit(h.Writer, command.Patch{Key: address.In(key), Healthy: &healthy})

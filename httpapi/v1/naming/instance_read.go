@@ -6,6 +6,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/form"
+	"github.com/rollcall-io/rollcall/httpapi/internal/spelling"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -22,6 +23,7 @@ func (h *Instances) detail(r *request.Context) error {
 		return err
 	}
 	service := h.Reader.Service(key)
+	address = spelling.In(service, address)
 	switch {
 	case service == nil && !r.V1Compat2:
 		return request.Failed("no service " + key.Grouped + " found!")

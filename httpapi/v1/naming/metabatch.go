@@ -5,6 +5,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/form"
+	"github.com/rollcall-io/rollcall/httpapi/internal/spelling"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -39,6 +40,9 @@ func (h *Instances) metadataBatch(r *request.Context, drop bool) error {
 	// A name that cannot exist, or nothing that is meant, is an empty answer in Nacos.
 	if !meant || registry.ValidateServiceKey(key) != nil {
 		return updated(r, nil)
+	}
+	if err := spelling.ResolveTargets(r, batch.Service, batch.Targets); err != nil {
+		return err
 	}
 	result, err := h.Writer.Propose(r.Context(), batch)
 	if errors.Is(err, registry.ErrServiceNotFound) {

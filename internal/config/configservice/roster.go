@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
 )
 
 // A client that long-polls has no watch from the response until its next poll, which is just when it lacks
@@ -147,7 +148,7 @@ func (s *Service) Listeners(q ListenerQuery) (found []Listening) {
 func (s *Service) listenersAt(address string) (found []Listening) {
 	view := s.replica.Configs()
 	for l := range s.listeners {
-		if l.client.Address != address && (l.client.Claimed == "" || l.client.Claimed != address) {
+		if !ipaddr.Same(l.client.Address, address) && (l.client.Claimed == "" || !ipaddr.Same(l.client.Claimed, address)) {
 			continue
 		}
 		for _, w := range l.watches {

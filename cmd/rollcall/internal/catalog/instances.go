@@ -159,11 +159,13 @@ func findInstance(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) (a
 	return found[0], nil
 }
 
-// preferSpelling keeps the items whose IP is spelled as ip, if there are any. A search finds an
-// IPv6 address with and without brackets, and the two spellings can be two instances.
+// preferSpelling keeps the items whose IP is spelled as ip, if there are any, or else as ip in the brackets that IP:PORT loses.
+// A search finds an address in any spelling, and two spellings can be two instances.
 func preferSpelling[T any](found []T, ip string, ipOf func(T) string) []T {
-	if exact := slices.DeleteFunc(slices.Clone(found), func(item T) bool { return ipOf(item) != ip }); len(exact) > 0 {
-		return exact
+	for _, text := range []string{ip, "[" + ip + "]"} {
+		if exact := slices.DeleteFunc(slices.Clone(found), func(item T) bool { return ipOf(item) != text }); len(exact) > 0 {
+			return exact
+		}
 	}
 	return found
 }

@@ -39,3 +39,30 @@ func TestCommands_FindAnInstanceThatRegisteredInBrackets(t *testing.T) {
 		expect("instances six -o json", "[]")
 	})
 }
+
+func TestCommands_FindAnAddressInAnySpelling(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		const long = "[fd00:0:0:0:0:0:0:5]"
+		s, c := clitest.Live(t, Commands, nil)
+		c.Members()[0].Must(s.T, http.MethodPost, "/instance",
+			"serviceName=spring&ip="+long+"&port=80&metadata=preserved.heart.beat.timeout%3D600000,preserved.ip.delete.timeout%3D900000")
+		s.Must("register other [fd00::5]:80" + lasting)
+		for _, step := range [][2]string{
+			{"drain --ip fd00::5 --yes --wait", long},
+			{"instances spring --health disabled", long},
+			{"drain --ip FD00::5 --undo", long},
+			{"overrides -o json", "[]"},
+			{"instances --ip fd00::5", long},
+			{"events --ip fd00::5", long},
+			{"explain spring fd00::5", long},
+			{"set spring [fd00::5]:80 --weight 2", long},
+			{"set spring [fd00::5]:80 --clear", long},
+			{"deregister spring [fd00::5]:80", long},
+		} {
+			c.Sync()
+			if out := s.Must(step[0]); !strings.Contains(out, step[1]) {
+				s.T.Errorf("%s: want %q in\n%s", step[0], step[1], out)
+			}
+		}
+	})
+}

@@ -16,7 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
 )
 
 const weightHelp = "weight relative to the service's other instances, 0 to 10000; not every client obeys it"
@@ -307,7 +307,7 @@ func clearOverride(ctx context.Context, s *cli.Session, old apiv1.Override, with
 func overridesAt(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) ([]apiv1.Override, error) {
 	found, err := api.List[apiv1.Override](ctx, s.API, api.Path("overrides"), api.ServiceQuery(key.ServiceKey))
 	return slices.DeleteFunc(found, func(o apiv1.Override) bool {
-		return registry.BareIP(o.IP) != registry.BareIP(key.IP) || o.Port != cmp.Or(key.Port, o.Port) ||
+		return !ipaddr.Same(o.IP, key.IP) || o.Port != cmp.Or(key.Port, o.Port) ||
 			o.Cluster != cmp.Or(key.Cluster, o.Cluster)
 	}), err
 }

@@ -122,6 +122,9 @@ func planned(cmd *cobra.Command, run func(context.Context, *cli.Session, []chang
 		if len(want.Quotas) > 0 && l.Quotas == nil {
 			return fmt.Errorf("%s has quotas, which this version of the server lacks: upgrade it, or remove the section", *file)
 		}
+		if err := want.respell(ctx, s, l); err != nil {
+			return err
+		}
 		want.resolveImplicit(l)
 		refusal := errors.Join(want.checkNewAddresses(l), want.checkNewNames(l), want.identifyPeople(l, signIn), want.checkPermissions(l, s.Note),
 			want.checkRoomForDrains(l), want.checkRoomForFallbacks(l), want.checkMirrors(l))

@@ -23,6 +23,9 @@ var floors = [][]string{
 // floorOf is the number of the floor that a package is on, counted from the top.
 func floorOf(path string) (floor int, room string) {
 	room, _, _ = strings.Cut(path, "/")
+	if inDomain(path) {
+		room = "registry"
+	}
 	return slices.IndexFunc(floors, func(rooms []string) bool { return slices.Contains(rooms, room) }), room
 }
 

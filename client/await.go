@@ -20,6 +20,9 @@ var ErrBehind = errors.New("not every consumer is known to hold the change")
 // awaitPause lies between two requests of a wait.
 const awaitPause = 20 * time.Millisecond
 
+// unbounded is what a server is told of a wait without a deadline: its own longest timeout.
+const unbounded = 5 * time.Minute
+
 // AwaitConsumers blocks until every consumer of a service holds a list with all changes so far, such as this
 // client's Deregister, or until ctx ends. It needs the permission to read or to change the service, and rollcall's
 // HTTP port. It cannot see DNS caches, or a cache behind a consumer's SDK.
@@ -79,6 +82,10 @@ func (c *Client) AwaitRemoval(ctx context.Context, instances []Key, ignore ...st
 
 // await repeats the request until the wait ends, and returns the last response.
 func (c *Client) await(ctx context.Context, w nacosapi.Wait) (last nacosapi.Rollout, err error) {
+	w.Timeout = unbounded
+	if deadline, bounded := ctx.Deadline(); bounded {
+		w.Timeout = max(time.Until(deadline), 0)
+	}
 	for responded := false; ; {
 		r, err := c.api.AwaitRollout(ctx, w)
 		if nacosapi.HasStatus(err, http.StatusBadRequest) && strings.Contains(err.Error(), "unknown parameter") {

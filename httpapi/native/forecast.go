@@ -89,6 +89,7 @@ func (f *forecast) complete(c *rest.Call, plan *apiv1.DrainPlan) error {
 		}
 	}
 	plan.ListSwitches, plan.Incomplete = f.switches(c, keys, audience), append(audience.incomplete, f.api.uncounted(plan.Services)...)
+	plan.Incomplete = append(plan.Incomplete, f.drainedCopies(plan.Services)...)
 	return nil
 }
 
@@ -110,7 +111,7 @@ func (f *forecast) switches(c *rest.Call, keys []registry.ServiceKey, audience a
 				apiv1.ListSwitch{ServiceKey: view.ServiceKey(k), From: from, To: to, Stale: f.stale(k), Serving: topology.Serving(list), Consumers: len(audience.of[k])})
 		}
 		for _, one := range audience.of[k] {
-			if !one.KeepsOldList() || listsAny(list, one.Clusters) || !listsAny(present.Served(), one.Clusters) {
+			if !one.Ignores(list) || one.Ignores(present.Served()) {
 				continue
 			}
 			out.KeepOldListTotal++
@@ -124,10 +125,4 @@ func (f *forecast) switches(c *rest.Call, keys []registry.ServiceKey, audience a
 	slices.SortStableFunc(out.Switches, func(a, b apiv1.ListSwitch) int { return b.Consumers - a.Consumers })
 	out.Switches = out.Switches[:min(len(out.Switches), maxSwitches)]
 	return out
-}
-
-// listsAny reports whether a consumer of some comma-separated clusters gets an instance of a service, which may be nil.
-func listsAny(s *registry.Service, clusters string) bool {
-	q := registry.Query{Clusters: registry.SplitClusters(clusters)}
-	return s != nil && slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return consumers.Listed(in) && q.Wants(in) })
 }

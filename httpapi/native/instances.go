@@ -41,6 +41,7 @@ func (h instances) list(c *rest.Call, q *instanceQuery) (apiv1.Page[apiv1.Instan
 	if err != nil {
 		return apiv1.Page[apiv1.Instance]{}, err
 	}
+	h.noteBridge(c, page.Items)
 	return apiv1.Page[apiv1.Instance]{Items: h.describe(c, page.Items...), Total: page.Total, Next: page.Next}, nil
 }
 

@@ -10,9 +10,15 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
+type linkWaitInput struct {
+	LoanExpired bool `header:"X-Rollcall-Loan-Expired" doc:"The source has sent nothing for longer than a mirror lasts, so an empty mirror is judged as it is."`
+	Body        apiv1.LinkWait
+}
+
 // wait serves the cluster that is the source of a mirror.
-func (h links) wait(c *rest.Call, in *struct{ Body apiv1.LinkWait }) (out apiv1.Rollout, err error) {
+func (h links) wait(c *rest.Call, in *linkWaitInput) (out apiv1.Rollout, err error) {
 	source := &in.Body
+	source.LoanExpired = in.LoanExpired
 	began := time.Now()
 	if err := waiting.CatchUp(c); err != nil {
 		return out, err
@@ -41,7 +47,11 @@ func (h links) wait(c *rest.Call, in *struct{ Body apiv1.LinkWait }) (out apiv1.
 func changeIn(namespace string, source *apiv1.LinkWait) (waiting.Change, error) {
 	if given := source.Selector; given != nil {
 		s, err := standing.Parse(standing.Selector{Namespace: namespace, Group: given.Group, Service: given.Service, Terms: given.Select})
-		return &waiting.StandingDrain{Selector: &s, Ended: source.End}, err
+		drain := &waiting.StandingDrain{Selector: &s, Ended: source.End}
+		if source.LoanExpired {
+			drain.AtSource = source.Services
+		}
+		return drain, err
 	}
 	if len(source.Services) == 0 {
 		return nil, registry.Invalid("services", "", "must name a service, unless there is a selector")

@@ -52,7 +52,7 @@ func (q *waitQuery) change() (*waiting.Services, error) {
 	for _, text := range q.Instances {
 		ip, port, _ := splitAddress(text)
 		if registry.ValidateIP(ip) != nil {
-			return nil, registry.Invalid("instance", text, "must be IP:PORT or an IP, such as 10.0.0.1:8080")
+			return nil, registry.Invalid("instance", text, "must be IP:PORT or an IP, such as 10.0.0.1:8080 or [fd00::1]:8080")
 		}
 		s.Instances = append(s.Instances, registry.Address{Cluster: q.Cluster, IP: ip, Port: port})
 	}
@@ -89,7 +89,12 @@ func (a *API) waitFrom(c *rest.Call, q apiv1.WaitQuery) (*waiting.Wait, error) {
 	if err != nil || timeout < 0 || timeout > maxWait {
 		return nil, registry.Invalid("timeout", q.Timeout, "must be a duration from 0s to 5m, such as 30s")
 	}
-	w.Request.Timeout = timeout
+	whole, err := time.ParseDuration(cmp.Or(q.WholeTimeout, "0s"))
+	if err != nil || whole < 0 {
+		return nil, registry.Invalid(apiv1.WholeTimeoutHeader, q.WholeTimeout, "must be a duration, such as 60s")
+	}
+	w.Request.Timeout = min(max(whole, timeout), maxWait)
+	w.Request.Spent = w.Request.Timeout - timeout
 	w.Request.Revision = q.Revision
 	return w, nil
 }

@@ -38,7 +38,7 @@ func (p *Peer) check(ctx context.Context, ownCluster string) (findings []apiv1.L
 	var calls sync.WaitGroup
 	for i := range p.Servers {
 		calls.Go(func() {
-			failures[i] = call{p, uint32(i)}.document(ctx, "/link?link="+url.QueryEscape(p.Name), nil, &ends[i])
+			failures[i] = call{Peer: p, number: uint32(i)}.document(ctx, "/link?link="+url.QueryEscape(p.Name), nil, &ends[i])
 		})
 	}
 	calls.Wait()

@@ -25,6 +25,10 @@ type Failure struct {
 	Problem string
 	// Unreachable says that the settings may be right.
 	Unreachable bool
+	// NoMirror says that the other cluster has refused a wait because it lacks the link or the mirror.
+	NoMirror bool
+	// silent says that nothing shows a running node: there was no response, or only one from a proxy.
+	silent bool
 }
 
 func (f *Failure) Error() string { return f.Problem }
@@ -49,17 +53,26 @@ func describe(err error) *Failure {
 	case isOp && op.Op == "remote error":
 		return &Failure{Problem: fmt.Sprintf("it refuses the TLS connection (%v): check that this is its HTTP port, and cert-file and key-file", op.Err)}
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return &Failure{"connection refused: the node is down, or the address is wrong", true}
+		return noResponse("connection refused: the node is down, or the address is wrong")
 	case errors.Is(err, context.DeadlineExceeded), isOp && op.Timeout():
-		return &Failure{"no response: the node or the network is down, or the address is wrong", true}
+		return noResponse("no response: the node or the network is down, or the address is wrong")
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, syscall.ECONNRESET):
-		return &Failure{"the connection was closed: the node has stopped, or this is not its HTTP port", true}
+		return noResponse("the connection was closed: the node has stopped, or this is not its HTTP port")
 	case strings.Contains(err.Error(), "malformed HTTP"): // net/http has no type for it
 		return &Failure{Problem: "this is not an HTTP port of rollcall"}
 	case isOp:
 		err = op.Err
 	}
-	return &Failure{err.Error(), true}
+	return noResponse(err.Error())
+}
+
+func noResponse(problem string) *Failure {
+	return &Failure{Problem: problem, Unreachable: true, silent: true}
+}
+
+// lacksMirror knows the refusals by their words, since older releases give them no code of their own.
+func lacksMirror(e apiv1.Error) bool {
+	return e.Field == "link" || strings.Contains(e.Message, "has no links yet") || strings.Contains(e.Message, "has 0 mirrors there")
 }
 
 func refusal(response *http.Response, hasToken bool) *Failure {
@@ -71,14 +84,18 @@ func refusal(response *http.Response, hasToken bool) *Failure {
 	switch {
 	case status == http.StatusNotFound && (native || response.Header.Get(nodeHeader) != ""):
 		f.Problem = "it runs a release without links: upgrade all members of that cluster"
+		f.NoMirror = true
 	case !native && response.TLS == nil && strings.Contains(strings.ToLower(string(body)), "https") && status/100 == 4:
 		f.Problem = "it requires TLS: use https://"
 	case !native:
 		f.Problem = fmt.Sprintf("the response (status %d) is not from rollcall: check the address, and any proxy in between", status)
+		f.silent = response.Header.Get(nodeHeader) == ""
 	case status == http.StatusUnauthorized && !hasToken:
 		f.Problem = "it has accounts: create an API token there, and name its file in token-file"
 	case status == http.StatusUnauthorized:
 		f.Problem = "it refuses the token in token-file as wrong, expired or revoked: create an API token in that cluster"
+	default:
+		f.NoMirror = lacksMirror(refused.Error)
 	}
 	return f
 }

@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"encoding/json"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"net/url"
@@ -87,9 +88,10 @@ func (p *Peer) dialTLS(ctx context.Context, network, address string) (net.Conn, 
 type call struct {
 	*Peer
 	number uint32
+	header http.Header
 }
 
-func (p *Peer) next() call { return call{p, p.turn.Load()} }
+func (p *Peer) next() call { return call{Peer: p, number: p.turn.Load()} }
 
 func (c call) server() string {
 	return strings.TrimSuffix(c.Servers[c.number%uint32(len(c.Servers))], "/")
@@ -100,8 +102,9 @@ func (c call) failed(ctx context.Context, err error) *Failure {
 	if context.Cause(ctx) != context.Canceled {
 		c.turn.CompareAndSwap(c.number, c.number+1)
 	}
-	f := describe(err)
-	return &Failure{Problem: plain(c.server() + ": " + f.Problem), Unreachable: f.Unreachable}
+	f := *describe(err)
+	f.Problem = plain(c.server() + ": " + f.Problem)
+	return &f
 }
 
 // send returns the body of a response with status 200. It follows no redirect, which could hand the token to another host.
@@ -114,6 +117,7 @@ func (c call) send(ctx context.Context, over *http.Transport, target string, bod
 	if err != nil {
 		return nil, err
 	}
+	maps.Copy(request.Header, c.header)
 	request.Header.Set("User-Agent", "rollcall-link")
 	if token != "" {
 		request.Header.Set("Authorization", "Bearer "+token)
@@ -148,7 +152,11 @@ func (c call) document(ctx context.Context, target string, body []byte, into any
 // Wait has the other cluster wait for the consumers of its mirror.
 func (p *Peer) Wait(ctx context.Context, w apiv1.LinkWait) (r apiv1.Rollout, failure *Failure) {
 	body, _ := json.Marshal(w) // it has only texts and integers
-	failure = p.next().document(ctx, "/link/wait", body, &r)
+	c := p.next()
+	if w.LoanExpired {
+		c.header = http.Header{apiv1.LoanExpiredHeader: {"true"}}
+	}
+	failure = c.document(ctx, "/link/wait", body, &r)
 	return r, failure
 }
 

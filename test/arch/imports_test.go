@@ -40,7 +40,7 @@ var allowed = map[string][]string{
 	"server/internal/budgets":         {"registry", "internal/limits/admission", "internal/limits/memlimit"},
 	"server/internal/handover":        {"registry"},
 	"internal/observe/consumers":      {"internal/protocol/sdk", "registry"},
-	"internal/observe/waits":          {"internal/protocol/apiv1", "internal/protocol/sdk", "internal/traffic/standing", "registry", "internal/observe/consumers", "internal/security/wildcard"},
+	"internal/observe/waits":          {"internal/text/ipaddr", "internal/protocol/apiv1", "internal/protocol/sdk", "internal/traffic/standing", "registry", "internal/observe/consumers", "internal/security/wildcard"},
 	"internal/observe/topology":       {"registry", "internal/observe/consumers", "internal/protocol/apiv1", "internal/webhook/outbox"},
 	"internal/observe/problems":       {"internal/traffic/...", "registry", "internal/config", "internal/observe/consumers", "internal/observe/topology", "internal/protocol/apiv1", "internal/webhook/outbox", "internal/text/servicename"},
 	"internal/observe/history":        {"internal/traffic/fallback", "registry", "internal/config", "internal/observe/topology", "internal/protocol/apiv1", "internal/webhook/outbox"},

@@ -37,12 +37,14 @@ type Wait struct {
 	// Instance, unless nil, is the one that nobody is to call. rollcall 1.1.0 refuses that and Ignore.
 	Instance *naming.Key
 	Ignore   []string
+	// Timeout is that of the whole wait, by which the server gives consumers time to reconnect.
+	Timeout time.Duration
 }
 
 // AwaitRollout waits a moment for the consumers of a service. Errors are those of Retry.
 func (a *API) AwaitRollout(ctx context.Context, w Wait) (out Rollout, err error) {
 	name := w.Name
-	hold := min(time.Second, a.opts.Timeout/4)
+	hold := time.Second                               // enough for a new subscriber to acknowledge its first push
 	if deadline, bounded := ctx.Deadline(); bounded { // so that the last response still names those that are behind
 		hold = max(min(hold, time.Until(deadline)/2), 0)
 	}
@@ -54,8 +56,9 @@ func (a *API) AwaitRollout(ctx context.Context, w Wait) (out Rollout, err error)
 		query.Set("instance", net.JoinHostPort(strings.Trim(k.IP, "[]"), strconv.Itoa(k.Port)))
 		query.Set("cluster", k.Cluster)
 	}
+	header := map[string]string{"X-Rollcall-Wait-Timeout": w.Timeout.Round(time.Millisecond).String()}
 	// Beyond the hold, a node may need two looks of 2 s at a member that does not respond.
-	r, err := a.do(ctx, call{op: "wait", method: http.MethodGet, path: "/api/v1/subscribers/wait", native: name.String(), query: query, hold: hold + 4*time.Second})
+	r, err := a.do(ctx, call{op: "wait", method: http.MethodGet, path: "/api/v1/subscribers/wait", native: name.String(), query: query, header: header, hold: hold + 4*time.Second})
 	if err != nil {
 		return out, err
 	}

@@ -37,6 +37,7 @@ func (w *Wait) cross(change *apiv1.LinkWait) *crossing {
 	x.namespace = change.Namespace
 	change.Revision = w.Request.Revision
 	change.TimeoutMs = w.Request.Timeout.Milliseconds()
+	change.SpentMs = w.Request.Spent.Milliseconds()
 	change.Ignore = w.Ignore
 	change.Limit = w.Limit
 	for _, name := range w.lentTo(x.namespace) {
@@ -79,8 +80,8 @@ func (c *crossed) part() waits.Part {
 	case c.ignored:
 		return waits.Excused("Link " + c.link + " was left out on request, so consumers in its other cluster may lack the change.")
 	case c.lost:
-		return waits.Excused("Link " + c.link + " was left out: its other cluster has not read for so long that it has emptied its mirror, or has no leader. " +
-			"Go, Python and Node.js clients there may still call the instances that they had.")
+		return waits.Excused("Link " + c.link + " was left out: its other cluster has long stopped reading, and does not respond or has no such mirror. " +
+			"Consumers that still run there may call the instances that they had.")
 	case c.Failure != "":
 		return waits.Refuted(c.prefix() + c.Failure)
 	case c.Done:

@@ -25,7 +25,7 @@ func (r report) addTo(out *apiv1.Rollout) {
 	out.Total = r.Current + len(r.Consumers)
 	out.LeftOutTotal = len(r.LeftOut)
 	if !r.Failed() {
-		out.Warnings = slices.Concat(r.aboutServices(out.Total+out.LeftOutTotal), r.unseen())
+		out.Warnings = slices.Concat(r.aboutServices(out.Total+out.LeftOutTotal), r.aboutTargets(), r.unseen())
 	}
 	describe := func(c consumers.Consumer, as waits.Exclusion) apiv1.Subscriber {
 		s := view.Consumer(c, r.State.Service(c.Service), false)
@@ -50,11 +50,15 @@ func (r report) addTo(out *apiv1.Rollout) {
 }
 
 func (r report) failure() string {
+	needsServing := func(c consumers.Consumer) bool { return c.Why == consumers.OldList && c.NeedsServing() }
 	switch {
 	case len(r.Served) > 0 && r.selected:
 		return "consumers get an instance that the selector matches"
 	case len(r.Served) > 0:
 		return r.served(r.Served[0])
+	case r.Failed() && slices.ContainsFunc(r.Consumers, needsServing):
+		return fmt.Sprintf("the list is empty for %d of the consumers, or nothing in it serves, and their SDK (such as Rust) by default ignores such a list "+
+			"and keeps calling the old instances: start another instance first, or leave them out", r.Stuck)
 	case r.Failed():
 		return fmt.Sprintf("the list is empty for %d of the consumers, whose SDK (Go, Python or Node.js) by default ignores an empty list "+
 			"and keeps calling the old instances: start another instance first, or leave them out", r.Stuck)

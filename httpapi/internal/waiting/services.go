@@ -38,7 +38,7 @@ func (s *Services) aim(w *Wait) string {
 	return ""
 }
 
-func (s *Services) across() *apiv1.LinkWait {
+func (s *Services) across(*Wait) *apiv1.LinkWait {
 	out := &apiv1.LinkWait{Namespace: s.Keys[0].Namespace}
 	for _, key := range s.Keys {
 		out.Services = append(out.Services, key.Grouped)

@@ -19,6 +19,8 @@ type StandingDrain struct {
 	Ended    bool
 	// Escapes says why a provider gets calls although the selector matches it, or is "". Only Run needs it.
 	Escapes func() string
+	// AtSource has the GROUP@@NAME of services in which the selector matches, and which an emptied mirror may have forgotten.
+	AtSource []string
 
 	// first is the rule at the start of the wait.
 	first *standing.Rule
@@ -50,16 +52,29 @@ func (d *StandingDrain) aim(w *Wait) string {
 			r.Services = append(r.Services, svc.Key)
 		}
 	}
+	for _, grouped := range d.AtSource {
+		key := registry.NewServiceKey(d.Selector.Namespace, "", grouped)
+		r.Matched[key.FullName()] = true
+		r.Services = append(r.Services, key)
+	}
+	slices.SortFunc(r.Services, registry.ServiceKey.Compare)
+	r.Services = slices.Compact(r.Services)
 	if !d.Ended {
 		r.Selector = d.Selector
 	}
 	return "No instance matches the selector."
 }
 
-func (d *StandingDrain) across() *apiv1.LinkWait {
+func (d *StandingDrain) across(w *Wait) *apiv1.LinkWait {
 	s := d.Selector
 	selector := &apiv1.DrainSelector{Namespace: s.Namespace, Group: s.Group, Service: s.Service, Select: s.Terms}
-	return &apiv1.LinkWait{Namespace: s.Namespace, Selector: selector, End: d.Ended}
+	out := &apiv1.LinkWait{Namespace: s.Namespace, Selector: selector, End: d.Ended}
+	for _, key := range w.Request.Services {
+		if w.Request.Matched[key.FullName()] {
+			out.Services = append(out.Services, key.Grouped)
+		}
+	}
+	return out
 }
 
 func (d *StandingDrain) holds(w *Wait) (waits.Part, error) {

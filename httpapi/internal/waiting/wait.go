@@ -25,7 +25,9 @@ const (
 	// serviceBytes is the memory that a wait takes for each service.
 	serviceBytes = 800
 
-	noMajority = "this node cannot reach a majority, so it cannot tell what consumers hold"
+	noMajority  = "this node cannot reach a majority, so it cannot tell what consumers hold"
+	emptyMirror = "The mirror there is empty, because that cluster has stopped reading this one. Its consumers were judged by their " +
+		"present lists, and one that ignores an empty list may still call the instances that it had."
 )
 
 // State is this node's replicated state.
@@ -76,6 +78,8 @@ type Wait struct {
 	began time.Time
 	// selected says that a rule has found the services. The caller has not named them, and may not be allowed to read them.
 	selected bool
+	// crossed says that the wait has come from another cluster, which checks the names and addresses.
+	crossed bool
 }
 
 // Change is what a wait is for: *Services, *StandingDrain or *Fallback.
@@ -85,7 +89,7 @@ type Change interface {
 	// aim gives the request its services and instances. It returns the excuse in case there is no service.
 	aim(*Wait) (ifNone string)
 	// across describes the change to the clusters that mirror its namespace. It is nil if their consumers are not concerned.
-	across() *apiv1.LinkWait
+	across(*Wait) *apiv1.LinkWait
 	// missing says why there is nothing to wait for, or is "". The node has caught up.
 	missing(*Wait) string
 	// holds checks after the wait that the change is still in force. Its errors are those of CatchUp.
@@ -104,7 +108,7 @@ func (w *Wait) Run(change Change) (apiv1.Rollout, error) {
 	w.began = time.Now()
 	w.extendDeadlines()
 	ifNone := change.aim(w)
-	others := w.cross(change.across())
+	others := w.cross(change.across(w))
 	defer others.stop()
 	proof, err := w.awaitHere(&out, ifNone)
 	if err != nil {
@@ -131,6 +135,7 @@ func (w *Wait) RunInMirror(change Change, source *apiv1.LinkWait) (apiv1.Rollout
 	if lacks != "" {
 		return waits.Decide(waits.Proof{Change: waits.Pending(lacks)}, out), nil
 	}
+	w.crossed = true
 	w.Request.Revision = revision
 	w.Request.Spent += time.Since(w.began)
 	ifNone := change.aim(w)
@@ -139,6 +144,9 @@ func (w *Wait) RunInMirror(change Change, source *apiv1.LinkWait) (apiv1.Rollout
 		return out, err
 	}
 	proof.Change = waits.Proved() // it has arrived, and the source checks that it still holds
+	if source.LoanExpired {
+		proof.Change = waits.Excused(emptyMirror)
+	}
 	return waits.Decide(proof, out), nil
 }
 
@@ -146,6 +154,12 @@ func (w *Wait) RunInMirror(change Change, source *apiv1.LinkWait) (apiv1.Rollout
 func (w *Wait) awaitHere(out *apiv1.Rollout, ifNone string) (waits.Proof, error) {
 	if len(w.Request.Services) == 0 {
 		return waits.Proof{Consumers: waits.Excused(ifNone)}, nil
+	}
+	if why := w.servedElsewhere(); why != "" {
+		return waits.Proof{Consumers: waits.Refuted(why)}, nil
+	}
+	if w.isMirror(out.Namespace) && w.Request.Removes() {
+		w.Request.Mirrored = w.processesIn(w.Request.Services...)
 	}
 	further := len(w.Fallbacks().WithBorrowers(w.Request.Services)) - 1
 	if err := w.Call.Request.Reserve(serviceBytes * further); err != nil {
@@ -157,7 +171,11 @@ func (w *Wait) awaitHere(out *apiv1.Rollout, ifNone string) (waits.Proof, error)
 	}
 	r := report{Wait: w, Result: &result}
 	r.addTo(out)
-	return result.Proof(r.failure()), nil
+	proof := result.Proof(r.failure())
+	if why := w.servedElsewhere(); why != "" {
+		proof.Consumers = waits.Refuted(why)
+	}
+	return proof, nil
 }
 
 // CatchUp makes the following reads linearizable.
@@ -169,7 +187,7 @@ func CatchUp(c *rest.Call) error {
 func (w *Wait) extendDeadlines() {
 	rc := http.NewResponseController(w.Call.Request.Gin.Writer)
 	_ = rc.SetReadDeadline(time.Time{})
-	_ = rc.SetWriteDeadline(time.Now().Add(w.Request.Timeout - w.Request.Spent + responseMargin))
+	_ = rc.SetWriteDeadline(time.Now().Add(max(w.Request.Timeout-w.Request.Spent, 0) + responseMargin))
 }
 
 func (w *Wait) isMirror(namespace string) bool { return w.Links != nil && w.Links.IsMirror(namespace) }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/registry"
@@ -12,7 +13,7 @@ import (
 
 const (
 	// keepsOldList is the warning for a list that has become empty, and mayKeepOldList the one where the wait has allowed for the SDKs' defaults.
-	keepsOldList = "The list is empty for some consumers, or nothing in it serves. The Go, Python and Node.js SDKs, and Java with " +
+	keepsOldList = "The list is empty for some consumers, or nothing in it serves. The Go, Python, Node.js and Rust SDKs, and Java with " +
 		"namingPushEmptyProtection, may acknowledge such a list but keep calling the instances that they had."
 	mayKeepOldList = "Nothing serves in the service, or in one of its clusters. Java with namingPushEmptyProtection and " +
 		"rollcall's client with ProtectEmpty then keep calling the instances that they had, which a node cannot see."
@@ -25,8 +26,11 @@ func (r report) aboutServices(consumers int) (warnings []string) {
 	for _, key := range r.Request.Services {
 		var warning string
 		switch service := r.State.Service(key); {
-		case service != nil && slices.Contains(r.Unknown, key):
-			warning = "No such instance is known, so the wait was for all changes so far: check its address and cluster."
+		case r.crossed && service == nil:
+			continue
+		case !r.crossed && service != nil && slices.Contains(r.Unknown, key):
+			warning = "No such instance is known, so the wait was for all changes so far: check its address and cluster. " +
+				"No provider has lately served at " + targetsText(r.Request.Instances) + "."
 		case service == nil && len(r.Request.Services) > 1:
 			warning = "This service does not exist: check its name, group and namespace."
 		case service == nil && consumers == 0:
@@ -44,6 +48,21 @@ func (r report) aboutServices(consumers int) (warnings []string) {
 		warnings = append(warnings, warning)
 	}
 	return warnings
+}
+
+// aboutTargets names the wrong addresses among right ones. If all are wrong, aboutServices says so.
+func (r report) aboutTargets() []string {
+	unknown := slices.DeleteFunc(slices.Clone(r.Request.Instances), func(target registry.Address) bool {
+		return slices.ContainsFunc(r.Known, waits.Targets{target}.Has)
+	})
+	if r.crossed || len(unknown) == 0 || len(r.Known) == 0 {
+		return nil
+	}
+	return []string{"No such instance is known at " + targetsText(unknown) + ": check its address and cluster."}
+}
+
+func targetsText(targets waits.Targets) string {
+	return strings.Join(rest.Map(targets, targetText), ", ")
 }
 
 // aboutSelected has one warning for all services, since there may be thousands.
@@ -65,6 +84,9 @@ func (r report) emptied(key registry.ServiceKey) bool {
 
 // unseen says which consumers may hide from this wait.
 func (r report) unseen() (warnings []string) {
+	if r.bridged() {
+		warnings = append(warnings, bridgeWarning)
+	}
 	if len(r.Shared) > 0 {
 		var names []string
 		for _, c := range r.Shared {

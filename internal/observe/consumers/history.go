@@ -31,8 +31,9 @@ type History struct {
 
 // earlier is a list as one consumer asks for it.
 type earlier struct {
-	revision uint64
-	clusters string
+	revision     uint64
+	clusters     string
+	needsServing bool
 }
 
 // Listed reports whether consumers get an instance, which may be nil. Health and weight do not count: the protect
@@ -123,17 +124,25 @@ func AddressOf(e notify.InstanceEvent) registry.Address {
 	return e.After.Address
 }
 
-// MayBeEmpty reports whether the list of a revision for some clusters has no instance, or is not known.
-func (h *History) MayBeEmpty(revision uint64, clusters string) bool {
-	key := earlier{revision, clusters}
-	empty, found := h.empty[key]
-	if !found {
-		if h.empty == nil {
-			h.empty = map[earlier]bool{}
-		}
-		empty = h.Service == nil || !h.Knows(revision, revision) || len(h.listAt(revision, clusters)) == 0
-		h.empty[key] = empty
+// MayIgnore reports whether a consumer's SDK ignores the list of a revision as empty, or may do so since that list is not known.
+func (h *History) MayIgnore(c *Consumer, revision uint64) bool {
+	if !c.KeepsOldList() {
+		return false
 	}
+	key := earlier{revision, c.Clusters, c.NeedsServing()}
+	empty, found := h.empty[key]
+	switch {
+	case found:
+		return empty
+	case revision >= ListOf(h.Service).Revision:
+		empty = c.Ignores(h.Service)
+	default:
+		empty = !h.Knows(revision, revision) || !slices.ContainsFunc(h.listAt(revision, c.Clusters), c.takes)
+	}
+	if h.empty == nil {
+		h.empty = map[earlier]bool{}
+	}
+	h.empty[key] = empty
 	return empty
 }
 

@@ -29,13 +29,13 @@ func (h *History) Assess(c *Consumer, now time.Time) (current bool) {
 
 // emptiedFor is the change that took the last instance from a consumer which ignores empty lists, or nil.
 func (h *History) emptiedFor(c *Consumer) *Change {
-	if !c.KeepsOldList() || !h.MayBeEmpty(c.Holds.Revision, c.Clusters) {
+	if !h.MayIgnore(c, c.Holds.Revision) {
 		return nil
 	}
 	q := registry.Query{Clusters: registry.SplitClusters(c.Clusters)}
 	for i, change := range h.Changes {
 		for _, e := range change.Changes {
-			if change.Index <= c.Holds.Revision && Listed(e.Before) && q.Wants(e.Before) {
+			if change.Index <= c.Holds.Revision && c.takes(e.Before) && q.Wants(e.Before) {
 				return &h.Changes[i]
 			}
 		}
@@ -68,13 +68,12 @@ func (h *History) Difference(c *Consumer) (stale, missing []registry.Address) {
 }
 
 func servingOnlyIn(these, others []*registry.Instance) (only []registry.Address) {
-	serves := func(in *registry.Instance) bool { return in.Healthy && in.Weight > 0 }
 	there := make(map[registry.Address]bool, len(others))
 	for _, in := range others {
-		there[in.Address] = serves(in)
+		there[in.Address] = Serves(in)
 	}
 	for _, in := range these {
-		if serves(in) && !there[in.Address] {
+		if Serves(in) && !there[in.Address] {
 			only = append(only, in.Address)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 type Bar struct {
 	// Want is the oldest list from which on all are good enough.
 	Want consumers.List
-	// Emptied says that one of those lists may be empty for some consumers.
+	// Emptied says that one of those lists may be empty for some consumers, or have nothing that serves.
 	Emptied bool `json:",omitempty"`
 	// Served says that even the present list is not good enough.
 	Served bool `json:",omitempty"`
@@ -31,12 +31,16 @@ type Goal struct {
 	history *consumers.History
 	// unrelated says that no known list has an instance that the wait is about.
 	unrelated bool
+	// switched is Request.Switched. weightless are the listed instances of weight 0, in a wait that names no instances.
+	switched   bool
+	weightless []*registry.Instance
 	// The rest is only for a wait that names instances.
 	removes  bool
 	served   []registry.Address
 	clusters map[string]bool // in which they are or were
 	spans    []span
-	changed  time.Time // when they last left the list
+	known    []registry.Address // those that are more than the trace of a mistyped request
+	changed  time.Time          // when they last left the list
 }
 
 // span is the revisions whose lists have an instance, or may have it: from up to, but without, until.
@@ -51,7 +55,9 @@ func NewGoal(r *Request, h *consumers.History) *Goal {
 	g.Want.Revision = min(g.Want.Revision, r.Revision)
 	switch {
 	case !g.removes:
-		g.Emptied = r.Switched
+		g.switched = r.Switched
+		g.weightless = weightless(h.Service)
+		g.Emptied = g.switched || len(g.weightless) > 0
 	case h.Service == nil:
 		g.Emptied, g.spans = true, []span{{until: math.MaxUint64}}
 	default:
@@ -81,11 +87,35 @@ func (g *Goal) find(instances []*registry.Instance, isTarget func(registry.Addre
 	for _, in := range instances {
 		if isTarget(in.Address) {
 			g.clusters[in.Cluster] = true
+			g.know(in)
 			if consumers.Listed(in) {
 				g.served = append(g.served, in.Address)
 			}
 		}
 	}
+}
+
+// know notes a state of a target, which may be nil, if it shows a real provider. That the instance exists is not enough: as
+// in Nacos 1.4, a hook that disables a wrong address creates it.
+func (g *Goal) know(in *registry.Instance) {
+	if in == nil {
+		return
+	}
+	if consumers.Listed(in) || in.Session != "" || in.Registered().Enabled {
+		g.known = append(g.known, in.Address)
+	}
+}
+
+func weightless(s *registry.Service) (found []*registry.Instance) {
+	if s == nil {
+		return nil
+	}
+	for _, in := range s.Instances() {
+		if consumers.Listed(in) && in.Weight == 0 {
+			found = append(found, in)
+		}
+	}
+	return found
 }
 
 // trace finds the lists that had the instances. Any list that is not known may have had them.
@@ -100,6 +130,7 @@ func (g *Goal) trace(isTarget func(registry.Address) bool) {
 				continue
 			}
 			g.clusters[a.Cluster] = true
+			g.know(e.Before)
 			switch was, is := consumers.Listed(e.Before), consumers.Listed(e.After); {
 			case is && !was:
 				since[a] = change.Index
@@ -108,7 +139,7 @@ func (g *Goal) trace(isTarget func(registry.Address) bool) {
 			}
 		}
 	}
-	if len(g.clusters) == 0 { // the address may be mistyped, so all changes so far count
+	if len(g.known) == 0 { // the address may be mistyped, so all changes so far count
 		g.spans = append(g.spans, span{until: g.Want.Revision})
 	}
 	g.Want = consumers.List{Revision: h.Oldest()}
@@ -117,11 +148,11 @@ func (g *Goal) trace(isTarget func(registry.Address) bool) {
 	}
 }
 
-// emptied reports whether a cluster of the instances has had an empty list since they left.
+// emptied reports whether a cluster of the instances has had no serving instance since they left.
 func (g *Goal) emptied() bool {
 	sizes := map[string]int{}
 	count := func(in *registry.Instance, n int) {
-		if consumers.Listed(in) {
+		if consumers.Serves(in) {
 			sizes[in.Cluster] += n
 		}
 	}
@@ -139,70 +170,4 @@ func (g *Goal) emptied() bool {
 		}
 	}
 	return len(clusters) == 0 || slices.ContainsFunc(clusters, empty)
-}
-
-// lacks is why the goal is not reached for a consumer, or "".
-func (g *Goal) lacks(c *consumers.Consumer, now time.Time) consumers.Reason {
-	if !g.removes && g.Emptied && g.stuck(c) && !g.history.NeverListed(c.Clusters) {
-		return consumers.OldList
-	}
-	asked := registry.SplitClusters(c.Clusters)
-	ignores := func(revision uint64) bool { return c.KeepsOldList() && g.history.MayBeEmpty(revision, c.Clusters) }
-	neverGot := func() bool { return !ignores(c.Holds.Revision) && !g.mayHaveGot(c, asked) }
-	switch {
-	case !g.removes:
-		return unless(c.Confirms(g.Want) || g.unrelated && neverGot(), c.Why)
-	case g.elsewhere(c, asked):
-		return ""
-	case g.Served:
-		return consumers.Served
-	case c.Confirms(g.Want) && ignores(c.Holds.Revision):
-		return consumers.OldList
-	case c.Confirms(g.Want):
-		return unless(c.AllPolledSince(g.changed, now), consumers.SeveralProcesses)
-	case neverGot():
-		return ""
-	case g.stuck(c):
-		return consumers.OldList
-	}
-	return c.Why
-}
-
-// elsewhere reports whether a consumer asks only for other clusters than the instances'. A skipped list may have had them in any.
-func (g *Goal) elsewhere(c *consumers.Consumer, asked []string) bool {
-	if len(asked) == 0 || len(g.clusters) == 0 || g.history.Skips(c.Holds.Revision, math.MaxUint64) {
-		return false
-	}
-	return !slices.ContainsFunc(asked, func(name string) bool { return g.clusters[name] })
-}
-
-// stuck reports whether a consumer will ignore the present list.
-func (g *Goal) stuck(c *consumers.Consumer) bool {
-	return c.Left == 0 && c.KeepsOldList() && g.history.MayBeEmpty(consumers.ListOf(g.history.Service).Revision, c.Clusters)
-}
-
-// mayHaveGot reports whether an old list can have the instances. A poller has exactly what it read last. A subscriber
-// may also have taken any later push, whose acknowledgement is missing.
-func (g *Goal) mayHaveGot(c *consumers.Consumer, asked []string) bool {
-	oldest, newest := c.Holds.Revision, uint64(math.MaxUint64)
-	switch {
-	case c.Unconfirmed, c.Shared(), c.Holds.List == consumers.List{}:
-		return true
-	case c.Protocol == consumers.HTTP && c.Holds.Empty:
-		return false
-	case c.Protocol == consumers.HTTP, c.Protocol == consumers.Watch && c.Why == consumers.PollDue:
-		newest = oldest
-	case c.Left != 0 && c.Sent != 0:
-		newest = c.Sent
-	}
-	return !g.history.Knows(oldest, max(oldest, newest)) || slices.ContainsFunc(g.spans, func(s span) bool {
-		return s.from <= newest && oldest < s.until && (s.cluster == "" || len(asked) == 0 || slices.Contains(asked, s.cluster))
-	})
-}
-
-func unless(reached bool, why consumers.Reason) consumers.Reason {
-	if reached {
-		return ""
-	}
-	return why
 }

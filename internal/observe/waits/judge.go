@@ -36,7 +36,8 @@ func (j *Judge) Look(reports []consumers.Consumer, evidence consumers.Evidence, 
 		for _, a := range g.served {
 			r.Served = append(r.Served, a.In(key))
 		}
-		if g.removes && len(g.clusters) == 0 {
+		r.Known = append(r.Known, g.known...)
+		if g.removes && len(g.known) == 0 {
 			r.Unknown = append(r.Unknown, key)
 		}
 	}

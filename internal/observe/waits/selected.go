@@ -75,6 +75,10 @@ func (r *Request) targetsIn(h *consumers.History) func(registry.Address) bool {
 	if source, _ := h.Service.Source(); !r.names(cmp.Or(source, h.Service.Key)) {
 		maps.DeleteFunc(found, func(a registry.Address, _ bool) bool { return consumers.Listed(h.Service.Instance(a)) })
 	}
+	if !named && len(r.Mirrored) > 0 {
+		sameProcess := func(in *registry.Instance) bool { return r.Mirrored.Has(h.Service.Key, in.Address) }
+		maps.Copy(found, matching(sameProcess, h, math.MaxUint64))
+	}
 	// A borrower's list may have become empty before the history, and some SDKs then still have the instances.
 	if len(found) == 0 && (named || !r.mayHaveEmptied(h.Service.Key) || slices.ContainsFunc(h.Service.Instances(), consumers.Listed)) {
 		return nil

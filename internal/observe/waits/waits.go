@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -25,13 +26,17 @@ type Request struct {
 	Selector *standing.Selector
 	// Matched has the FullName of each named service in which the Selector is known to match, now or earlier.
 	Matched map[string]bool
+	// Mirrored has the processes behind the instances if the named services are in a mirror. Addresses are routable between
+	// sites, so a borrower's own instance at one of them is the same process.
+	Mirrored Processes
 	// Switched says that a fallback has changed the lists. A consumer that ignores an empty one then lacks the change.
 	Switched bool
 	// Revision 0 stands for every write that was acknowledged before the wait.
 	Revision uint64
 	Ignore   Ignore
-	Timeout  time.Duration
-	// Spent is the part of Timeout that has passed before the wait came to this cluster.
+	// Timeout is that of the caller's whole wait, which decides how long clients get to reconnect.
+	Timeout time.Duration
+	// Spent is the part of Timeout that this call does not have: it has passed in another cluster, or belongs to other requests.
 	Spent time.Duration
 	// Caller is whose limit of waits this one counts for.
 	Caller string
@@ -42,13 +47,21 @@ type Request struct {
 // Removes reports whether the wait asks that nobody can call some instances.
 func (r *Request) Removes() bool { return len(r.Instances) > 0 || r.Selector != nil }
 
+// Selects reports whether the wait asks that nobody can call an instance of a named service.
+func (r *Request) Selects(in *registry.Instance) bool {
+	if r.Selector != nil {
+		return r.Selector.Matches(in)
+	}
+	return r.Instances.Has(in.Address)
+}
+
 // Targets select instances. An empty cluster and the port 0 select all.
 type Targets []registry.Address
 
 // Has reports whether an address is selected.
 func (ts Targets) Has(a registry.Address) bool {
 	return slices.ContainsFunc(ts, func(t registry.Address) bool {
-		return (t.Port == 0 || t.Port == a.Port) && (t.Cluster == "" || t.Cluster == a.Cluster) && registry.BareIP(t.IP) == registry.BareIP(a.IP)
+		return (t.Port == 0 || t.Port == a.Port) && (t.Cluster == "" || t.Cluster == a.Cluster) && ipaddr.Same(t.IP, a.IP)
 	})
 }
 
@@ -95,12 +108,16 @@ type Result struct {
 	Served []registry.InstanceKey
 	// Unknown are the services of which nothing shows that they have had a named instance.
 	Unknown []registry.ServiceKey
+	// Known are the named instances that a provider has registered in one of the services, with repeats.
+	Known []registry.Address
 	// Stuck counts the consumers whose list is empty now, and whose SDK keeps the old one.
 	Stuck int
 	// stuckFormer are those of them in Request.Former. They fail a wait only at its end, since the source's owner cannot help them.
 	stuckFormer int
 	// Idle counts the clients that subscribe to none of the services, and whose SDK may use lists from its disk.
 	Idle int
+	// Bridged says that a member has lately been read by the bridge to Nacos.
+	Bridged bool
 	// Forgetful are the members that could not keep or report all evidence.
 	Forgetful []string
 	// Since, unless 0, is the time from which on the result needs evidence; see consumers.Consumer.EvidenceSince.
@@ -112,10 +129,12 @@ func (r *Result) Add(o *Result) {
 	union := func(a, b []string) []string { return slices.Compact(slices.Sorted(slices.Values(append(a, b...)))) }
 	r.Consumers, r.LeftOut, r.Shared = append(r.Consumers, o.Consumers...), append(r.LeftOut, o.LeftOut...), append(r.Shared, o.Shared...)
 	r.Served, r.Unknown = append(r.Served, o.Served...), append(r.Unknown, o.Unknown...)
+	r.Known = append(r.Known, o.Known...)
 	r.Members = append(r.Members, o.Members...)
 	r.Forgetful = union(r.Forgetful, o.Forgetful)
 	r.Current, r.Stuck, r.stuckFormer = r.Current+o.Current, r.Stuck+o.Stuck, r.stuckFormer+o.stuckFormer
 	r.Revision = max(r.Revision, o.Revision)
+	r.Bridged = r.Bridged || o.Bridged
 	r.Idle = max(r.Idle, o.Idle)
 }
 

@@ -33,7 +33,7 @@ type ListSwitch struct {
 type ListSwitches struct {
 	Switches         []ListSwitch `json:"switches,omitempty" doc:"Up to 1,000, those with the most consumers first."`
 	SwitchesTotal    int          `json:"switchesTotal,omitempty"`
-	KeepOldList      []Subscriber `json:"keepOldList,omitempty" doc:"Up to 20 consumers under a fallback that get an empty list, which their SDK (Go, Python or Node.js) ignores."`
+	KeepOldList      []Subscriber `json:"keepOldList,omitempty" doc:"Up to 20 consumers under a fallback that get an empty list, which their SDK (Go, Python, Node.js or Rust) ignores."`
 	KeepOldListTotal int          `json:"keepOldListTotal,omitempty"`
 }
 

@@ -106,11 +106,18 @@ type LinkWait struct {
 	Services  []string       `json:"services,omitempty" maxItems:"256" doc:"GROUP@@NAME."`
 	Instances []string       `json:"instances,omitempty" maxItems:"64"`
 	InCluster string         `json:"inCluster,omitempty" doc:"The cluster name of the instances."`
-	Selector  *DrainSelector `json:"selector,omitempty" doc:"In place of services."`
+	Selector  *DrainSelector `json:"selector,omitempty" doc:"With it, services only names those in which it matches at the source."`
 	End       bool           `json:"end,omitempty" doc:"The standing drain has ended."`
 
 	Ignore    []string `json:"ignore,omitempty" maxItems:"32"`
 	TimeoutMs int64    `json:"timeoutMs" minimum:"0" maximum:"300000"`
 	SpentMs   int64    `json:"spentMs,omitempty" minimum:"0" maximum:"300000" doc:"The part of the timeout that has passed."`
 	Limit     int      `json:"limit" minimum:"0" maximum:"1000"`
+
+	// LoanExpired travels in LoanExpiredHeader, because older nodes refuse unknown fields.
+	LoanExpired bool `json:"-"`
 }
+
+// LoanExpiredHeader, with the value "true", says that the source has sent nothing for longer than a mirror lasts. No copy from
+// before the change can then be on its way, so an empty mirror cannot get the instances back.
+const LoanExpiredHeader = "X-Rollcall-Loan-Expired"

@@ -1,18 +1,33 @@
 package apiv1
 
+// WholeTimeoutHeader has the timeout of a wait that its client cuts into short requests. It is a header because older
+// nodes refuse unknown parameters.
+const WholeTimeoutHeader = "X-Rollcall-Wait-Timeout"
+
+// BridgeAgent is the User-Agent of the bridge to Nacos. Nothing else shows a node that Nacos gets its instances.
+const BridgeAgent = "rollcall-bridge"
+
+// These follow the name of an instance that gets calls through another registry, although it is drained here.
+const (
+	BridgedCopy     = " is only the bridge's copy, and consumers in Nacos still call it: disable its original in Nacos"
+	RegisteredTwice = " is also registered in the other site, and goes on serving: drain it in both sites"
+)
+
 // WaitQuery is the parameters that all waits for consumers take.
 type WaitQuery struct {
 	Ignore   []string `query:"ignore,explode" maxItems:"32" doc:"Consumers to leave out: silent, app=NAME, agent=NAME, network=CIDR, or those in other clusters with links or link=NAME. A name may contain *."`
 	Timeout  string   `query:"timeout" default:"30s" example:"10s" doc:"Up to 5m. With 0s the response is the present progress."`
 	Revision uint64   `query:"revision" doc:"The index of a change, or the revision of an earlier response; by default every change so far."`
 	Limit    int      `query:"limit" default:"20" minimum:"0" maximum:"1000" doc:"How many of the consumers that are behind or left out are named."`
+
+	WholeTimeout string `header:"X-Rollcall-Wait-Timeout" example:"60s" doc:"How long the caller waits in all, if it repeats short requests. Clients get time to reconnect by this."`
 }
 
 // Rollout is the result of a wait. Of several services it names the first, and counts a consumer once for each.
 type Rollout struct {
 	ServiceKey
 	Done         bool         `json:"done" doc:"Every consumer that counts holds a list with the change, or without the named instances, and none can be missing."`
-	Failure      string       `json:"failure,omitempty" doc:"Why waiting longer is of no use. Only for a wait that names instances, a standing drain or a fallback."`
+	Failure      string       `json:"failure,omitempty" doc:"Why waiting longer is of no use."`
 	Revision     uint64       `json:"revision" doc:"The revision that was awaited; pass it to go on waiting. 0 if the service does not exist."`
 	Total        int          `json:"total" doc:"Without those that were left out."`
 	Current      int          `json:"current"`

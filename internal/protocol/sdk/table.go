@@ -32,7 +32,7 @@ var table = []*Traits{
 	{agent: "Nacos-Node-Client", language: "node", GRPC: unread, Reconnect: time.Second},
 	{agent: "Nacos-NodeJS-Client", language: "node", GRPC: unread, Reconnect: time.Second},
 	{agent: "Nacos-CSharp-Client", language: "csharp", GRPC: unread, Reconnect: time.Second},
-	{agent: "Nacos-Rust-Client", language: "rust", GRPC: unread, Reconnect: time.Second},
+	{agent: "Nacos-Rust-Client", language: "rust", GRPC: unread, KeepsOldList: true, NeedsServing: true, Reconnect: time.Second},
 	{agent: "Nacos-CPP-Client", language: "cpp", GRPC: unread, Reconnect: time.Second},
 	{agent: "Nacos-C-Client", language: "cpp", GRPC: unread, Reconnect: time.Second},
 }

@@ -11,6 +11,8 @@ type Traits struct {
 	GRPC
 	// KeepsOldList says that it acknowledges a list without instances, but goes on with the last one that had some.
 	KeepsOldList bool
+	// NeedsServing adds that it treats a list like an empty one unless an instance in it is healthy and has a weight above 0.
+	NeedsServing bool
 	// StartsFromDisk says that a new process may take a list from its disk cache, and then does not subscribe.
 	StartsFromDisk bool
 	// OmitsNamespace says that the connection of such a process does not tell which namespace it uses.

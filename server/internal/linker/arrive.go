@@ -53,6 +53,9 @@ func (l *Linker) Arrive(ctx context.Context, namespace string, w *apiv1.LinkWait
 		if covers(&m, w) {
 			return l.arrivals.first(arrival{namespace, w.Cluster, min(cmp.Or(w.Revision, w.Index), w.Index), hasGaps(&m, w)}, l.opts.State.Applied()), ""
 		}
+		if w.LoanExpired && m.Cluster == "" { // it is empty
+			return l.opts.State.Applied(), ""
+		}
 		if !clock.Sleep(ctx, lookPause) {
 			if status := l.describe(m); status.State != apiv1.MirrorLive {
 				return 0, fmt.Sprintf("the mirror there is %s: %s", status.State, status.Problem)

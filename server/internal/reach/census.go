@@ -43,6 +43,8 @@ type response struct {
 	consumers.Evidence
 	// Idle counts the namespace's clients that subscribe to none of the Services, and whose SDK may use lists from its disk.
 	Idle int `json:",omitempty"`
+	// Bridged says that the bridge to Nacos has lately read the namespace of one of the Services.
+	Bridged bool `json:",omitempty"`
 	// Delivering says that a watch was sent an event within watchDelivery.
 	Delivering bool `json:",omitempty"`
 	// Cut says that there were too many consumers for a response, and Full too many for the node's memory.
@@ -87,6 +89,7 @@ func (r *Reach) local(q question) response {
 	if len(out.Lists) == 1 {
 		out.Serves = &out.Lists[0]
 	}
+	out.Bridged = r.bridges.serve(q.Services)
 	bytes, subscribed := 0, map[string]bool{}
 	visit := func(c consumers.Consumer) {
 		if c.Protocol == consumers.Watch && time.Since(time.Unix(0, c.Holds.At)) < watchDelivery {

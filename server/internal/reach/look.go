@@ -104,6 +104,7 @@ func (w *wait) result(q question, responses map[string]response, asked time.Time
 	result.Members = w.memberParts(q, responses)
 	for id, response := range responses {
 		result.Current += response.Counted
+		result.Bridged = result.Bridged || response.Bridged
 		result.Idle += response.Idle
 		if !response.AllEvidence {
 			result.Forgetful = append(result.Forgetful, id)

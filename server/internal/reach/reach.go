@@ -93,6 +93,7 @@ type Reach struct {
 	absences  *absences
 	waiters   waiters
 	providers providers
+	bridges   bridges
 	// everyone is the census of all clients, and suspects that of those which may have a problem.
 	everyone, suspects sharedCensus
 	gauge              problemGauge

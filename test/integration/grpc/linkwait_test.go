@@ -76,7 +76,7 @@ func TestLinkWait_GoesOnOnlyWhenTheMirrorMustBeEmpty(t *testing.T) {
 		time.Sleep(link.MinTTL + comeBack - 5*time.Second)
 		east.wait("1s", toggled, "waiting 0/0")
 		time.Sleep(time.Minute)
-		if r := east.wait("9s", toggled, "done 0/0"); !strings.Contains(strings.Join(r.Warnings, ""), "Link sites was left out") {
+		if r := east.wait("9s", toggled, "done 0/0"); !strings.Contains(strings.Join(r.Warnings, ""), "The mirror there is empty") {
 			t.Errorf("%+v", r)
 		}
 		west.reaches(true)

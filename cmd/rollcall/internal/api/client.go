@@ -40,6 +40,7 @@ type Config struct {
 // Client sends requests to one cluster. It is safe for concurrent use.
 type Client struct {
 	cfg   Config
+	agent string // the User-Agent, unless empty
 	bases []string
 	http  *http.Client
 	first atomic.Int64 // index of the node that answered last
@@ -76,6 +77,11 @@ func New(cfg Config) (*Client, error) {
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 	return c, nil
+}
+
+// As returns a client with another User-Agent, which shares the connections of c.
+func (c *Client) As(agent string) *Client {
+	return &Client{cfg: c.cfg, agent: agent, bases: c.bases, http: c.http}
 }
 
 // BaseURL completes an address to a URL without a trailing slash. secure selects the scheme

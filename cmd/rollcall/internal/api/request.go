@@ -103,7 +103,7 @@ func (c *Client) build(ctx context.Context, base string, r Request) (*http.Reque
 		return nil, err
 	}
 	req.URL.RawQuery = r.Query.Encode()
-	req.Header.Set("User-Agent", "rollcall-cli")
+	req.Header.Set("User-Agent", cmp.Or(c.agent, "rollcall-cli"))
 	if body != nil {
 		req.Header.Set("Content-Type", contentType)
 	}

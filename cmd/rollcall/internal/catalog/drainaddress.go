@@ -62,6 +62,9 @@ func (d addressDrain) run(ctx context.Context, undoing bool) error {
 		}
 		return printPlan(ctx, d.Session, plan)
 	}
+	if !undoing {
+		noteCopies(d.Session, instances...)
+	}
 	results, err := step(ctx, instances)
 	if err != nil {
 		return err

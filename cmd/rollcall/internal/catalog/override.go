@@ -192,6 +192,9 @@ func (e *edit) confirm(ctx context.Context, s *cli.Session, in apiv1.Instance, o
 	if drained(old) && old.Drain != nil && old.Drain.Host && endsBefore(e.limit, old) {
 		s.Note("Its host is drained%s; this instance will serve again earlier, after %s.", termsOf(&old), e.limit)
 	}
+	if e.removes() {
+		noteCopies(s, in)
+	}
 	last, err := e.stopsLast(ctx, s, in)
 	warning := e.limitWarning(old.OverrideValues)
 	if err != nil || warning == "" && !last {

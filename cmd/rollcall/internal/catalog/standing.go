@@ -52,6 +52,7 @@ func (d standingDrain) run(ctx context.Context) error {
 		if d.edit.dryRun {
 			return d.printPlan(plan)
 		}
+		notePlannedCopies(d.Session, plan.DrainPlan)
 		if err := d.confirm(plan); err != nil {
 			return err
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
@@ -221,8 +222,9 @@ func (w wait) ask(ctx context.Context, resource string, revision uint64, query u
 	query.Set("timeout", hold.Round(time.Millisecond).String())
 	query.Set("revision", strconv.FormatUint(revision, 10))
 	query.Set("limit", strconv.Itoa(mostNamed))
+	header := http.Header{apiv1.WholeTimeoutHeader: {w.timeout.String()}}
 	// Beyond the hold, a node may need two looks of 2 s at a member that does not respond.
-	err = w.API.Do(ctx, api.Request{Path: api.Path(resource, "wait"), Query: query, Hold: hold + 4*time.Second, Local: true}, &r)
+	err = w.API.Do(ctx, api.Request{Path: api.Path(resource, "wait"), Query: query, Header: header, Hold: hold + 4*time.Second, Local: true}, &r)
 	return r, err
 }
 

@@ -95,3 +95,25 @@ func TestWait_FailsIfItsIntentDoesNotHold(t *testing.T) {
 		}
 	})
 }
+
+func TestWait_GivesAConsumerTheWholeTimeoutToReconnect(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, Commands, nil)
+		s.Must("register pay 10.0.0.1:80" + lasting)
+		s.Must("register pay 10.0.0.2:80" + lasting)
+		subscribe := func() *grpcclient.Client {
+			python := grpcclient.Open(t, c.Leader().Node.GRPC().Addr().String(), nil)
+			python.SetUp(`{"clientVersion":"Nacos-Python-Client:v2.0.11","labels":{"module":"naming"}}`)
+			python.Subscribe("pay", "")
+			time.Sleep(time.Second)
+			return python
+		}
+		subscribe().Close()
+		job := s.Start("set pay 10.0.0.1 --weight 0 --wait --wait-timeout 60s")
+		time.Sleep(8 * time.Second)
+		subscribe()
+		if r := job.Wait(); r.Code != 0 || !strings.Contains(r.Stderr, "1 of 1 consumer up to date") {
+			t.Errorf("%+v", r)
+		}
+	})
+}

@@ -76,6 +76,9 @@ func failureOf(r apiv1.Rollout) error {
 	if strings.HasSuffix(r.Failure, apiv1.EscapesDrain) || strings.HasSuffix(r.Failure, apiv1.BorrowedEscapes) {
 		return cli.Exitf(cli.ExitDiffers, "%s\nThe standing drain is set.", output.Escape(r.Failure))
 	}
+	if strings.HasSuffix(r.Failure, apiv1.BridgedCopy) || strings.HasSuffix(r.Failure, apiv1.RegisteredTwice) {
+		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made here. Do not stop the provider until a wait has succeeded.", output.Escape(r.Failure))
+	}
 	var stuck []string
 	for _, c := range r.Behind {
 		if c.Reason == apiv1.ReasonOldList {
@@ -146,6 +149,8 @@ func reportConsumers(s *cli.Session, rollouts []apiv1.Rollout, timeout time.Dura
 	case len(problems) > 0:
 		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made. rollcall subscribers --state behind shows who still lacks it, and --ignore leaves consumers out.",
 			strings.Join(problems, "\n  "))
+	case slices.ContainsFunc(rollouts, func(r apiv1.Rollout) bool { return !r.Done }):
+		return cli.Exitf(cli.ExitDiffers, "after %s the node has not confirmed the change\nThe change is made. Repeat the command to wait again.", timeout)
 	case total == 0 && leftOut == "":
 		s.Note("No consumer is known.")
 	default:

@@ -59,7 +59,11 @@ func (m *migration) follow(ctx context.Context, f importFlags) error {
 // error when they change.
 func (m *migration) mirror(ctx context.Context, f importFlags) error {
 	f.bridge.Source, f.bridge.Namespaces, f.bridge.Interval = m.name, m.namespaces, m.interval
-	b := bridge.New(m.source, bridge.Rollcall{API: m.API, Limiter: m.limiter}, f.bridge)
+	ours := bridge.Rollcall{API: m.API, Limiter: m.limiter}
+	if !f.dryRun {
+		ours.API = m.API.As(apiv1.BridgeAgent)
+	}
+	b := bridge.New(m.source, ours, f.bridge)
 	if f.dryRun {
 		r := b.Preview(ctx)
 		return errors.Join(m.printEvents(r.Events, true), errors.Join(slices.Collect(maps.Values(r.Problems))...))

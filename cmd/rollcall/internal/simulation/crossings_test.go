@@ -24,7 +24,8 @@ func (s settings) loan() time.Duration { return mirrorTTL + s.memory() + loanMar
 // delaysFromAfar is delaysOf for a wait in the other site.
 func (s *site) delaysFromAfar(o *offer, wait wait) (delays, feared []judge.Span) {
 	delays, feared = s.delaysOf(o, wait)
-	delays = slices.Concat(delays, s.gaps(), s.other.gaps(), s.holds())
+	ofLink := slices.Concat(s.gaps(), s.other.gaps(), s.holds())
+	silences := merged(slices.Concat(s.other.severed, s.lost))
 	for _, cut := range merged(slices.Concat(s.severed, s.lost)) {
 		timed := cut.From
 		for _, t := range s.other.timeline.troubles { // a node times the loan from its start, or from when it learns of the renewal
@@ -32,11 +33,20 @@ func (s *site) delaysFromAfar(o *offer, wait wait) (delays, feared []judge.Span)
 				timed = latest(timed, t.To.Add(settle))
 			}
 		}
-		if expired := (judge.Span{From: timed.Add(s.setup.loan()), To: cut.To}); expired.From.Before(expired.To) {
-			delays, feared = judge.Without(delays, expired), judge.Without(feared, expired)
+		expired := judge.Span{From: timed.Add(s.setup.loan()), To: cut.To}
+		if !expired.From.Before(expired.To) {
+			continue
+		}
+		ofLink = judge.Without(ofLink, expired)
+		for _, silent := range silences { // a site that responds still waits for its own consumers
+			if overlap(silent, expired) {
+				leftOut := judge.Span{From: latest(silent.From, expired.From), To: judge.Earlier(silent.To, expired.To)}
+				delays = judge.Without(delays, leftOut)
+				feared = judge.Without(feared, leftOut)
+			}
 		}
 	}
-	return delays, feared
+	return append(delays, ofLink...), feared
 }
 
 // judgeSuccessFromAfar is judgeSuccess for a wait in the other site.
@@ -68,6 +78,8 @@ func (s *site) judgeLeftOut(report *judge.Report, o *offer, wait wait, promised 
 	if i < 0 {
 		return
 	}
+	silent := slices.ContainsFunc(s.other.gaps(), func(gap judge.Span) bool { return overlap(gap, wait.Span) })
+	report.Check(judge.Awaited, silent, "the wait from %v left out %s, which would have responded: %s", wait.Span, s.name, result)
 	emptied := s.emptiedBy(wait.To.Add(-mirrorTTL - s.setup.memory()))
 	for _, a := range s.consumersOf(o) {
 		var last time.Time

@@ -217,12 +217,13 @@ const patterns: [RegExp, string][] = [
   [/^(\S+) of (.+?) is served: .*/, '$2 的 $1 仍在提供服务：它已注册且已启用'],
   [
     /^the list is empty for (\d+) of the consumers.*/,
-    '$1 个消费者的列表为空，其 SDK（Go、Python 或 Node.js）默认忽略空列表并继续调用原有的实例：请先启动另一个实例',
+    '$1 个消费者的列表为空或没有可用实例，其 SDK（Go、Python、Node.js 或 Rust）默认忽略这样的列表并继续调用原有的实例：请先启动另一个实例',
   ],
   [
     /^Nothing serves in (?:the|some) service, or in one of its clusters.*/,
     '部分消费者的列表为空，或其中没有可用实例。开启了 namingPushEmptyProtection 的 Java SDK 和开启了 ProtectEmpty 的 rollcall 客户端会继续调用原有的实例，节点无法感知。',
   ],
+  [/^No such instance is known at (.+): check.*/, '未找到实例 $1：请检查地址和集群。'],
   [/^No such instance is known.*/, '未找到该实例，因此等待的是迄今的全部变更。'],
   [
     /^Several processes may hide behind (\d+) of the pollers[^:]*/,
@@ -239,7 +240,7 @@ const patterns: [RegExp, string][] = [
   [/^the service or its consumers changed during the last look$/, '服务或其消费者在上次检查期间发生了变化'],
   [
     /^The list is empty for some consumers.*/,
-    '部分消费者的列表为空，或其中没有可用实例。Go、Python、Node.js SDK 以及开启了 namingPushEmptyProtection 的 Java SDK 可能确认这样的列表，却继续调用原有的实例。',
+    '部分消费者的列表为空，或其中没有可用实例。Go、Python、Node.js、Rust SDK 以及开启了 namingPushEmptyProtection 的 Java SDK 可能确认这样的列表，却继续调用原有的实例。',
   ],
   [
     /^This service does not exist, and nobody asks for it.*/,
@@ -301,7 +302,24 @@ const patterns: [RegExp, string][] = [
   [/^(\S+) is borrowed from namespace (\S+), group (.+): change it there$/, '$1 借自 $2 / $3：请在来源处修改'],
   [
     /^Link (\S+) was left out: .*/,
-    '已跳过链路 $1：对端集群长时间未读取，其镜像已清空，或该集群没有 Leader。对端的 Go、Python 和 Node.js 客户端可能仍在调用原有实例。',
+    '已跳过链路 $1：对端集群早已停止读取，且无响应或没有对应的镜像。对端仍在运行的消费者可能继续调用原有实例。',
+  ],
+  [
+    /^The mirror there is empty.*/,
+    '对端集群已停止读取，其镜像为空。对端的消费者按当前列表判断；忽略空列表的消费者可能仍在调用原有实例。',
+  ],
+  [
+    /^(.+); that cluster has stopped reading but still runs.*(--ignore .+)$/,
+    '$1；对端集群已停止读取但仍在运行：请修复它，或用 $2 跳过',
+  ],
+  [/^(.+) is also registered in the other site.*/, '$1 也注册在另一个站点，仍在提供服务：请在两个站点都下线'],
+  [
+    /^(.+) is only the bridge's copy.*/,
+    '$1 只是桥接的副本，Nacos 的消费者仍在调用它：请在 Nacos 中下线原实例',
+  ],
+  [
+    /^A bridge connects this namespace with Nacos.*/,
+    '该命名空间通过桥接与 Nacos 相连，等待不涵盖 Nacos 的消费者。它们约在两轮同步后收到变更；若桥接已停止，则需数分钟。',
   ],
   [/^the plan does not count those behind link (\S+)$/, '预览未计入链路 $1 对端的消费者'],
   [/^the change has not reached the mirror there yet$/, '变更尚未到达对端的镜像'],

@@ -36,6 +36,8 @@ const exemptions: Record<NonNullable<Subscriber['leftOutAs']>, Message> = {
 /** How many consumers that are behind, or left out, are named. */
 const maxNamed = 5;
 const retryMs = 2000;
+/** The page waits without a limit, so clients get their time to reconnect although each request is short. */
+const headers = { 'X-Rollcall-Wait-Timeout': '5m' };
 
 /** Waits for the services in turn, since a browser has only six connections to a node. */
 function useRollouts(services: Awaited[]) {
@@ -55,11 +57,12 @@ function useRollouts(services: Awaited[]) {
         const signal = AbortSignal.any([stop.signal, requestDeadline()]);
         rollouts[i] = await bodyOf(
           'select' in service
-            ? api.GET('/standing-drain/wait', { ...withQuery({ ...service, ...query }), signal })
+            ? api.GET('/standing-drain/wait', { ...withQuery({ ...service, ...query }), headers, signal })
             : 'source' in service
-              ? api.GET('/fallback/wait', { ...withQuery({ ...service, ...query }), signal })
+              ? api.GET('/fallback/wait', { ...withQuery({ ...service, ...query }), headers, signal })
               : api.GET('/subscribers/wait', {
                   ...withQuery({ ...service, service: [service.service], ...query }),
+                  headers,
                   signal,
                 }),
         );

@@ -1,0 +1,75 @@
+package waiting
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/observe/topology"
+	"github.com/rollcall-io/rollcall/internal/observe/waits"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// servedElsewhere says why an instance that was taken out of its service still gets calls, or is "".
+func (w *Wait) servedElsewhere() string {
+	if !w.Request.Removes() {
+		return ""
+	}
+	for _, key := range w.Request.Services {
+		if a, found := w.registeredTwice(key); found {
+			return w.nameOf(key, a) + apiv1.RegisteredTwice
+		}
+		if a, found := w.bridgedCopy(key); found {
+			return w.nameOf(key, a) + apiv1.BridgedCopy
+		}
+	}
+	return ""
+}
+
+func (w *Wait) nameOf(key registry.ServiceKey, a registry.Address) string {
+	if w.selected && !w.Call.MayRead(key) {
+		return "a provider"
+	}
+	return hostPort(a) + " of " + topology.Label(key)
+}
+
+func instancesOf(s *registry.Service) []*registry.Instance {
+	if s == nil {
+		return nil
+	}
+	return s.Instances()
+}
+
+// processesIn is what the wait is about in some of its services.
+func (w *Wait) processesIn(keys ...registry.ServiceKey) waits.Processes {
+	found := waits.Processes{}
+	for _, key := range keys {
+		maps.Copy(found, w.Request.ProcessesIn(key, instancesOf(w.State.Service(key)), w.Reach.History(key)))
+	}
+	return found
+}
+
+// registeredTwice finds a process that the consumers of a service, or of a borrower, get from another site than the service's.
+func (w *Wait) registeredTwice(key registry.ServiceKey) (registry.Address, bool) {
+	var foreign []*registry.Instance
+	for _, asked := range append(slices.Collect(w.Fallbacks().Borrowers(key)), key) {
+		service := w.State.Service(asked)
+		source, _ := service.Source()
+		from := cmp.Or(source, asked).Namespace
+		if from != key.Namespace && (w.isMirror(from) || w.isMirror(key.Namespace)) {
+			foreign = append(foreign, instancesOf(service.Served())...)
+		}
+	}
+	if len(foreign) == 0 {
+		return registry.Address{}, false
+	}
+	processes := w.processesIn(key)
+	for _, in := range foreign {
+		if consumers.Listed(in) && processes.Has(key, in.Address) {
+			return in.Address, true
+		}
+	}
+	return registry.Address{}, false
+}

@@ -1,0 +1,38 @@
+package link
+
+import (
+	"context"
+	"net/url"
+	"sync"
+	"time"
+)
+
+// probeTimeout allows for a dial and a request that needs no leader.
+const probeTimeout = dialTimeout + time.Second
+
+// Silent asks all servers at once, and reports whether nothing shows that one of them runs. A refusal by rollcall shows that,
+// while an error page of a load balancer does not. A server that runs gets the next call. If ctx ends first, the result is false.
+func (p *Peer) Silent(ctx context.Context) bool {
+	probing, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	running := make(chan uint32, len(p.Servers))
+	var probes sync.WaitGroup
+	for number := range uint32(len(p.Servers)) {
+		probes.Go(func() {
+			body, err := call{Peer: p, number: number}.send(probing, p.calls, "/link?link="+url.QueryEscape(p.Name), nil)
+			if err == nil {
+				body.Close()
+			}
+			if err == nil || !describe(err).silent {
+				running <- number
+				cancel()
+			}
+		})
+	}
+	probes.Wait()
+	if len(running) == 0 {
+		return ctx.Err() == nil
+	}
+	p.turn.Store(<-running)
+	return false
+}

@@ -61,6 +61,7 @@ type FSM struct {
 	logWaiters         feed.Waiters
 	summary            atomic.Pointer[usage.Summary] // stored like applied
 	configs            atomic.Pointer[config.View]   // likewise
+	lastTime           atomic.Int64                  // likewise
 
 	// Reader holds the lock and the state: its mu guards all below too.
 	Reader
@@ -167,6 +168,7 @@ func (f *FSM) storeApplied() {
 	f.publishConfigs()
 	f.summary.Store(new(f.state.SettleUsage()))
 	f.offset.Store(f.state.Globals.IndexOffset)
+	f.lastTime.Store(f.state.Globals.LastTime)
 	f.applied.Store(f.state.Index)
 	f.logApplied.Store(f.state.LogIndex())
 }
@@ -239,6 +241,10 @@ func (f *FSM) Listen(l feed.Listener) { f.feed.Listen(l) }
 // follows sees the state of that index or a later one. Like every index in the state and in
 // results, it is Raft's index plus IndexOffset.
 func (f *FSM) Applied() uint64 { return f.applied.Load() }
+
+// LastTime is Reader.LastTime without a lock. A read that follows sees the entry of that time, and
+// every change that it does not see has a stamp of at least that time.
+func (f *FSM) LastTime() int64 { return f.lastTime.Load() }
 
 // WaitApplied blocks until index is applied. When ctx ends before, the error is an
 // ErrTimeout.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/fuzzy"
+	"github.com/rollcall-io/rollcall/grpcapi/internal/stamps"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/grpcapi/render"
@@ -34,11 +35,13 @@ func (c *call) query() (*payload.Payload, error) {
 		return nil, registry.TooLong("cluster", string(r.Cluster), maxClusterList)
 	}
 	v := message.View{Clusters: string(r.Cluster), HealthyOnly: r.HealthyOnly.Value}
-	list, err := c.conn.Lend(c.ctx, c.conns.Present(key), v, &c.wire.Memory)
+	date := c.conn.State().Arrival.Await(c.ctx)
+	shown := c.conns.Present(key)
+	list, err := c.conn.Lend(c.ctx, shown, v, &c.wire.Memory)
 	if err != nil {
 		return nil, err
 	}
-	return message.List(c.in.Type, "", list), nil
+	return stamps.Put(message.List(c.in.Type, "", list), date.Stamp(shown)), nil
 }
 
 // subscribe begins or ends a subscription; both are answered with the present list. A subscription
@@ -59,6 +62,7 @@ func (c *call) subscribe() (*payload.Payload, error) {
 	if len(clusters) > maxClusterList {
 		return nil, registry.TooLong("clusters", clusters, maxClusterList)
 	}
+	date := c.conn.State().Arrival.Await(c.ctx)
 	service := c.opts.State.Service(key).Served()
 	shown := service
 	if shown == nil {
@@ -70,7 +74,7 @@ func (c *call) subscribe() (*payload.Payload, error) {
 		if c.conn.Unsubscribe(key, clusters); unsent != nil {
 			return message.Answer(message.Answers[c.in.Type], message.Done()), nil
 		}
-		return message.List(c.in.Type, "success", list), nil
+		return stamps.Put(message.List(c.in.Type, "success", list), date.Stamp(shown)), nil
 	}
 	// Without subscription memory the Go SDK still gets the present list, since an error would hold up its other calls.
 	// It is asked to subscribe again when there is room.
@@ -84,11 +88,13 @@ func (c *call) subscribe() (*payload.Payload, error) {
 		return nil, withheld{unsent}
 	case err != nil:
 		c.conn.Unserved(key, clusters, consumers.ListOf(service))
+	case date.Early:
+		c.conn.ReturnedEarly(key, clusters, service)
 	default:
 		c.conn.Returned(key, clusters, service)
 	}
 	c.conn.Refusals().Served(c.subject)
-	return message.List(c.in.Type, "success", list), nil
+	return stamps.Put(message.List(c.in.Type, "success", list), date.Stamp(shown)), nil
 }
 
 // list is a page of the plain names of a group's services, in order.

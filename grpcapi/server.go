@@ -16,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/internal/backlog"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/busy"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configs"
+	"github.com/rollcall-io/rollcall/grpcapi/internal/stamps"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/wire"
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/grpcapi/render"
@@ -38,6 +39,7 @@ type Server struct {
 	sessions *publish.Manager
 	backlog  *backlog.Backlog
 	lists    *render.Cache
+	floor    *stamps.Floor // may be nil
 	watches  *fuzzy.Watches
 	configs  *configs.Handler     // nil without Options.Configs
 	ai       *airegistry.Registry // likewise
@@ -118,6 +120,7 @@ func (s *Server) assemble() {
 	f := o.Fuzzy
 	f.State = o.State
 	s.watches = fuzzy.New(f)
+	s.floor = newFloor(&s.opts)
 	c := o.Conn
 	c.State, c.Pushes, c.Lists, c.Node, c.Epoch = o.State, o.Pushes, s.lists, o.Node, o.Epoch
 	c.Logger, c.Metrics, c.Memory = o.Logger, o.Metrics, o.Memory
@@ -129,6 +132,9 @@ func (s *Server) assemble() {
 	c.Opened = func(c *conn.Conn) {
 		info, _ := c.Info()
 		s.sessions.Open(c.ID(), info.ClientIP, info.App, info.Version)
+		if !c.SDK().NeedsChangeStamps() {
+			c.State().Arrival.Begin(s.floor)
+		}
 	}
 	c.Ended = func(c *conn.Conn, why conn.Reason) {
 		s.sessions.LogEnd(c.ID(), string(why))
@@ -177,6 +183,9 @@ func (s *Server) Run(ctx context.Context) error {
 	group.Go(func() error { return s.watches.Run(ctx) })
 	if s.configs != nil {
 		group.Go(func() error { return s.configs.Run(ctx) })
+	}
+	if s.floor != nil {
+		group.Go(func() error { return s.floor.Run(ctx) })
 	}
 	group.Go(func() error { return s.runFence(ctx) })
 	group.Go(func() error { return s.sessions.Run(ctx) })

@@ -4,6 +4,7 @@ import (
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/grpcapi"
+	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -17,4 +18,6 @@ var (
 	_ interface{ Accounts() *account.Accounts } = (*fsm.FSM)(nil) // for the refusals of grpcapi/conn
 	_ audit.Configs                             = (*fsm.FSM)(nil)
 	_ interface{ Configs() *config.View }       = (*fsm.FSM)(nil) // for the namespaces of httpapi/native
+	_ interface{ ClusterID() string }           = apiState{}      // for the reads of httpapi
+	_ publish.ClaimState                        = apiState{}
 )

@@ -37,6 +37,10 @@ func (c *Conn) answered(w *awaited, now time.Time, taken bool) {
 		d.misses = 0
 		d.took(consumers.List{Revision: d.holding.sent, Empty: d.holding.sentEmpty}, now, d.since)
 		d.holding.unconfirmed = d.holding.unconfirmed && !d.holding.settled
+		if d.holding.early {
+			d.holding.unconfirmed = true
+			c.repeatAfterArrival(d)
+		}
 		d.tally.acked(w.sent, now)
 	} else {
 		d.tally.missed()
@@ -65,7 +69,7 @@ func (c *Conn) tick(now time.Time) (more bool) {
 		}
 	}
 	for d, at := range c.later {
-		if now.Before(at) {
+		if now.Before(at) || at.IsZero() && c.state.Arrival.Early() {
 			continue
 		}
 		delete(c.later, d)

@@ -69,7 +69,7 @@ type Conn struct {
 	succeeded map[uint64]uint64 // see Answer
 	unserved  *consumers.Link   // nil until a subscription is refused
 	acks      map[string]*awaited
-	later     map[*delivery]time.Time // those that are to be sent again
+	later     map[*delivery]time.Time // those that are to be sent again; for the zero time see repeatAfterArrival
 }
 
 // SDK is what the client's library does. It is sdk.Unknown until the connection is set up.

@@ -15,18 +15,20 @@ type source interface {
 	// sent. It is called without a lock held.
 	render(newerThan int64) (m rendered, ok bool)
 	// envelop makes the message that carries what was rendered, as the first part of its More.
-	envelop(id string, shared []byte) *payload.Payload
+	envelop(id string, m rendered) *payload.Payload
 }
 
 // rendered is one state of a source. Connections share the bytes.
 type rendered struct {
 	version  int64
 	shared   []byte
-	deflated []byte // shared as payload.Deflate returns it; nil to send it uncompressed
+	deflated []byte // the first part of the message's More as payload.Deflate returns it; nil to send it uncompressed
 	followUp int    // the cost of the calls that the message causes
 	starved  bool   // there is no memory for the message now
 
 	list      consumers.List // of a service
+	stamp     int64          // its lastRefTime, which may be above version
+	early     bool           // see stamps.Date
 	oversized bool           // the client cannot be sent it
 }
 
@@ -111,6 +113,14 @@ func (c *Conn) repeat(d *delivery, at time.Time) {
 	c.table.watch(c)
 }
 
+// repeatAfterArrival has the present list sent once it is dated after the connection, unless a repeat is planned
+// already. It needs mu.
+func (c *Conn) repeatAfterArrival(d *delivery) {
+	if _, planned := c.later[d]; !planned {
+		c.repeat(d, time.Time{})
+	}
+}
+
 // repeatFrom has the present state sent at a time, whatever is sent before. It needs mu.
 func (c *Conn) repeatFrom(d *delivery, at time.Time) {
 	d.settled = at
@@ -184,7 +194,7 @@ func (c *Conn) prepare(d *delivery) (*payload.Payload, *awaited, time.Time) {
 	id, wait := c.dispatch(d, m, now)
 	c.mu.Unlock()
 	c.table.metrics.countBytes(m)
-	return c.encoded(d.source.envelop(id, m.shared), m.deflated), wait, since
+	return c.encoded(d.source.envelop(id, m), m.deflated), wait, since
 }
 
 // admit reports whether a message may go now. If not, the delivery is queued again later. It needs mu.
@@ -204,6 +214,7 @@ func (c *Conn) dispatch(d *delivery, m rendered, now time.Time) (id string, wait
 	}
 	d.id, d.again, d.told = c.newID(), false, max(d.told, m.version)
 	d.holding.sent, d.holding.sentEmpty, d.holding.settled = m.list.Revision, m.list.Empty, !now.Before(d.settled)
+	d.holding.early = m.early
 	wait = &awaited{delivery: d}
 	c.await(d.id, wait)
 	delete(c.later, d)

@@ -16,6 +16,7 @@ type holding struct {
 	sentEmpty, heldEmpty bool
 	unconfirmed, settled bool // the second says that no response can overtake the last push
 	oversized, starved   bool // the last push was not sent for that reason
+	early                bool // the last push was dated before the connection
 }
 
 // lacksSince keeps the connection's count in step, by which a search for consumers that are behind passes over most connections.
@@ -37,12 +38,22 @@ func (d *delivery) took(l consumers.List, now, since time.Time) {
 
 // Returned records that the response to a subscription has the list of a service, which is nil if it does not exist.
 func (c *Conn) Returned(key registry.ServiceKey, clusters string, service *registry.Service) {
+	c.returned(key, clusters, service, c.SDK().KeepsReturnedList)
+}
+
+// ReturnedEarly is Returned for a list that is dated before the connection, so that any client may ignore it.
+func (c *Conn) ReturnedEarly(key registry.ServiceKey, clusters string, service *registry.Service) {
+	c.returned(key, clusters, service, false)
+}
+
+func (c *Conn) returned(key registry.ServiceKey, clusters string, service *registry.Service, kept bool) {
 	now, list := time.Now(), consumers.ListOf(service)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if _, v := c.subs.find(key, clusters); v != nil && (v.holding.at == 0 || v.holding.held < list.Revision) {
 		v.took(list, now, v.since)
-		v.holding.unconfirmed, v.holding.settled = !c.SDK().KeepsReturnedList, false
+		v.holding.unconfirmed = !kept
+		v.holding.settled = false
 	}
 	c.forgetUnserved(key, clusters)
 	if known := c.table.opts.Consumers; known.HasDenials() {

@@ -36,7 +36,7 @@ func (n *notice) render(newerThan int64) (m rendered, ok bool) {
 }
 
 // envelop implements source.
-func (n *notice) envelop(id string, _ []byte) *payload.Payload { return n.Message(id) }
+func (n *notice) envelop(id string, _ rendered) *payload.Payload { return n.Message(id) }
 
 // Notify has a notice sent, and repeated until it is acknowledged. Notices of one topic draw on one
 // share of the push budget.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rollcall-io/rollcall/grpcapi/internal/stamps"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
@@ -37,6 +38,7 @@ type view struct {
 // render implements source.
 func (v *view) render(newerThan int64) (m rendered, ok bool) {
 	t := v.conn.table
+	date := v.conn.state.Arrival.Date()
 	s := t.Present(v.key)
 	if s.Stamp <= newerThan {
 		return m, false
@@ -47,12 +49,15 @@ func (v *view) render(newerThan int64) (m rendered, ok bool) {
 		return rendered{version: s.Stamp, starved: true}, true
 	}
 	// Of a list that is too large the client keeps what it has. The change after which it fits is pushed.
-	return rendered{version: s.Stamp, shared: list, deflated: deflated, list: consumers.ListOf(s), oversized: err != nil}, err == nil
+	return rendered{
+		version: s.Stamp, shared: list, deflated: deflated,
+		list: consumers.ListOf(s), stamp: date.Stamp(s), early: date.Early, oversized: err != nil,
+	}, err == nil
 }
 
 // envelop implements source.
-func (v *view) envelop(id string, list []byte) *payload.Payload {
-	return message.Notify(id, v.key, list)
+func (v *view) envelop(id string, m rendered) *payload.Payload {
+	return stamps.Put(message.Notify(id, v.key, m.shared), m.stamp)
 }
 
 // Subscribe adds a service in a list of clusters to what the client hears of. told is the

@@ -33,9 +33,8 @@ func (v View) query() registry.Query {
 }
 
 // AppendList appends the list of a service as clients of Nacos 2.x read it, a ServiceInfo.
-// lastRefTime is the service's change stamp: it grows with each change and is the same on
-// every node, as clients throw away what is not newer than what they have. The name is the
-// plain one; the group stands beside it.
+// lastRefTime is the service's change stamp, which the port may raise when it sends the list.
+// The name is the plain one; the group stands beside it.
 func AppendList(b []byte, s *registry.Service, v View) []byte {
 	b, _ = AppendListWithin(b, s, v, math.MaxInt)
 	return b

@@ -5,6 +5,12 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
+// What follows the list in a push and in a response.
+var (
+	notifyEnd = []byte(`,"module":"naming"}`)
+	listEnd   = []byte("}")
+)
+
 // Notify is a push of a list: a ServiceInfo as JSON, shared and not copied. id is unique on
 // its connection.
 func Notify(id string, key registry.ServiceKey, list []byte) *payload.Payload {
@@ -14,7 +20,7 @@ func Notify(id string, key registry.ServiceKey, list []byte) *payload.Payload {
 	b = AppendString(append(b, `,"serviceName":`...), key.Name())
 	b = AppendString(append(b, `,"groupName":`...), key.Group())
 	b = append(b, `,"serviceInfo":`...)
-	return &payload.Payload{Type: TypeNotify, Body: b, More: [][]byte{list, []byte(`,"module":"naming"}`)}}
+	return &payload.Payload{Type: TypeNotify, Body: b, More: [][]byte{list, notifyEnd}}
 }
 
 // internalPush is a message of the node about the connection itself.

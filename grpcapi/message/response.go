@@ -113,6 +113,6 @@ func List(request, text string, list []byte) *payload.Payload {
 	}
 	return &payload.Payload{
 		Type: Answers[request], Body: []byte(head + `"success":true,"serviceInfo":`),
-		More: [][]byte{list, []byte("}")},
+		More: [][]byte{list, listEnd},
 	}
 }

@@ -54,7 +54,7 @@ type Cache struct {
 // form is one way to render a service.
 type form struct {
 	message.View
-	deflated bool
+	deflated int // how many of its bytes are compressed; 0 for the plain list
 }
 
 // list is a rendered list. Of one beyond MaxMessage only the size is kept.
@@ -106,10 +106,13 @@ func (c *Cache) within(s *registry.Service, v message.View, accepted int, r *roo
 func (c *Cache) Pushed(
 	s *registry.Service, v message.View, accepted int, deflate bool,
 ) (plain, deflated []byte, err error) {
-	return c.pushed(s, v, accepted, deflate, new(room))
+	return c.pushed(s, v, accepted, deflate, func(list []byte) []byte { return list }, new(room))
 }
 
-func (c *Cache) pushed(s *registry.Service, v message.View, accepted int, deflate bool, r *room) (plain, deflated []byte, err error) {
+// pushed compresses the start of the list that part returns.
+func (c *Cache) pushed(
+	s *registry.Service, v message.View, accepted int, deflate bool, part func([]byte) []byte, r *room,
+) (plain, deflated []byte, err error) {
 	l, err := c.get(s, v, true, r)
 	if err == nil {
 		plain, err = c.check(s, v, l, accepted)
@@ -117,16 +120,18 @@ func (c *Cache) pushed(s *registry.Service, v message.View, accepted int, deflat
 	if !deflate || len(plain) < minDeflated {
 		return plain, nil, err
 	}
-	if l, found := c.lists.Get(s, form{v, true}); found {
+	start := part(plain)
+	compressed := form{v, len(start)}
+	if l, found := c.lists.Get(s, compressed); found {
 		return plain, l.bytes, nil
 	}
 	defer c.lockMisses(s).Unlock()
-	l, found := c.lists.Get(s, form{v, true})
+	l, found := c.lists.Get(s, compressed)
 	if !found {
 		if !r.offer(cap(plain) + len(plain)) { // a usual list deflates to below a third, in a buffer that doubles
 			return plain, nil, nil
 		}
-		l = c.fill(s, form{v, true}, func() list { return list{bytes: payload.Deflate(plain)} })
+		l = c.fill(s, compressed, func() list { return list{bytes: payload.Deflate(start)} })
 	}
 	return plain, l.bytes, nil
 }

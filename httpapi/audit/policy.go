@@ -38,7 +38,7 @@ func (w *Recorder) records(policy request.Audit, c command.Command) bool {
 		}
 	case request.AuditExceptRegistrations:
 		switch c.(type) {
-		case command.Register, command.Deregister, command.SessionPublish, command.PublishBatch, command.SessionClose:
+		case command.Register, command.Deregister, command.SessionPublish, command.PublishBatch, command.SessionClose, command.NoOp:
 			return false
 		}
 	}

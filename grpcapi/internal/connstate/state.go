@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/rollcall-io/rollcall/grpcapi/internal/stamps"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -16,6 +17,8 @@ type State struct {
 	Takeover atomic.Pointer[Takeover]
 	// InstancesStay is set at the connection's end if its client is expected to register through another.
 	InstancesStay atomic.Bool
+	// Arrival dates its lists.
+	Arrival stamps.Arrival
 
 	mu        sync.Mutex
 	endpoints []Endpoint

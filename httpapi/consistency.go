@@ -20,6 +20,13 @@ const (
 	linearizable = "linearizable"
 )
 
+// clusterHeader in a read names the cluster that its minIndex is from, or anyCluster. Only such a read is told this
+// node's cluster, so that others do not pay for the header.
+const (
+	clusterHeader = "X-Rollcall-Cluster"
+	anyCluster    = "*"
+)
+
 // consistency makes reads wait for the state that they ask for. It is safe for concurrent
 // use.
 type consistency struct {
@@ -33,6 +40,10 @@ type consistency struct {
 // began. Reads that ask for nothing are answered from this node's memory as it is.
 func (w *consistency) consistent(r *request.Context) error {
 	level, min := option(r, consistencyParam, consistencyHeader), option(r, minIndexParam, minIndexHeader)
+	foreign := w.nameCluster(r)
+	if foreign {
+		min = ""
+	}
 	if level != "" || min != "" {
 		if err := w.await(r.Context(), level, min); err != nil {
 			return err
@@ -41,6 +52,21 @@ func (w *consistency) consistent(r *request.Context) error {
 	// Read before the state is, so that the answer holds at least this index.
 	r.Index = w.reader.Applied()
 	return nil
+}
+
+// nameCluster responds to clusterHeader, and reports whether the read has named another cluster.
+func (w *consistency) nameCluster(r *request.Context) (foreign bool) {
+	named := r.Gin.Request.Header[clusterHeader]
+	if len(named) == 0 {
+		return false
+	}
+	state, tells := w.reader.(interface{ ClusterID() string })
+	if !tells {
+		return false
+	}
+	id := state.ClusterID()
+	r.Gin.Header(clusterHeader, id)
+	return id != "" && named[0] != anyCluster && named[0] != id
 }
 
 func (w *consistency) await(ctx context.Context, level, min string) error {

@@ -1,6 +1,7 @@
 package nacosapi
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"net/url"
@@ -15,6 +16,12 @@ const pushAgent = "Nacos-Go-Client:v1.1.6"
 
 const subscribedHeader = "X-Rollcall-Subscribed"
 
+// clusterHeader names the Raft cluster of the client's list, or anyCluster. A node responds with its own.
+const (
+	clusterHeader = "X-Rollcall-Cluster"
+	anyCluster    = "*"
+)
+
 // ListQuery asks for a list.
 type ListQuery struct {
 	snapshot.ListKey
@@ -26,6 +33,20 @@ type ListQuery struct {
 	// EndsPolls, with Subscribed, says that its earlier polls no longer count, whichever servers got them.
 	EndsPolls bool
 	Once      bool // one round over the servers instead of rounds until the time is over
+	// Cluster and Stamp are those of the list that the caller has, if known. Other clusters ignore MinIndex.
+	Cluster string
+	Stamp   int64
+}
+
+// lastResort reports whether a reply has the list of another cluster, and no newer one. Without this, a client
+// whose servers are in two clusters would alternate between their lists.
+func (q ListQuery) lastResort(r reply) bool {
+	cluster := r.header.Get(clusterHeader)
+	if cluster == "" || q.Cluster == "" || cluster == q.Cluster {
+		return false
+	}
+	l, err := snapshot.ParseList(r.body)
+	return err != nil || l.LastRefTime <= q.Stamp
 }
 
 // List asks for a list of instances. The index is the answering node's, 0 where that is no
@@ -35,11 +56,13 @@ func (a *API) List(ctx context.Context, q ListQuery) (l snapshot.List, index uin
 		"namespaceId": {a.opts.Namespace}, "serviceName": {q.Name.String()}, "groupName": {q.Name.Group},
 		"clusters": {q.Clusters}, "healthyOnly": {"false"},
 	}}
+	c.header = map[string]string{clusterHeader: cmp.Or(q.Cluster, anyCluster)}
+	c.lastResort = q.lastResort
 	if q.MinIndex > 0 {
 		c.query.Set("minIndex", strconv.FormatUint(q.MinIndex, 10))
 	}
 	if q.Subscribed {
-		c.header = map[string]string{subscribedHeader: "true"}
+		c.header[subscribedHeader] = "true"
 		if q.EndsPolls {
 			c.header[subscribedHeader] = "new"
 		}
@@ -57,5 +80,6 @@ func (a *API) List(ctx context.Context, q ListQuery) (l snapshot.List, index uin
 		return l, 0, unreadable("list", r, err)
 	}
 	l.Leaderless = r.header.Get("X-Rollcall-Node") != "" && r.header.Get("X-Rollcall-Leader") == ""
+	l.Cluster = r.header.Get(clusterHeader)
 	return l, r.index, nil
 }

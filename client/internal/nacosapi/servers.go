@@ -24,6 +24,7 @@ type server struct {
 
 func (s *server) failed(now time.Time) { s.downUntil.Store(now.Add(downTime).UnixNano()) }
 func (s *server) works()               { s.downUntil.Store(0) }
+func (s *server) hasFailed() bool      { return s.downUntil.Load() != 0 }
 
 // isDown tells whether the others should be asked first. When the mark has run out, one
 // caller finds out how the server is, and the mark stands on for everybody else: one that

@@ -48,6 +48,8 @@ type call struct {
 	status func(resp *http.Response, body []byte) int
 	// atMostOnce marks a write that is repeated only after a request that is proven to have had no effect.
 	atMostOnce bool
+	// lastResort, if not nil, reports that a reply counts only if no working server has another.
+	lastResort func(reply) bool
 }
 
 // reply is a success.
@@ -108,14 +110,25 @@ func (a *API) round(ctx context.Context, q call) (_ reply, last error) {
 	if err := a.awaitServers(ctx); err != nil {
 		return reply{}, err
 	}
+	var spare *reply
 	for _, at := range a.servers.order() {
+		if spare != nil && at.hasFailed() {
+			continue
+		}
 		r, err := a.ask(ctx, at, q)
+		if err == nil && q.lastResort != nil && q.lastResort(r) {
+			spare = new(r)
+			continue
+		}
 		if err == nil || Refused(err) || errors.Is(err, naming.ErrOutcomeUnknown) {
 			return r, err
 		}
 		if last = telling(ctx, last, err); ctx.Err() != nil {
 			break
 		}
+	}
+	if spare != nil {
+		return *spare, nil
 	}
 	return reply{}, last
 }

@@ -25,6 +25,8 @@ type List struct {
 	Hosts       []Host `json:"hosts"`
 	// Leaderless says that the list is from a node of rollcall that knows no leader.
 	Leaderless bool `json:"-"`
+	// Cluster is the id of that node's Raft cluster, if it has named one.
+	Cluster string `json:"-"`
 }
 
 // Host is an instance in a List.

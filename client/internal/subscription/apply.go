@@ -25,6 +25,7 @@ func (s *Subscription) put(l snapshot.List, index, number uint64) (outcome strin
 	}
 	s.olderSince = time.Time{}
 	next := snapshot.Next(old, l, index, &s.turn)
+	s.adopt(l, next)
 	s.applied = max(s.applied, number)
 	if s.set.opts.ProtectEmpty && len(next.Healthy()) == 0 && len(old.Healthy()) > 0 {
 		return "protected"
@@ -41,13 +42,13 @@ func (s *Subscription) put(l snapshot.List, index, number uint64) (outcome strin
 // newer tells whether a list counts against the one in place. Where stamps come from a
 // replicated log they decide, whichever node answers in which order. A stock server
 // stamps each answer with the clock of the node that gives it, so there the order in
-// which the requests began decides.
+// which the requests began decides. So it does between two clusters.
 func (s *Subscription) newer(old *snapshot.Snapshot, l snapshot.List, index, number uint64) bool {
 	was := snapshot.VersionOf(old)
 	switch {
 	case old.Source() != snapshot.FromServer:
 		return true
-	case index == 0 || !was.Ordered:
+	case index == 0 || !was.Ordered, s.foreign(l) && !l.Leaderless:
 		return number > s.applied
 	case l.LastRefTime == 0: // the server knows no such service, any more or yet
 		return index > was.Index || was.Stamp == 0

@@ -6,6 +6,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/client/internal/nacosapi"
 	"github.com/rollcall-io/rollcall/client/internal/naming"
+	"github.com/rollcall-io/rollcall/client/internal/snapshot"
 )
 
 // Refresh asks for the list until the time for a call is over, and puts it in place.
@@ -24,6 +25,8 @@ func (s *Subscription) fetch(ctx context.Context, minIndex uint64, once bool) er
 	s.mu.Lock()
 	s.begun++
 	number := s.begun
+	q.Cluster = s.cluster
+	q.Stamp = snapshot.VersionOf(s.live).Stamp
 	s.mu.Unlock()
 	l, index, err := s.set.opts.Servers.List(ctx, q)
 	if !q.Subscribed && q.PushPort == 0 || q.EndsPolls && err != nil {

@@ -32,11 +32,11 @@ func (set *Set) WhenHeld(name naming.ServiceName, stamp int64, done func()) {
 	one()
 }
 
-// await returns false if the list is in place already.
+// await returns false if the list is in place already. A higher stamp does not show that: it may be another cluster's.
 func (s *Subscription) await(stamp int64, done func()) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.live.Source() == snapshot.FromServer && snapshot.VersionOf(s.live).Stamp >= stamp {
+	if s.live.Source() == snapshot.FromServer && snapshot.VersionOf(s.live).Stamp == stamp {
 		return false
 	}
 	s.awaited = awaited{stamp, s.begun, done}
@@ -47,8 +47,14 @@ func (s *Subscription) await(stamp int64, done func()) bool {
 // arrived returns what is to be called now that a list is in place, or nil; the mutex is held. Without an index, or for
 // an unknown service, stamps say nothing, and any request that began after the push will do.
 func (s *Subscription) arrived(l snapshot.List, index, number uint64) (done func()) {
-	if a := s.awaited; l.LastRefTime >= a.stamp || number > a.begun && (index == 0 || l.LastRefTime == 0) {
-		done, s.awaited = a.done, awaited{}
+	if s.foreign(l) { // it was not taken
+		return nil
 	}
-	return done
+	a := s.awaited
+	reached := max(l.LastRefTime, snapshot.VersionOf(s.live).Stamp) >= a.stamp
+	if l.LastRefTime == a.stamp || number > a.begun && (reached || index == 0 || l.LastRefTime == 0) {
+		s.awaited = awaited{}
+		return a.done
+	}
+	return nil
 }

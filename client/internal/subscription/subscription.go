@@ -53,9 +53,11 @@ type Subscription struct {
 	unwatched atomic.Bool   // the last stream did not open, so that only its polls tell a server about this client
 	polled    atomic.Bool   // a server may take this client for a poller, and wait for its next poll
 	told      atomic.Uint64 // events of streams
+	moved     atomic.Bool   // a list has come from another cluster since the last plan
 
 	mu         sync.Mutex
 	live       *snapshot.Snapshot // the newest list
+	cluster    string             // the id of the Raft cluster that it is from, if known
 	pinned     *snapshot.Snapshot // of the fail-over directory, in its place
 	listeners  map[*listener]bool
 	err        error // of the last attempt
@@ -148,6 +150,10 @@ func (s *Subscription) plan(err error, failures, behind int) (next time.Duration
 	s.mu.Lock()
 	version, cacheFor := snapshot.VersionOf(s.live), s.cacheFor
 	s.mu.Unlock()
+	moved := s.moved.Swap(false)
+	if moved { // the index that was dropped may have been the new cluster's, and ahead of its list
+		return secondLook, 0, 0
+	}
 	want := s.wantStamp.Load()
 	switch {
 	case want > version.Stamp && version.Ordered && behind < behindTries:

@@ -2,6 +2,7 @@ package simulation
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 	"time"
 
@@ -200,7 +201,8 @@ func (w *world) rewinds(a *app) map[*delivery]judge.Span {
 	for _, all := range a.lists.of {
 		newest := all[0]
 		for _, d := range all {
-			if d.stamp >= newest.stamp {
+			redated := !a.sdk.HTTP() && reflect.DeepEqual(d.usable, newest.usable) // over gRPC, one list has many stamps
+			if d.stamp >= newest.stamp || redated {
 				newest = d
 				continue
 			}

@@ -85,6 +85,7 @@ func (rs *readers) noneHealthy(service service, l list) (anywhere bool) {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
 	for _, node := range rs.nodes {
+		lastTime := node.State().LastTime()
 		s := node.State().Service(registry.NewServiceKey(service.namespace, "", service.name))
 		if s == nil {
 			continue
@@ -93,7 +94,7 @@ func (rs *readers) noneHealthy(service service, l list) (anywhere bool) {
 			_, shown := l.usable[fmt.Sprint(in.IP, ":", in.Port)]
 			return shown && in.Healthy
 		})
-		if s.Stamp == l.stamp {
+		if s.Stamp == l.stamp || s.Stamp < l.stamp && l.stamp < lastTime { // gRPC dates a list up to the last entry
 			return none
 		}
 		anywhere = anywhere || none

@@ -76,7 +76,7 @@ func linkedRepertoire() repertoire {
 	c := repertoire{faults: faultsInSites(faults), operations: operationsInSites(operations), deadlines: []deadline{ofWaits, ofDeaths},
 		rules: slices.DeleteFunc(slices.Clone(judge.Rules), func(r judge.Rule) bool { return r == judge.Durable || r == judge.Harmless }),
 		events: []string{partitioned, lostForAWhile, lostWithData, withinTTL, beyondTTL, beyondLoan, drained, heldByRule, overridden, rolledOut, processKilled, hostDied,
-			sharedBorrowed, mirrorEmptied, waitSucceeded, waitCrossed, waitLeftLink}}
+			sharedBorrowed, mirrorEmptied, waitSucceeded, waitCrossed, waitLeftLink, movedByRestart, movedByLoss}}
 	for _, f := range linkFaults {
 		c.faults = append(c.faults, fault{name: f.name})
 	}
@@ -149,7 +149,7 @@ func (s *site) lose(r *rand.Rand, lasts time.Duration, wipe bool) {
 	}
 	s.timeline.recoveries = append(s.timeline.recoveries, began)
 	inOrder(powerOn...)()
-	s.director.await(inOrder(s.fallBack, s.anchor))
+	s.director.await(inOrder(s.fallBack, s.anchor, s.putSignpost))
 	s.rebuilt = append(s.rebuilt, since(began))
 	s.director.wait(comeBackTime) // a further fault could keep clients away for longer than a mirror waits for them
 	s.fleet.doomed.Store(false)

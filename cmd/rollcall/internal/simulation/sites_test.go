@@ -76,6 +76,7 @@ func playSites(t *testing.T, seed uint64, story *story) {
 	west.fleet.doomed.Store(p.crisis == lostWithData)
 	east.startApps(r)
 	west.startApps(r)
+	travellers := startTravellers(seed, east, west)
 	defer east.director.repairAll()
 	p.direct(r, east, west, end)
 
@@ -99,6 +100,9 @@ func playSites(t *testing.T, seed uint64, story *story) {
 	east.ended, west.ended = time.Now(), time.Now()
 	stop()
 	judgeSites(east, west)
+	for _, traveller := range travellers {
+		traveller.judge(story)
+	}
 }
 
 // startSites returns when both mirrors are live.

@@ -1,0 +1,152 @@
+package simulation
+
+import (
+	"maps"
+	"math/rand/v2"
+	"net/http"
+	"net/netip"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/system/clock"
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
+	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
+	"github.com/rollcall-io/rollcall/test/cluster"
+)
+
+const (
+	// signpost is a service with one instance in each site. It never changes, so no later list repairs a first one.
+	signpost = "signpost"
+	// arrivalLag is how long after its subscription a consumer may still have the other site's list.
+	arrivalLag = 2 * time.Second
+
+	movedByRestart = "a consumer restarts in the other site, with its disk cache"
+	movedByLoss    = "a consumer loses its site, and connects to the other"
+)
+
+// traveller is a consumer that moves between the sites.
+type traveller struct {
+	sdk    sdkmodel.SDK
+	host   netip.Addr
+	rand   *rand.Rand
+	client *sdkmodel.Naming
+	visits []visit
+
+	mu     sync.Mutex
+	cached list     // outlives a restart
+	told   []string // the addresses that its listener got last
+}
+
+// visit is from the start of a move until arrivalLag after the subscription.
+type visit struct {
+	judge.Span
+	site    *site
+	node    int
+	how     string
+	brought int64 // the stamp of its list from the other site
+	told    []string
+}
+
+// startTravellers has its own random numbers, so that it does not shift the rest of a seed.
+func startTravellers(seed uint64, east, west *site) (all []*traveller) {
+	r := rand.New(rand.NewPCG(seed, 1))
+	east.putSignpost()
+	west.putSignpost()
+	for _, sdk := range []sdkmodel.SDK{sdkmodel.Java, sdkmodel.Go, sdkmodel.Python} {
+		t := &traveller{sdk: sdk, host: east.network.newHost(), rand: branch(r)}
+		all = append(all, t)
+		east.running.Go(func() { t.travel(east, west) })
+	}
+	return all
+}
+
+func (s *site) signpost() *offer { return s.scripted(signpost, 8) }
+
+func (s *site) putSignpost() {
+	s.fleet.send(s.signpost(), 0, judge.Change{}, http.MethodPost, "&"+cluster.Lasting)
+}
+
+// travel knows the nodes of both sites, and reaches only those of one at a time.
+func (t *traveller) travel(east, west *site) {
+	nodes := slices.Concat(east.everyNode(), west.everyNode())
+	t.start(nodes)
+	defer func() { t.client.Close() }()
+	for to := pick(t.rand, east, west); east.fleet.changes.Err() == nil; to = to.other {
+		v := visit{Span: since(time.Now()), site: to, how: pick(t.rand, movedByRestart, movedByLoss), brought: t.depart()}
+		repair := to.network.harm(bothWays(resetting, []netip.Addr{t.host}, to.other.hosts())...)
+		if v.how == movedByRestart {
+			t.client.Close()
+			t.start(nodes)
+		}
+		t.arrive(v)
+		clock.Sleep(east.fleet.changes, between(t.rand, time.Second, 10*time.Second))
+		repair()
+	}
+}
+
+func (t *traveller) start(nodes []int) {
+	o := sdkOptions(t.rand, t.sdk, t.host, nodes)
+	o.Observer = t
+	t.client = sdkmodel.StartNaming(o)
+	_ = t.client.Subscribe(signpost) // the SDK's redo repeats it
+}
+
+// depart forgets an event that the listener has missed, since that belongs to the last visit.
+func (t *traveller) depart() (stamp int64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.told = t.cached.addresses()
+	return t.cached.stamp
+}
+
+// arrive records a visit once a subscription in its site has lasted for arrivalLag.
+func (t *traveller) arrive(v visit) {
+	for clock.Sleep(v.site.fleet.changes, seatEvery) {
+		node, subscribed, settled := t.client.Settled()
+		if !settled || !slices.Contains(v.site.everyNode(), node) || time.Since(subscribed) < arrivalLag {
+			continue
+		}
+		t.mu.Lock()
+		v.told = t.told
+		t.mu.Unlock()
+		v.node = node
+		v.To = time.Now()
+		t.visits = append(t.visits, v)
+		return
+	}
+}
+
+// Listed adds what the model leaves out: the cache on disk, and Java's listener. Go and Python drop a list that is
+// not newer. Java stores it, and has an event only for one that is not older and differs from the one before.
+func (t *traveller) Listed(_ string, body []byte) {
+	l, err := parse(body)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if err != nil || t.sdk != sdkmodel.Java && l.stamp <= t.cached.stamp {
+		return
+	}
+	if l.stamp >= t.cached.stamp && !slices.Equal(l.addresses(), t.cached.addresses()) {
+		t.told = l.addresses()
+	}
+	t.cached = l
+}
+
+func (*traveller) Failed(sdkmodel.Step, error) {}
+
+func (l list) addresses() []string { return slices.Sorted(maps.Keys(l.usable)) }
+
+// judge checks the visits that docs/runbooks.md makes a promise for: the site could commit an entry in time, and no
+// restore had dated the consumer's list ahead.
+func (t *traveller) judge(story *story) {
+	for _, v := range t.visits {
+		s := v.site
+		prompt := judge.Without(s.member(v.node), slices.Concat(s.timeline.distant, s.rebuilt)...)
+		if !within(prompt, v.Span) || v.brought > v.From.UnixMilli() {
+			continue
+		}
+		story.count(v.how)
+		story.check(judge.Current, slices.Equal(v.told, []string{s.signpost().addr.String()}),
+			"%s: the listener of %s has %v after its move to %s in %s from %v", v.how, t.sdk.Name, v.told, nodeID(v.node), s.name, v.Span)
+	}
+}

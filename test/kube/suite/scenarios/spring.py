@@ -31,4 +31,4 @@ def roll_out(trial):
 
 
 def hook_in(file):
-    return textwrap.dedent(re.search(r" *preStop:.*?sleep \d+", file.read_text(), re.DOTALL)[0])
+    return textwrap.dedent(re.search(r" *preStop:.*?esac", file.read_text(), re.DOTALL)[0])

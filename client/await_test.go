@@ -220,3 +220,24 @@ func TestAwaitConsumers_ForgetsThePollsBeforeAWatch(t *testing.T) {
 		}
 	})
 }
+
+func TestAwaitConsumers_GivesAConsumerTheWholeTimeoutToReconnect(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		nodes, servers := startNodes(t, nil)
+		c, err := client.New(client.Options{Servers: servers})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close(context.Background())
+		python := grpcclient.Open(t, nodes.Leader().Node.GRPC().Addr().String(), nil)
+		python.SetUp(`{"clientVersion":"Nacos-Python-Client:v2.0.11","labels":{"module":"naming"}}`)
+		python.Subscribe("shop", "")
+		time.Sleep(time.Second)
+		python.Close()
+		began := time.Now()
+		err = errors.Join(c.Register(t.Context(), steady("shop", 1)), c.AwaitConsumers(t.Context(), client.ServiceName{Name: "shop"}))
+		if took := time.Since(began); err != nil || took < 10*time.Second {
+			t.Errorf("the wait ended after %v of virtual time: %v", took, err)
+		}
+	})
+}

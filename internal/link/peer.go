@@ -33,6 +33,8 @@ type Peer struct {
 	// polls keeps connections. A wait may be silent for long, so calls makes new ones, which show at once that a server is gone.
 	polls, calls *http.Transport
 	turn         atomic.Uint32
+	// silentAt is when Silent last got no response from any server.
+	silentAt atomic.Pointer[time.Time]
 }
 
 // Peers makes one for each link of valid settings.

@@ -10,9 +10,16 @@ import (
 // probeTimeout allows for a dial and a request that needs no leader.
 const probeTimeout = dialTimeout + time.Second
 
+// silenceLasts is how long a silence is believed. A command makes one request for each service, and would otherwise pay
+// the timeout of a dial for each.
+const silenceLasts = 5 * time.Second
+
 // Silent asks all servers at once, and reports whether nothing shows that one of them runs. A refusal by rollcall shows that,
 // while an error page of a load balancer does not. A server that runs gets the next call. If ctx ends first, the result is false.
 func (p *Peer) Silent(ctx context.Context) bool {
+	if found := p.silentAt.Load(); found != nil && time.Since(*found) < silenceLasts {
+		return true
+	}
 	probing, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	running := make(chan uint32, len(p.Servers))
@@ -30,9 +37,13 @@ func (p *Peer) Silent(ctx context.Context) bool {
 		})
 	}
 	probes.Wait()
-	if len(running) == 0 {
-		return ctx.Err() == nil
+	if len(running) > 0 {
+		p.turn.Store(<-running)
+		return false
 	}
-	p.turn.Store(<-running)
-	return false
+	if ctx.Err() != nil {
+		return false
+	}
+	p.silentAt.Store(new(time.Now()))
+	return true
 }

@@ -2,6 +2,7 @@ package waiting
 
 import (
 	"context"
+	"strings"
 	"sync"
 
 	"github.com/rollcall-io/rollcall/auth"
@@ -92,7 +93,9 @@ func (c *crossed) part() waits.Part {
 
 // redact leaves no more than a caller could read if the other cluster's namespaces were local.
 func (c *crossed) redact() {
-	if c.Failure != "" {
+	if strings.HasSuffix(c.Failure, apiv1.RegisteredTwice) {
+		c.Failure = "a provider" + apiv1.RegisteredTwice
+	} else if c.Failure != "" {
 		c.Failure = "consumers there can still call the instances"
 	}
 	if len(c.Warnings) > 0 {

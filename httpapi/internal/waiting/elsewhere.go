@@ -1,7 +1,6 @@
 package waiting
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -56,9 +55,11 @@ func (w *Wait) registeredTwice(key registry.ServiceKey) (registry.Address, bool)
 	var foreign []*registry.Instance
 	for _, asked := range append(slices.Collect(w.Fallbacks().Borrowers(key)), key) {
 		service := w.State.Service(asked)
-		source, _ := service.Source()
-		from := cmp.Or(source, asked).Namespace
-		if from != key.Namespace && (w.isMirror(from) || w.isMirror(key.Namespace)) {
+		if w.crossed && asked != key { // also while it borrows, since an own instance returns with its next heartbeat
+			foreign = append(foreign, instancesOf(service)...)
+		}
+		source, borrows := service.Source()
+		if borrows && source.Namespace != key.Namespace && (w.crossed || w.isMirror(source.Namespace)) {
 			foreign = append(foreign, instancesOf(service.Served())...)
 		}
 	}

@@ -29,7 +29,8 @@ func (r report) addTo(out *apiv1.Rollout) {
 	}
 	describe := func(c consumers.Consumer, as waits.Exclusion) apiv1.Subscriber {
 		s := view.Consumer(c, r.State.Service(c.Service), false)
-		s.Application, s.LeftOutAs = r.Names.Consumer(new(topology.PeerOf(&c.Identity)), c.Service.Namespace).Text, string(as)
+		s.Application = r.Names.Consumer(new(topology.PeerOf(&c.Identity)), c.Service.Namespace).Text
+		s.LeftOutAs = string(as)
 		return s
 	}
 	slices.SortFunc(r.Consumers, func(a, b consumers.Consumer) int { return a.Addr.Compare(b.Addr) })

@@ -158,7 +158,7 @@ func (w *Wait) awaitHere(out *apiv1.Rollout, ifNone string) (waits.Proof, error)
 	if why := w.servedElsewhere(); why != "" {
 		return waits.Proof{Consumers: waits.Refuted(why)}, nil
 	}
-	if w.isMirror(out.Namespace) && w.Request.Removes() {
+	if w.crossed && w.Request.Removes() {
 		w.Request.Mirrored = w.processesIn(w.Request.Services...)
 	}
 	further := len(w.Fallbacks().WithBorrowers(w.Request.Services)) - 1

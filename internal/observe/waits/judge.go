@@ -103,8 +103,9 @@ func (r *Result) countCurrent(c *consumers.Consumer) {
 // clients keep starting, there is always one whose first push is due. A Java client that has reconnected, and so discards
 // that response, is still waited for under its old connection.
 func (j *Judge) isNewcomer(c *consumers.Consumer, now time.Time) bool {
-	const firstPush = 2 * time.Second // a shorter wait could not see that of a consumer that came just before it
-	from := j.Began.Add(min(j.Request.Timeout-firstPush, 0))
+	const firstPush = 2 * time.Second                     // a shorter wait could not see that of a consumer that came just before it
+	thisCall := max(j.Request.Timeout-j.Request.Spent, 0) // each request of a long wait begins anew, and must be able to end it
+	from := j.Began.Add(min(j.Request.Timeout-firstPush, thisCall-firstPush/2, 0))
 	return c.Connected() && c.Holds.At > from.UnixNano() && c.Current(c.Holds.List, now)
 }
 

@@ -38,7 +38,7 @@ func (r *Request) ProcessesIn(k registry.ServiceKey, own []*registry.Instance, h
 	}
 	for _, change := range h.Changes {
 		for _, e := range change.Changes {
-			if e.After == nil && r.Instances.Has(e.Before.Address) {
+			if e.After == nil && r.Selects(e.Before) {
 				p[processAt(k, e.Before.Address)] = true
 			}
 		}

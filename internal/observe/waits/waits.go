@@ -26,7 +26,7 @@ type Request struct {
 	Selector *standing.Selector
 	// Matched has the FullName of each named service in which the Selector is known to match, now or earlier.
 	Matched map[string]bool
-	// Mirrored has the processes behind the instances if the named services are in a mirror. Addresses are routable between
+	// Mirrored has the processes behind the instances if the wait has crossed a link. Addresses are routable between
 	// sites, so a borrower's own instance at one of them is the same process.
 	Mirrored Processes
 	// Switched says that a fallback has changed the lists. A consumer that ignores an empty one then lacks the change.

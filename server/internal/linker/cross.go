@@ -100,7 +100,7 @@ func (l *Linker) ask(ctx context.Context, w apiv1.LinkWait, deadline time.Time) 
 		}
 	}
 	if loan.Expired {
-		problem += "; that cluster has stopped reading but still runs, so repair it, or leave it out with --ignore link=" + w.Link
+		problem += "; that cluster has stopped reading but may still have consumers, so repair this, or leave it out with --ignore link=" + w.Link
 	}
 	r.Incomplete = []string{problem}
 	return r, false

@@ -116,3 +116,44 @@ func TestLinkWait_AfterALoanGoesByTheOtherSitesRefusal(t *testing.T) {
 		})
 	}
 }
+
+func TestLinkWait_FindsASecondRegistrationThatNoListShows(t *testing.T) {
+	inTwoSites(t, 1, func(t *testing.T, east, west *site) {
+		west.via.MustRegister("shop", "10.0.0.1", 80, lastingMetadata, "healthy=false") // it serves from its next heartbeat on
+		east.change("DELETE /instance?service=shop&ip=10.0.0.1&port=80", "")
+		mentions(t, "also registered", east.rollout("/subscribers/wait?service=shop"+toggled).Failure)
+		west.runs("10.0.0.1")
+		east.change("PUT /standing-drain?select=network=10.0.0.1/32", "")
+		mentions(t, "also registered", east.rollout("/standing-drain/wait?select=network=10.0.0.1/32").Failure)
+	})
+}
+
+func TestLinkWait_InAMirrorLeavesTheSitesOwnInstancesAlone(t *testing.T) {
+	inTwoSites(t, 1, func(t *testing.T, _, west *site) {
+		west.runs("10.0.0.1")
+		west.subscribe(java2, 0, "")
+		west.change("PUT /standing-drain?namespace=other&select=all", "")
+		if r := west.rollout("/standing-drain/wait?namespace=other&select=all"); !r.Done {
+			t.Errorf("%+v", r)
+		}
+	})
+}
+
+func TestLinkWait_AsksASilentSiteOnceForManyWaits(t *testing.T) {
+	inTwoSites(t, 1, func(t *testing.T, east, west *site) {
+		east.reaches(false)
+		west.reaches(false)
+		time.Sleep(loanEnds)
+		east.toggle()
+		began := time.Now()
+		for range 10 {
+			east.wait("1s", toggled, "done 0/0")
+		}
+		if took := time.Since(began); took > 3*time.Second {
+			t.Errorf("they took %v of virtual time", took)
+		}
+		east.reaches(true)
+		time.Sleep(5 * time.Second)
+		mentions(t, "mirror there is empty", east.wait("1s", toggled, "done 0/0").Warnings...)
+	})
+}

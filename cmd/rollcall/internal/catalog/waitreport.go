@@ -104,6 +104,9 @@ func reportRollouts(s *cli.Session, rollouts []apiv1.Rollout, timeout time.Durat
 	err := reportConsumers(s, rollouts, timeout)
 	var links []string
 	for _, r := range rollouts {
+		if strings.HasSuffix(r.Failure, apiv1.RegisteredTwice) { // the remedy is a second drain, and not to ignore the link
+			return err
+		}
 		links = append(links, r.Links...)
 	}
 	if len(links) == 0 {

@@ -309,8 +309,8 @@ const patterns: [RegExp, string][] = [
     '对端集群已停止读取，其镜像为空。对端的消费者按当前列表判断；忽略空列表的消费者可能仍在调用原有实例。',
   ],
   [
-    /^(.+); that cluster has stopped reading but still runs.*(--ignore .+)$/,
-    '$1；对端集群已停止读取但仍在运行：请修复它，或用 $2 跳过',
+    /^(.+); that cluster has stopped reading but.*(--ignore .+)$/,
+    '$1；对端集群已停止读取，但可能仍有消费者：请修复，或用 $2 跳过',
   ],
   [/^(.+) is also registered in the other site.*/, '$1 也注册在另一个站点，仍在提供服务：请在两个站点都下线'],
   [

@@ -49,6 +49,7 @@ func (w *world) judgeWaitsFor(report *judge.Report, o *offer, excuses []judge.Ex
 		result, _ := json.Marshal(wait.result)
 		report.Check(judge.Awaited, !wait.To.After(due), "the wait for %v of %v (ignoring the silent: %t) lasted from %v, and was due at %s:\n    %s\n    %s",
 			o.addr, o.service, wait.ignoresSilent, wait.Span, judge.Clock(due), wait.saidBy(due), result)
+		w.judgeDoubts(report, wait)
 		expiry := editExpiry(o, wait, excuses)
 		switch {
 		case wait.To.After(expiry):
@@ -104,7 +105,7 @@ func (w *world) delaysOf(o *offer, wait wait) (delays, feared []judge.Span) {
 	for _, t := range w.timeline.troubles {
 		delay := []judge.Span{longer(t.Span, settle)}
 		if t.down {
-			delay[0].To = inAll(w.timeline.sound(t.nodes...), t.To, 0).Add(memory)
+			delay[0].To = w.doubtedUntil(t)
 		}
 		if lost := t.From.Add(memory + settle); t.held && lost.Before(t.To) { // the wait goes on without it
 			delay = judge.Without(delay, judge.Span{From: lost, To: t.To})
@@ -124,7 +125,9 @@ func (w *world) delaysOf(o *offer, wait wait) (delays, feared []judge.Span) {
 		}
 		feared = append(feared, w.abandoned(a, o, wait)...)
 		if a.gone() {
-			delays = append(delays, after(a.left, w.countedOn(a, wait, meets(away, after(a.left.Add(-seatEvery), seatEvery)))))
+			counted := w.countedOn(a, wait, meets(away, after(a.left.Add(-seatEvery), seatEvery)))
+			delays = append(delays, after(a.left, counted))
+			delays = append(delays, w.countedAgain(a, wait, counted)...)
 		}
 	}
 	return delays, feared
@@ -139,6 +142,7 @@ func (w *world) abandoned(a *app, o *offer, wait wait) (spans []judge.Span) {
 			left := a.sdk == ownSDK || slices.ContainsFunc(a.seats, func(at seat) bool { return at.node == node && s.Contains(at.To.Add(seatEvery)) })
 			if left && !w.endsProcess(node, s) {
 				ends = append(ends, s)
+				spans = append(spans, w.afterRestarts(a, wait, longer(s, w.setup.memory()), node)...)
 			}
 		}
 	}
@@ -146,6 +150,7 @@ func (w *world) abandoned(a *app, o *offer, wait wait) (spans []judge.Span) {
 		// A node that sends its clients away again remembers Python's old connections anew. rollcall's client overlaps its connections.
 		if (a.sdk == sdkmodel.Python || a.sdk == ownSDK) && !wait.ignoresSilent && t.behind && t.To.After(a.began) && t.To.Sub(t.From) > settle {
 			ends = append(ends, longer(t.Span, settle))
+			spans = append(spans, w.afterRestarts(a, wait, longer(t.Span, settle+w.setup.memory()), t.nodes...)...)
 		}
 	}
 	counted := silentOverGRPC
@@ -171,7 +176,7 @@ func (w *world) abandoned(a *app, o *offer, wait wait) (spans []judge.Span) {
 	return spans
 }
 
-// endsProcess reports whether a span begins with the end of a node's process, which forgets its connections.
+// endsProcess reports whether a span begins with the end of a node's process, which ends its connections.
 func (w *world) endsProcess(node int, s judge.Span) bool {
 	return slices.ContainsFunc(w.timeline.troublesOf(node), func(t *trouble) bool { return t.held && t.From.Equal(s.From) })
 }

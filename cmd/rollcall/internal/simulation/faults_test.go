@@ -161,8 +161,14 @@ func (w *world) handOver() {
 // takeDown ends nodes until they are released.
 func (w *world) takeDown(end func(*node), victims ...*node) (release func()) {
 	over := w.begin(trouble{nodes: indexes(victims...), down: true, held: true})
+	t := w.timeline.troubles[len(w.timeline.troubles)-1]
+	t.planned = true
 	for _, n := range victims {
+		ran := n.Node != nil
+		kills := n.disk.kills.Load()
 		end(n)
+		t.planned = t.planned && ran && n.disk.kills.Load() == kills
+		t.stopTook = time.Since(t.From)
 	}
 	return func() {
 		for _, n := range victims {

@@ -55,7 +55,7 @@ func newSetup(r *rand.Rand) setup {
 	if r.IntN(4) > 0 { // a node that was away for seconds then needs a snapshot
 		s.snapshotInterval, s.snapshotEntries, s.trailingLogs = between(r, 2*time.Second, 8*time.Second), 10+r.Uint64N(30), 16+r.Uint64N(16)
 	}
-	restarts := r.IntN(4) > 0 // after one, no wait succeeds for 90 s
+	restarts := r.IntN(4) > 0 // after a kill, no wait succeeds for 90 s
 	for len(s.faults) < 2 {
 		s.faults = nil
 		for _, f := range faults {

@@ -25,6 +25,10 @@ type trouble struct {
 	down, isolated bool
 	// held is set if they do not run at any time of it.
 	held bool
+	// planned is set if they were running, and have stopped cleanly.
+	planned bool
+	// stopTook is how long they needed to end.
+	stopTook time.Duration
 	// followers is set if none of them led when it began.
 	followers bool
 }

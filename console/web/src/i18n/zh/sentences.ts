@@ -313,10 +313,7 @@ const patterns: [RegExp, string][] = [
     '$1；对端集群已停止读取，但可能仍有消费者：请修复，或用 $2 跳过',
   ],
   [/^(.+) is also registered in the other site.*/, '$1 也注册在另一个站点，仍在提供服务：请在两个站点都下线'],
-  [
-    /^(.+) is only the bridge's copy.*/,
-    '$1 只是桥接的副本，Nacos 的消费者仍在调用它：请在 Nacos 中下线原实例',
-  ],
+  [/^(.+) is only the bridge's copy.*/, '$1 只是桥接的副本，Nacos 的消费者仍在调用它：请在 Nacos 中下线原实例'],
   [
     /^A bridge connects this namespace with Nacos.*/,
     '该命名空间通过桥接与 Nacos 相连，等待不涵盖 Nacos 的消费者。它们约在两轮同步后收到变更；若桥接已停止，则需数分钟。',

@@ -84,6 +84,9 @@ func (s *Services) stayedAway(w *Wait) waits.Part {
 		if slices.ContainsFunc(history.Changes, returned) {
 			part = waits.Pending("an instance was served again during the wait")
 		}
+		if slices.ContainsFunc(history.Changes, func(c consumers.Change) bool { return c.Skipped && c.At.After(w.began) }) {
+			part = waits.Pending("this node has skipped some changes during the wait")
+		}
 	}
 	return part
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/security/wildcard"
+	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -70,7 +71,7 @@ func (ig *Ignore) Link(name string) bool { return matches(ig.links, name) }
 func (ig *Ignore) names(c *consumers.Consumer, state State) Exclusion {
 	agent := strings.ToLower(c.Agent)
 	product := agent[:strings.IndexAny(agent+"/", "/:")]
-	reported, _ := netip.ParseAddr(c.ClientIP) // no network contains the zero value
+	reported, _ := ipaddr.Parse(c.ClientIP) // no network contains the zero value
 	switch {
 	case len(ig.apps) > 0 && (matches(ig.apps, c.App) || matches(ig.apps, state.Application(&c.Identity))):
 		return ByApp

@@ -41,8 +41,8 @@ spec:
                     report=$(
                       curl -fsS --max-time 3 --retry 5 --retry-delay 1 --retry-all-errors -w '; ' -X PUT \
                         "http://rollcall:8848/nacos/v1/ns/instance?serviceName=greeter&ip=$POD_IP&port=8080&enabled=false" 2>&1
-                      curl -fsS --max-time 15 --retry 2 --retry-delay 1 --retry-max-time 10 --retry-all-errors \
-                        "http://rollcall:8848/api/v1/subscribers/wait?service=greeter&instance=$POD_IP&timeout=10s" 2>&1
+                      curl -gfsS --max-time 15 --retry 2 --retry-delay 1 --retry-max-time 10 --retry-all-errors \
+                        "http://rollcall:8848/api/v1/subscribers/wait?service=greeter&instance=[$POD_IP]:8080&timeout=10s" 2>&1
                     )
                     printf 'rollcall hook: %s\n' "$report" >>/proc/1/fd/1
                     sleep 4

@@ -35,6 +35,8 @@ func (r report) aboutServices(consumers int) (warnings []string) {
 			warning = "This service does not exist: check its name, group and namespace."
 		case service == nil && consumers == 0:
 			warning = "This service does not exist, and nobody asks for it: check its name, group and namespace."
+		case service == nil && r.Request.Removes():
+			warning = "This service does not exist: check its name, group and namespace. " + mayKeepOldList
 		case consumers == 0, !r.emptied(key):
 			continue
 		case r.Request.Removes():

@@ -3,6 +3,7 @@ package waits
 import (
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -36,7 +37,12 @@ func (r *Request) ProcessesIn(k registry.ServiceKey, own []*registry.Instance, h
 	for _, target := range r.Instances {
 		p[processAt(k, target)] = true
 	}
+	// A provider may run on after its removal. But "everything" does not include what has left, perhaps for the other site.
+	everything := r.Selector != nil && r.Selector.Terms[0] == standing.All
 	for _, change := range h.Changes {
+		if everything || (r.Selector != nil && change.Borrowed != nil) { // a selector holds only own instances
+			continue
+		}
 		for _, e := range change.Changes {
 			if e.After == nil && r.Selects(e.Before) {
 				p[processAt(k, e.Before.Address)] = true

@@ -157,3 +157,24 @@ func TestLinkWait_AsksASilentSiteOnceForManyWaits(t *testing.T) {
 		mentions(t, "mirror there is empty", east.wait("1s", toggled, "done 0/0").Warnings...)
 	})
 }
+
+func TestLinkWait_EvacuatesASiteAgainAndAgain(t *testing.T) {
+	for _, selector := range []string{"?select=all", "?select=cluster=DEFAULT"} {
+		inTwoSites(t, 1, func(t *testing.T, east, west *site) {
+			if selector == "?select=all" { // a provider that has moved its registration
+				east.change("DELETE /instance?service=shop&ip=10.0.0.2&port=80", "")
+				west.runs("10.0.0.2")
+			}
+			west.via.MustRegister("shop", "10.1.0.1", 80, lastingMetadata, "clusterName=WEST")
+			east.subscribe(java2, 0, "")
+			for round := range 2 {
+				east.change("PUT /standing-drain"+selector, "")
+				time.Sleep(time.Second)
+				if r := east.rollout("/standing-drain/wait" + selector); !r.Done {
+					t.Errorf("%s, round %d: %+v", selector, round, r)
+				}
+				east.change("DELETE /standing-drain"+selector, "")
+			}
+		})
+	}
+}

@@ -65,7 +65,8 @@ func TestPreStopHook_FailsExactlyIfConsumersKeepTheProvider(t *testing.T) {
 		{"short IPv6", "greeter", "[fd00:0:0:0:0:0:0:5]", 8080, "fd00::5", `"done":true`, false},
 		{"eight groups", "greeter", "[fd00:1:2:3:4:5:6:7]", 8080, "fd00:1:2:3:4:5:6:7", `"done":true`, false},
 		{"IPv4, with a harmless warning", "greeter", "127.17.0.1", 8080, "127.17.0.1", "do not subscribe", false},
-		{"wrong port", "greeter", "127.17.0.1", 9090, "127.17.0.1", "is served", true},
+		{"another replica on the host", "greeter", successor, 8080, successor, `"done":true`, false},
+		{"wrong port", "greeter", "127.17.0.1", 9090, "127.17.0.1", "check its", true},
 		{"wrong IP", "greeter", "127.17.0.1", 8080, "127.1.0.1", "check its", true},
 		{"wrong service", "orders", "127.17.0.1", 8080, "127.17.0.1", "check its", true},
 	} {
@@ -75,7 +76,7 @@ func TestPreStopHook_FailsExactlyIfConsumersKeepTheProvider(t *testing.T) {
 			m := c.Leader()
 			c.Until("the newest feature level", func() bool { return m.Node.State().FeatureLevel() == codec.Level })
 			consumer := grpcclient.Dial(t, address(m))
-			consumer.Register(row.service, successor)
+			consumer.OK("InstanceRequest", grpcclient.InstanceBody(row.service, "registerInstance", successor, 8081))
 			consumer.Subscribe(row.service, "")
 			grpcclient.Dial(t, address(m)).OK("InstanceRequest", grpcclient.InstanceBody(row.service, "registerInstance", row.ip, row.port))
 			consumer.Told(row.service, successor, row.ip)

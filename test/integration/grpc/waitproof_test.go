@@ -73,3 +73,11 @@ func TestRemoval_FindsAnAddressInAnySpelling(t *testing.T) {
 		mentions(t, "No such instance", s.wait("0s", "&instance=fd00::5:80", "done 0/0").Warnings...)
 	})
 }
+
+func TestRemoval_WarnsOfAServiceThatOnlyHasConsumers(t *testing.T) {
+	inShop(t, 1, func(t *testing.T, s *shop) {
+		s.connect(java2, 0).Subscribe("shpo", "")
+		time.Sleep(time.Second)
+		mentions(t, "does not exist: check its name", s.rollout("/subscribers/wait?service=shpo"+toggled).Warnings...)
+	})
+}

@@ -180,7 +180,7 @@ func (m *Memory) Left(c Consumer, link *Link) {
 }
 
 // Prolong starts the time of the disconnected gRPC clients with a slow redo anew, up to three times its length in all. A node
-// calls it when it sends its clients away, since those of the last time may not have been able to subscribe again.
+// calls it when it or another sends its clients away, since those of the last time may not have been able to subscribe again.
 func (m *Memory) Prolong() {
 	if m == nil {
 		return

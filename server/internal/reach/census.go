@@ -35,6 +35,8 @@ type question struct {
 	// Since, unless 0, asks for the connections and deregistrations from that time on. The consumers on those
 	// connections are always listed, since they may stand for others that have left.
 	Since int64 `json:",omitempty"`
+	// Stopping is set by AnnounceStop.
+	Stopping bool `json:",omitempty"`
 }
 
 type response struct {
@@ -71,6 +73,9 @@ func (r *Reach) Answer(text []byte) ([]byte, error) {
 	var q question
 	if err := json.Unmarshal(text, &q); err != nil {
 		return nil, fmt.Errorf("question about consumers: %w", err)
+	}
+	if q.Stopping {
+		r.opts.Memory.Prolong()
 	}
 	if q.Counted != nil {
 		q.Bars = []waits.Bar{{Want: *q.Counted}}

@@ -1,11 +1,17 @@
 package reach
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/server/gather"
 )
 
 // lastRun is what a clean stop keeps of the absences. Each doubt gets its whole time again, since the stop may have kept
@@ -16,6 +22,27 @@ type lastRun struct {
 	// Heard and Restarted are other members, as in absent.
 	Heard, Restarted []string
 	Incarnations     map[string]string
+}
+
+// announceTimeout bounds the delay of a stop by a silent member.
+const announceTimeout = 500 * time.Millisecond
+
+// AnnounceStop has the other members remember their disconnected clients anew, if one of them may have come here and has
+// yet to subscribe again. This node cannot save what such a client holds, and is about to send it away once more.
+func (r *Reach) AnnounceStop(ctx context.Context) {
+	if r.opts.Port == nil {
+		return
+	}
+	inTransit := false
+	r.opts.Port.Naming(func(opened consumers.Sign, _ string) {
+		if sdk.Of(opened.Agent).SlowRedo && time.Since(time.Unix(0, opened.At)) < r.opts.ComeBack {
+			inTransit = true
+		}
+	})
+	if inTransit {
+		nobody := consumers.Query{Services: []registry.ServiceKey{{}}}
+		gather.Others[response](ctx, r.opts.Node.QueryPeers, Topic, question{Query: nobody, Stopping: true}, announceTimeout)
+	}
 }
 
 // Save writes what this node knows of consumers, for its next start. Its client ports must have closed, which began at

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -221,5 +222,23 @@ func TestPlannedRestart_KeepsTheDoubtAboutARemovedMember(t *testing.T) {
 			s.restart(m, 0)
 		}
 		s.expect("not done 0/0 " + removed.ID + " has left")
+	})
+}
+
+// Python can need a minute to subscribe after a reconnect. If its new node stops meanwhile, only the first one knows its list.
+func TestPlannedRestart_KeepsAConsumerWhoseNextNodeStopsToo(t *testing.T) {
+	inShop(t, 3, func(t *testing.T, s *shop) {
+		first := s.Followers()[0]
+		second := s.Followers()[1]
+		s.subscribe(python3, slices.Index(s.Members(), first), "")
+		s.restart(first, 0)
+		s.connect(python3, slices.Index(s.Members(), second))
+		time.Sleep(40 * time.Second)
+		s.restart(second, 0)
+		time.Sleep(55 * time.Second)
+		s.toggle()
+		s.wait("0s", toggled, "waiting 0/1 disconnected")
+		s.subscribe(python3, 0, "")
+		s.expectRecipe(true)
 	})
 }

@@ -80,7 +80,8 @@ func (w *world) countedAgain(a *app, wait wait, counted time.Duration) []judge.S
 func (w *world) afterRestarts(a *app, wait wait, known judge.Span, nodes ...int) (spans []judge.Span) {
 	for _, t := range w.timeline.troubles {
 		kept := judge.Span{From: t.From, To: w.soundAgain(t).Add(w.setup.memory())}
-		if !t.planned || !share(t.nodes, nodes) || !overlap(kept, known) || a.began.After(t.To) {
+		renewed := share(t.nodes, nodes) || a.sdk == sdkmodel.Python // all nodes keep a Python client that may be in transit
+		if !t.planned || !renewed || !overlap(kept, known) || a.began.After(t.To) {
 			continue
 		}
 		known.To = latest(known.To, kept.To)

@@ -54,16 +54,15 @@ func TestSessions_SubscribersOfAllNodesAreTold(t *testing.T) {
 		}
 		publisher := dial(t, follower(c))
 		publisher.Register("orders", "10.0.0.1")
-		var stamps []float64
+		var newest int64
 		for _, r := range readers {
-			stamps = append(stamps, r.Told("orders", "10.0.0.1")["lastRefTime"].(float64))
-		}
-		if stamps[0] != stamps[1] || stamps[1] != stamps[2] {
-			t.Errorf("lastRefTime differs by node: %v", stamps)
+			newest = max(newest, stampOf(r.Told("orders", "10.0.0.1")))
 		}
 		publisher.Deregister("orders", "10.0.0.1")
 		for _, r := range readers {
-			r.Told("orders")
+			if stamp := stampOf(r.Told("orders")); stamp <= newest {
+				t.Errorf("lastRefTime is %d, and a node gave the list before it %d", stamp, newest)
+			}
 		}
 	})
 }

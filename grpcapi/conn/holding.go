@@ -114,6 +114,7 @@ func (c *Conn) describe(info Info, v *view) consumers.Consumer {
 		Holds: consumers.Sighting{List: consumers.List{Revision: h.held, Empty: h.heldEmpty}, At: h.at},
 		Lacks: h.lacks, Opened: c.opened.UnixNano(), Heard: c.active.Load(), Sent: max(h.sent, h.held), PushMissed: v.misses > 0,
 	}
+	out.MayHaveDropped = h.unconfirmed && (h.early || c.state.Arrival.GaveUp())
 	switch {
 	case h.oversized:
 		out.Why = consumers.Oversized

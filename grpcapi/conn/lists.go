@@ -14,7 +14,7 @@ import (
 type boundedLists interface {
 	Within(s *registry.Service, v message.View, accepted int) ([]byte, error)
 	Lend(ctx context.Context, s *registry.Service, v message.View, accepted int, loan *inflight.Loan) ([]byte, error)
-	LendPushed(s *registry.Service, v message.View, accepted int, deflate bool, loan *inflight.Loan) (plain, deflated []byte, err error)
+	LendUndated(s *registry.Service, v message.View, accepted int, deflate bool, loan *inflight.Loan) (plain, deflated []byte, err error)
 }
 
 // plainLists are Lists that do none of that.
@@ -28,7 +28,7 @@ func (l plainLists) Lend(_ context.Context, s *registry.Service, v message.View,
 	return l.List(s, v), nil
 }
 
-func (l plainLists) LendPushed(s *registry.Service, v message.View, _ int, _ bool, _ *inflight.Loan) (plain, deflated []byte, err error) {
+func (l plainLists) LendUndated(s *registry.Service, v message.View, _ int, _ bool, _ *inflight.Loan) (plain, deflated []byte, err error) {
 	return l.List(s, v), nil, nil
 }
 

@@ -44,7 +44,7 @@ func (v *view) render(newerThan int64) (m rendered, ok bool) {
 		return m, false
 	}
 	v.conn.pushing.Again(v.starved)
-	list, deflated, err := t.lists.LendPushed(s, message.View{Clusters: v.clusters}, cmp.Or(v.conn.SDK().MaxMessage, math.MaxInt), v.conn.gzip, &v.conn.pushing)
+	list, deflated, err := t.lists.LendUndated(s, message.View{Clusters: v.clusters}, cmp.Or(v.conn.SDK().MaxMessage, math.MaxInt), v.conn.gzip, &v.conn.pushing)
 	if v.starved = errors.Is(err, registry.ErrOverloaded); v.starved {
 		return rendered{version: s.Stamp, starved: true}, true
 	}

@@ -106,7 +106,7 @@ func (c *Cache) within(s *registry.Service, v message.View, accepted int, r *roo
 func (c *Cache) Pushed(
 	s *registry.Service, v message.View, accepted int, deflate bool,
 ) (plain, deflated []byte, err error) {
-	return c.pushed(s, v, accepted, deflate, func(list []byte) []byte { return list }, new(room))
+	return c.pushed(s, v, accepted, deflate, whole, new(room))
 }
 
 // pushed compresses the start of the list that part returns.

@@ -70,12 +70,26 @@ func (c *Cache) Lend(ctx context.Context, s *registry.Service, v message.View, a
 
 // LendPushed is Pushed as Lend is Within, but does not wait. The loan shares the compressed list if there
 // is one, and stays empty for a small push. A list that the loan could never hold is reported as Oversized.
-// The compressed list ends before the value of lastRefTime, which differs between pushes.
 func (c *Cache) LendPushed(
 	s *registry.Service, v message.View, accepted int, deflate bool, loan *inflight.Loan,
 ) (plain, deflated []byte, err error) {
+	return c.lendPushed(s, v, accepted, deflate, whole, loan)
+}
+
+// LendUndated is LendPushed, but the compressed list ends before the value of lastRefTime, which differs between pushes.
+func (c *Cache) LendUndated(
+	s *registry.Service, v message.View, accepted int, deflate bool, loan *inflight.Loan,
+) (plain, deflated []byte, err error) {
+	return c.lendPushed(s, v, accepted, deflate, stamps.Shared, loan)
+}
+
+func whole(list []byte) []byte { return list }
+
+func (c *Cache) lendPushed(
+	s *registry.Service, v message.View, accepted int, deflate bool, part func([]byte) []byte, loan *inflight.Loan,
+) (plain, deflated []byte, err error) {
 	r := room{loan: loan}
-	plain, deflated, err = c.pushed(s, v, accepted, deflate, stamps.Shared, &r)
+	plain, deflated, err = c.pushed(s, v, accepted, deflate, part, &r)
 	if errors.As(err, new(*inflight.TooLargeError)) {
 		size, _ := estimate(s, v)
 		tooLarge := Oversized{Service: s.Key, Size: size, Limit: min(accepted, c.maxMessage)}

@@ -48,7 +48,9 @@ func (s *Subscription) newer(old *snapshot.Snapshot, l snapshot.List, index, num
 	switch {
 	case old.Source() != snapshot.FromServer:
 		return true
-	case index == 0 || !was.Ordered, s.foreign(l) && !l.Leaderless:
+	case index == 0 || !was.Ordered:
+		return number > s.applied
+	case s.foreign(l) && !l.Leaderless && l.LastRefTime != 0: // a cluster that lacks the service may be a node that has lost its disk
 		return number > s.applied
 	case l.LastRefTime == 0: // the server knows no such service, any more or yet
 		return index > was.Index || was.Stamp == 0

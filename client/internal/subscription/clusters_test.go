@@ -50,3 +50,12 @@ func TestHeld_AnOlderPushWaitsForARead(t *testing.T) {
 		t.Error("it is not acknowledged with its own list")
 	}
 }
+
+// A node behind the client's load balancer may have lost its disk, and founded a cluster of its own.
+func TestVersion_AnotherClusterThatLacksTheService(t *testing.T) {
+	s := held()
+	s.put(listIn("east", 100, "a"), 100, 1)
+	if got := s.put(listIn("stray", 0), 5, 2); got != "older" {
+		t.Errorf("its empty list is %s", got)
+	}
+}

@@ -25,6 +25,7 @@ type Arrival struct {
 	first    sync.Once
 	deadline time.Time // of all waits; set by first
 	passed   atomic.Bool
+	gaveUp   atomic.Bool
 }
 
 // Begin notes that the client has connected just now. A nil floor changes nothing.
@@ -55,7 +56,13 @@ func (a *Arrival) raiseFloor(ctx context.Context) {
 	ctx, cancel := context.WithDeadline(ctx, a.deadline)
 	defer cancel()
 	a.floor.await(ctx, enough)
+	if !a.floor.passed(enough) {
+		a.gaveUp.Store(true)
+	}
 }
+
+// GaveUp reports whether a response has gone out although the floor was far behind.
+func (a *Arrival) GaveUp() bool { return a.gaveUp.Load() }
 
 // Early reports whether the floor has yet to pass the arrival.
 func (a *Arrival) Early() bool {

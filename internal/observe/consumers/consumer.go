@@ -107,7 +107,10 @@ type Consumer struct {
 	Holds Sighting
 	Why   Reason
 	// Unconfirmed says that only the response to a gRPC subscription had the list. The Java SDK discards that after a reconnect.
+	// It is also set while the list is dated before the connection.
 	Unconfirmed bool `json:",omitempty"`
+	// MayHaveDropped adds that the node could not date the list in time, so that an SDK may prefer one from another cluster.
+	MayHaveDropped bool `json:",omitempty"`
 	// PushMissed says that it has not acknowledged the last gRPC push in time.
 	PushMissed bool `json:",omitempty"`
 	// Native marks rollcall's own client, which gives the Go SDK's name when it asks for UDP pushes.

@@ -106,7 +106,7 @@ func (j *Judge) isNewcomer(c *consumers.Consumer, now time.Time) bool {
 	const firstPush = 2 * time.Second                     // a shorter wait could not see that of a consumer that came just before it
 	thisCall := max(j.Request.Timeout-j.Request.Spent, 0) // each request of a long wait begins anew, and must be able to end it
 	from := j.Began.Add(min(j.Request.Timeout-firstPush, thisCall-firstPush/2, 0))
-	return c.Connected() && c.Holds.At > from.UnixNano() && c.Current(c.Holds.List, now)
+	return c.Connected() && !c.MayHaveDropped && c.Holds.At > from.UnixNano() && c.Current(c.Holds.List, now)
 }
 
 // absent is why a consumer that is not on its way back no longer counts, or "".

@@ -10,6 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/server"
@@ -171,6 +172,30 @@ func TestArrival_OurOwnClientGetsTheChangeStamp(t *testing.T) {
 		pushed := stampOf(client.Told("orders", "10.0.0.1"))
 		if returned != want || pushed != want {
 			t.Errorf("the response has %d and the push %d, want %d", returned, pushed, want)
+		}
+	})
+}
+
+// A wait trusts the first list of a consumer that has only just arrived, but not one that its SDK may have dropped.
+func TestArrival_AWaitDoesNotTrustAListThatIsDatedTooEarly(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		c := quietCluster(t, nil)
+		m := follower(c)
+		c.Isolate(m, cluster.Fault{Drop: true})
+		time.Sleep(2 * time.Second)
+		key := registry.NewServiceKey("", "", "orders")
+		request := &waits.Request{Services: []registry.ServiceKey{key}, Revision: m.Node.State().Applied(), Timeout: time.Minute}
+		goal := waits.NewGoal(request, &consumers.History{Service: m.Node.State().Service(key)})
+		judge := waits.Judge{Request: request, Goals: map[registry.ServiceKey]*waits.Goal{key: goal}, Began: time.Now()}
+		client, _ := arrive(t, m, arrivingSDK)
+		client.Subscribe("orders", "")
+		for _, after := range []string{"the response", "the push"} {
+			var reports []consumers.Consumer
+			m.Node.GRPC().Roster().Consumers(&consumers.Query{Services: request.Services}, func(c consumers.Consumer) { reports = append(reports, c) })
+			if r := judge.Look(reports, consumers.Evidence{}, time.Now()); len(r.Consumers) != 1 {
+				t.Errorf("after %s: %+v", after, r)
+			}
+			time.Sleep(time.Second)
 		}
 	})
 }

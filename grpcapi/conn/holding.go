@@ -114,7 +114,6 @@ func (c *Conn) describe(info Info, v *view) consumers.Consumer {
 		Holds: consumers.Sighting{List: consumers.List{Revision: h.held, Empty: h.heldEmpty}, At: h.at},
 		Lacks: h.lacks, Opened: c.opened.UnixNano(), Heard: c.active.Load(), Sent: max(h.sent, h.held), PushMissed: v.misses > 0,
 	}
-	out.MayHaveDropped = h.unconfirmed && (h.early || c.state.Arrival.GaveUp())
 	switch {
 	case h.oversized:
 		out.Why = consumers.Oversized
@@ -123,6 +122,7 @@ func (c *Conn) describe(info Info, v *view) consumers.Consumer {
 	case v.id == "" && v.misses == 0 && (v.postponed || v.waiting):
 		out.Why = consumers.Postponed
 	}
+	out.MayHaveDropped = h.unconfirmed && (h.early || c.state.Arrival.GaveUp())
 	return out
 }
 

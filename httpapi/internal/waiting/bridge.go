@@ -4,16 +4,18 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
-// restoredWithin is ample for a bridge to register a copy again that somebody else has removed.
+// restoredWithin is ample for a bridge to register a copy again that somebody else has removed or disabled.
 const restoredWithin = time.Minute
 
 const bridgeWarning = "A bridge connects this namespace with Nacos, and consumers in Nacos are not covered. " +
-	"They get a change after about two of its rounds, and only after minutes if it has stopped."
+	"They get a change after about two of its rounds, and only after minutes if it has stopped. A provider that also registers in Nacos must be disabled there."
 
 func isCopy(in *registry.Instance) bool {
 	source, _ := in.Registered().Metadata.Get(registry.KeyMirror)
@@ -34,26 +36,37 @@ func (w *Wait) bridgedCopy(key registry.ServiceKey) (registry.Address, bool) {
 	if len(w.Request.Instances) == 0 {
 		return registry.Address{}, false
 	}
+	// Somebody may have removed or disabled the copy's registration itself. The bridge will undo that.
+	superseded := map[registry.Address]bool{}
 	for _, change := range w.Reach.History(key).Changes {
+		if time.Since(change.At) > restoredWithin {
+			break
+		}
 		for _, e := range change.Changes {
-			if e.After == nil && escapes(e.Before) && w.removedByHand(e.Before.In(key), change.Index) {
-				return e.Before.Address, true
+			a := consumers.AddressOf(e)
+			switch {
+			case superseded[a], !w.Request.Instances.Has(a):
+			case e.Before == nil, w.followsProvider(e, key, change.Index):
+				superseded[a] = true
+			case HasEnabledOriginal(e.Before):
+				return a, true
 			}
 		}
 	}
 	return registry.Address{}, false
 }
 
-// removedByHand reports whether a copy is absent because of a recent deregistration, at an index, that did not come from the bridge.
-func (w *Wait) removedByHand(k registry.InstanceKey, index uint64) bool {
-	events := w.Events(timeline.Query{
-		Namespace: k.Service.Namespace, Grouped: k.Service.Grouped, Cluster: k.Cluster, IP: k.IP, Port: k.Port,
-		Kind: timeline.Deregistered, Since: w.Now().Add(-restoredWithin).UnixMilli(),
-	})
-	if len(events) == 0 || events[0].Index != index || w.State.Instance(k) != nil {
-		return false
+// followsProvider reports whether a change of an instance, at an index, has come from the provider or the bridge, or is an expiry.
+func (w *Wait) followsProvider(e notify.InstanceEvent, key registry.ServiceKey, index uint64) bool {
+	if after := e.After.Registered(); after != nil {
+		rewritten := isCopy(after) && !slices.Equal(after.Metadata, e.Before.Registered().Metadata) // the bridge's marks cover the values
+		return rewritten || after.Enabled || after.Session != ""
 	}
-	return events[0].Origin == nil || events[0].Origin.Agent != apiv1.BridgeAgent
+	a := e.Before.Address
+	events := w.Events(timeline.Query{Namespace: key.Namespace, Grouped: key.Grouped, Cluster: a.Cluster, IP: a.IP, Port: a.Port, Kind: timeline.Deregistered})
+	return !slices.ContainsFunc(events, func(event *timeline.Event) bool {
+		return event.Index == index && (event.Origin == nil || event.Origin.Agent != apiv1.BridgeAgent)
+	})
 }
 
 // bridged also goes by the copies, since the bridge of an older release does not give its name.

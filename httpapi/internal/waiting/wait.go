@@ -26,8 +26,8 @@ const (
 	serviceBytes = 800
 
 	noMajority  = "this node cannot reach a majority, so it cannot tell what consumers hold"
-	emptyMirror = "The mirror there is empty, because that cluster has stopped reading this one. Its consumers were judged by their " +
-		"present lists, and one that ignores an empty list may still call the instances that it had."
+	emptyMirror = "The mirror there is empty, because that cluster has stopped reading this one: run rollcall doctor there, and repair the link. " +
+		"Its consumers were judged by their present lists, and one that ignores an empty list may still call the instances that it had."
 )
 
 // State is this node's replicated state.

@@ -30,7 +30,7 @@ func (r report) aboutServices(consumers int) (warnings []string) {
 			continue
 		case !r.crossed && service != nil && slices.Contains(r.Unknown, key):
 			warning = "No such instance is known, so the wait was for all changes so far: check its address and cluster. " +
-				"No provider has lately served at " + targetsText(r.Request.Instances) + "."
+				"No provider has lately served at " + targetsText(r.Request.Instances) + " under this name, group and namespace."
 		case service == nil && len(r.Request.Services) > 1:
 			warning = "This service does not exist: check its name, group and namespace."
 		case service == nil && consumers == 0:

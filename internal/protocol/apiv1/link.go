@@ -35,7 +35,7 @@ type Mirror struct {
 type Loan struct {
 	Namespace string `json:"namespace"`
 	Link      string `json:"link"`
-	Expired   bool   `json:"expired" doc:"The other cluster has not read it for so long that waits leave the link out."`
+	Expired   bool   `json:"expired" doc:"The other cluster has not read it for so long that waits leave it out if it is silent."`
 }
 
 // LinkFindings is what the members have found wrong with their links.

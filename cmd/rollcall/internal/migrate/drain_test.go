@@ -71,3 +71,28 @@ func TestWait_WarnsOfABridgeAfterAllProvidersHaveMoved(t *testing.T) {
 		warns("long after", "", false)
 	})
 }
+
+// A hook's PUT replaces the copy by a disabled instance without the mark. The bridge writes again when that has expired, after 30 s.
+func TestWait_FailsForAHookOnACopy(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		theirs, first := startNode(t)
+		ours, m := startNode(t)
+		defer first.Stop()
+		defer theirs.client.CloseIdleConnections()
+		theirs.instance("POST", "web", "10.0.0.1", lasting)
+		ours.shell(t).Start("import --follow " + sourceURL(theirs.base))
+		time.Sleep(5500 * time.Millisecond)
+		hook := func(want string) {
+			ours.instance("PUT", "web", "10.0.0.1", "&enabled=false")
+			a, err := m.Call("GET", "/api/v1/subscribers/wait?service=web&instance=10.0.0.1:8080", "")
+			if err != nil || !strings.Contains(a.Body, want) {
+				t.Errorf("want %s: %s, %v", want, a.Body, err)
+			}
+		}
+		hook("disable its original")
+		hook("disable its original")
+		theirs.instance("POST", "web", "10.0.0.1", "&enabled=false"+lasting)
+		time.Sleep(40 * time.Second)
+		hook(`"done":true`)
+	})
+}

@@ -306,7 +306,7 @@ const patterns: [RegExp, string][] = [
   ],
   [
     /^The mirror there is empty.*/,
-    '对端集群已停止读取，其镜像为空。对端的消费者按当前列表判断；忽略空列表的消费者可能仍在调用原有实例。',
+    '对端集群已停止读取，其镜像为空：请在对端运行 rollcall doctor 并修复链路。对端的消费者按当前列表判断；忽略空列表的消费者可能仍在调用原有实例。',
   ],
   [
     /^(.+); that cluster has stopped reading but.*(--ignore .+)$/,
@@ -316,7 +316,7 @@ const patterns: [RegExp, string][] = [
   [/^(.+) is only the bridge's copy.*/, '$1 只是桥接的副本，Nacos 的消费者仍在调用它：请在 Nacos 中下线原实例'],
   [
     /^A bridge connects this namespace with Nacos.*/,
-    '该命名空间通过桥接与 Nacos 相连，等待不涵盖 Nacos 的消费者。它们约在两轮同步后收到变更；若桥接已停止，则需数分钟。',
+    '该命名空间通过桥接与 Nacos 相连，等待不涵盖 Nacos 的消费者。它们约在两轮同步后收到变更；若桥接已停止，则需数分钟。同时注册在 Nacos 的提供者必须在 Nacos 中下线。',
   ],
   [/^the plan does not count those behind link (\S+)$/, '预览未计入链路 $1 对端的消费者'],
   [/^the change has not reached the mirror there yet$/, '变更尚未到达对端的镜像'],

@@ -53,7 +53,7 @@ func (s *Subscription) newer(old *snapshot.Snapshot, l snapshot.List, index, num
 	case s.foreign(l) && !l.Leaderless && l.LastRefTime != 0: // a cluster that lacks the service may be a node that has lost its disk
 		return number > s.applied
 	case l.LastRefTime == 0: // the server knows no such service, any more or yet
-		return index > was.Index || was.Stamp == 0
+		return was.Stamp == 0 || (index > was.Index && !s.foreign(l))
 	case was.Stamp == 0:
 		return index >= was.Index
 	}

@@ -55,7 +55,9 @@ func TestHeld_AnOlderPushWaitsForARead(t *testing.T) {
 func TestVersion_AnotherClusterThatLacksTheService(t *testing.T) {
 	s := held()
 	s.put(listIn("east", 100, "a"), 100, 1)
-	if got := s.put(listIn("stray", 0), 5, 2); got != "older" {
-		t.Errorf("its empty list is %s", got)
+	for _, index := range []uint64{5, 500} {
+		if got := s.put(listIn("stray", 0), index, index); got != "older" {
+			t.Errorf("its empty list at index %d is %s", index, got)
+		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
-// restoredWithin is ample for a bridge to register a copy again that somebody else has removed or disabled.
+// restoredWithin is ample for a bridge to register a copy again that somebody else has removed.
 const restoredWithin = time.Minute
 
 const bridgeWarning = "A bridge connects this namespace with Nacos, and consumers in Nacos are not covered. " +
@@ -39,13 +39,12 @@ func (w *Wait) bridgedCopy(key registry.ServiceKey) (registry.Address, bool) {
 	// Somebody may have removed or disabled the copy's registration itself. The bridge will undo that.
 	superseded := map[registry.Address]bool{}
 	for _, change := range w.Reach.History(key).Changes {
-		if time.Since(change.At) > restoredWithin {
-			break
-		}
 		for _, e := range change.Changes {
 			a := consumers.AddressOf(e)
 			switch {
 			case superseded[a], !w.Request.Instances.Has(a):
+			case e.After == nil && time.Since(change.At) > restoredWithin:
+				superseded[a] = true
 			case e.Before == nil, w.followsProvider(e, key, change.Index):
 				superseded[a] = true
 			case HasEnabledOriginal(e.Before):
@@ -61,6 +60,9 @@ func (w *Wait) followsProvider(e notify.InstanceEvent, key registry.ServiceKey, 
 	if after := e.After.Registered(); after != nil {
 		rewritten := isCopy(after) && !slices.Equal(after.Metadata, e.Before.Registered().Metadata) // the bridge's marks cover the values
 		return rewritten || after.Enabled || after.Session != ""
+	}
+	if before := e.Before.Registered(); !isCopy(before) && !before.Enabled && before.Session == "" {
+		return false // the end of what a hook has put in a copy's place says nothing of the original
 	}
 	a := e.Before.Address
 	events := w.Events(timeline.Query{Namespace: key.Namespace, Grouped: key.Grouped, Cluster: a.Cluster, IP: a.IP, Port: a.Port, Kind: timeline.Deregistered})

@@ -47,9 +47,6 @@ func (l *Linker) Cross(ctx context.Context, w apiv1.LinkWait) (last apiv1.Rollou
 	}
 	w.Cluster, w.Index = l.opts.State.ClusterID(), l.opts.Events.LastChangeIn(w.Namespace)
 	w.Revision = min(cmp.Or(w.Revision, w.Index), w.Index)
-	if w.Selector != nil {
-		w.Services = w.Services[:min(len(w.Services), maxServices)]
-	}
 	deadline := time.Now().Add(millis(w.TimeoutMs - w.SpentMs))
 	ctx, cancel := context.WithDeadline(ctx, deadline.Add(crossMargin))
 	defer cancel()
@@ -84,11 +81,19 @@ func (l *Linker) ask(ctx context.Context, w apiv1.LinkWait, deadline time.Time) 
 			return r, true
 		}
 	}
+	var warnings []string
+	if w.Selector != nil && len(w.Services) > maxServices {
+		w.Services = w.Services[:maxServices]
+		if loan.Expired {
+			warnings = []string{fmt.Sprintf("Of the services that the mirror there has forgotten, the wait covers at most %d.", maxServices)}
+		}
+	}
 	var problem string
 	for range p.Servers {
 		w.SpentMs = w.TimeoutMs - max(time.Until(deadline), 0).Milliseconds()
 		result, failure := p.Wait(ctx, w)
 		if failure == nil {
+			result.Warnings = append(result.Warnings, warnings...)
 			return result, false
 		}
 		if loan.Expired && failure.NoMirror {

@@ -89,8 +89,10 @@ func TestWait_FailsForAHookOnACopy(t *testing.T) {
 				t.Errorf("want %s: %s, %v", want, a.Body, err)
 			}
 		}
-		hook("disable its original")
-		hook("disable its original")
+		for range 5 {
+			hook("disable its original")
+			time.Sleep(20 * time.Second)
+		}
 		theirs.instance("POST", "web", "10.0.0.1", "&enabled=false"+lasting)
 		time.Sleep(40 * time.Second)
 		hook(`"done":true`)

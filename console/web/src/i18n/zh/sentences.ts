@@ -246,6 +246,10 @@ const patterns: [RegExp, string][] = [
     /^This service does not exist, and nobody asks for it.*/,
     '该服务不存在，也没有消费者查询它：请检查名称、分组和命名空间。',
   ],
+  [
+    /^This service does not exist: check.*/,
+    '该服务不存在：请检查名称、分组和命名空间。开启了空列表保护的客户端可能仍在调用原有的实例。',
+  ],
   [/^the clients of (.+) are not known: .*/, '无法得知 $1 上的客户端：节点无响应，或其版本不支持上报'],
   [/^the clients could not be counted$/, '无法统计客户端'],
   [/^(\S+) has more clients than it can report$/, '$1 的客户端过多，无法全部上报'],

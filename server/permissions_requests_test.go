@@ -241,7 +241,7 @@ func (q *requests) nativeBodies(op *openapi3.Operation, path string, a twogroups
 	case strings.HasSuffix(path, "/fallback") && op.RequestBody != nil:
 		return asJSON, []string{`{"sources":["elsewhere"]}`}
 	case strings.HasSuffix(path, "/link/wait"):
-		return asJSON, []string{`{"link":"` + twogroups.Owner + `","namespace":"public","cluster":"other","index":1,"timeoutMs":0,"limit":1}`}
+		return asJSON, []string{`{"link":"` + twogroups.Owner + `","namespace":"public","cluster":"other","index":1,"services":["DEFAULT_GROUP@@orders"],"timeoutMs":0,"limit":1}`}
 	case op.RequestBody == nil || op.RequestBody.Value.Content[asJSON] == nil:
 		return "", []string{""}
 	}

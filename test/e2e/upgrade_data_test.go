@@ -41,6 +41,7 @@ var storedData = []struct {
 	{command.LevelConfigs, "first", "configs set a.txt -n NS -f -", "configs history a.txt -n NS", "md5"},
 	{command.LevelConfigs, "第二\r\n", "configs set a.txt -n NS -f -", "configs get a.txt -n NS", `第二\r\n`},
 	{command.LevelConfigs, "canary", "configs set a.txt -n NS -f - --gray-ips 127.0.0.7", "configs get a.txt -n NS --gray beta", "canary"},
+	{command.LevelMinimums, "", "services set db -n NS --min-instances 2", "export -n NS", "minInstances"},
 	{command.LevelStandingDrains, "", "drain -n NS -m zone=a --reason power --yes", "export -n NS", "zone=a"},
 	{command.LevelFallbacks, "", "namespaces set NS --fallback public --yes", "export -n NS", "fallbacks"},
 }

@@ -72,6 +72,7 @@ func (t *traveller) travel(east, west *site) {
 	nodes := slices.Concat(east.everyNode(), west.everyNode())
 	t.start(nodes)
 	defer func() { t.client.Close() }()
+	clock.Sleep(east.fleet.changes, arrivalLag) // as after each move: Java can miss its event if it brings a list that is under a second old
 	for to := pick(t.rand, east, west); east.fleet.changes.Err() == nil; to = to.other {
 		v := visit{Span: since(time.Now()), site: to, how: pick(t.rand, movedByRestart, movedByLoss), brought: t.depart()}
 		repair := to.network.harm(bothWays(resetting, []netip.Addr{t.host}, to.other.hosts())...)

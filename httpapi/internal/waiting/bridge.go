@@ -43,8 +43,9 @@ func (w *Wait) bridgedCopy(key registry.ServiceKey) (registry.Address, bool) {
 			a := consumers.AddressOf(e)
 			switch {
 			case superseded[a], !w.Request.Instances.Has(a):
-			case e.After == nil && time.Since(change.At) > restoredWithin:
+			case e.After == nil && time.Since(change.At) > restoredWithin && w.State.Instance(a.In(key)) == nil:
 				superseded[a] = true
+			case e.Before == nil && leftByHook(e.After):
 			case e.Before == nil, w.followsProvider(e, key, change.Index):
 				superseded[a] = true
 			case HasEnabledOriginal(e.Before):
@@ -55,13 +56,18 @@ func (w *Wait) bridgedCopy(key registry.ServiceKey) (registry.Address, bool) {
 	return registry.Address{}, false
 }
 
+// leftByHook reports whether an instance looks like what a PUT with enabled=false registers.
+func leftByHook(in *registry.Instance) bool {
+	return !isCopy(in) && !in.Registered().Enabled && in.Session == ""
+}
+
 // followsProvider reports whether a change of an instance, at an index, has come from the provider or the bridge, or is an expiry.
 func (w *Wait) followsProvider(e notify.InstanceEvent, key registry.ServiceKey, index uint64) bool {
 	if after := e.After.Registered(); after != nil {
 		rewritten := isCopy(after) && !slices.Equal(after.Metadata, e.Before.Registered().Metadata) // the bridge's marks cover the values
 		return rewritten || after.Enabled || after.Session != ""
 	}
-	if before := e.Before.Registered(); !isCopy(before) && !before.Enabled && before.Session == "" {
+	if leftByHook(e.Before) {
 		return false // the end of what a hook has put in a copy's place says nothing of the original
 	}
 	a := e.Before.Address

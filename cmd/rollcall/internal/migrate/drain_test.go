@@ -89,6 +89,8 @@ func TestWait_FailsForAHookOnACopy(t *testing.T) {
 				t.Errorf("want %s: %s, %v", want, a.Body, err)
 			}
 		}
+		hook("disable its original")
+		ours.instance("DELETE", "web", "10.0.0.1", "") // so that the next hook finds the address empty
 		for range 5 {
 			hook("disable its original")
 			time.Sleep(20 * time.Second)

@@ -16,7 +16,7 @@ const (
 	// DefaultBytes is the usual bound of a Memory.
 	DefaultBytes = 64 << 20
 	// entryBytes and serviceBytes are the cost of a consumer and of a service, without their texts.
-	entryBytes, serviceBytes = 464, 384
+	entryBytes, serviceBytes = 496, 384
 	// maxText and maxClusters bound the texts that clients choose.
 	maxText, maxClusters = 128, 1 << 10
 

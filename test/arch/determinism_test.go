@@ -6,28 +6,35 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"slices"
 	"strings"
 	"testing"
 
 	"golang.org/x/tools/go/packages"
 )
 
-// orderFree marks, in a comment on the line above or on the line itself, a range over a
+// orderFree marks, in a comment on the line above or on the line itself, a range or an iterator over a
 // map whose order cannot reach state, a result or an identifier. It is followed by the
 // reason.
 const orderFree = "order-free:"
 
+// unordered in the comment of a function of one statement leaves the sorting of an iterator to the callers.
+const unordered = "in no order"
+
 // impure reports what would let two replicas differ inside one function: a clock, a
-// random number, a goroutine, a range over a map.
+// random number, a goroutine, the order of a map.
 type impure struct {
 	fset  *token.FileSet
 	info  *types.Info
 	files map[string]map[int]bool // lines with an orderFree mark
 	found []string
+
+	sorted      map[ast.Expr]bool // called functions whose result is sorted at once
+	inUnordered bool              // the current declaration has the mark unordered
 }
 
 func newImpure(fset *token.FileSet, info *types.Info, files []*ast.File) *impure {
-	m := &impure{fset: fset, info: info, files: map[string]map[int]bool{}}
+	m := &impure{fset: fset, info: info, files: map[string]map[int]bool{}, sorted: map[ast.Expr]bool{}}
 	for _, f := range files {
 		lines := map[int]bool{}
 		for _, g := range f.Comments {
@@ -56,12 +63,39 @@ func (m *impure) inspect(n ast.Node) bool {
 		if _, isMap := m.info.TypeOf(n.X).Underlying().(*types.Map); isMap && !m.marked(n) {
 			m.report(n, "a range over a map without the mark "+orderFree)
 		}
+	case *ast.FuncDecl:
+		m.inUnordered = strings.Contains(n.Doc.Text(), unordered) && n.Body != nil && len(n.Body.List) == 1
+	case *ast.GenDecl:
+		m.inUnordered = false
+	case *ast.CallExpr:
+		m.noteSorted(n)
 	case *ast.SelectorExpr:
+		if m.isOneOf(n, "maps", "Keys", "Values", "All") && !m.sorted[n] && !m.marked(n) && !m.inUnordered {
+			m.report(n, "maps."+n.Sel.Name+" without slices.Sorted or the mark "+orderFree)
+		}
 		if obj := m.info.Uses[n.Sel]; obj != nil && obj.Pkg() != nil && forbidden(obj.Pkg().Path(), obj.Name()) {
 			m.report(n, "uses "+obj.Pkg().Path()+"."+obj.Name())
 		}
 	}
 	return true
+}
+
+func (m *impure) noteSorted(call *ast.CallExpr) {
+	if !m.isOneOf(call.Fun, "slices", "Sorted", "SortedFunc") {
+		return
+	}
+	if source, is := call.Args[0].(*ast.CallExpr); is {
+		m.sorted[source.Fun] = true
+	}
+}
+
+func (m *impure) isOneOf(e ast.Expr, pkg string, names ...string) bool {
+	selector, is := e.(*ast.SelectorExpr)
+	if !is {
+		return false
+	}
+	obj := m.info.Uses[selector.Sel]
+	return obj != nil && obj.Pkg() != nil && obj.Pkg().Path() == pkg && slices.Contains(names, obj.Name())
 }
 
 func (m *impure) marked(n ast.Node) bool {
@@ -84,11 +118,12 @@ func forbidden(pkg, name string) bool {
 }
 
 // TestDeterminism_DomainAndApply checks every package under registry and fsm but the two
-// whose job is to wait and to measure.
+// whose job is to wait and to measure, and those that hold or encode replicated state.
 func TestDeterminism_DomainAndApply(t *testing.T) {
 	const mode = packages.NeedName | packages.NeedFiles | packages.NeedSyntax | packages.NeedTypes |
 		packages.NeedTypesInfo | packages.NeedImports
-	loaded, err := packages.Load(&packages.Config{Mode: mode, Dir: "../.."}, "./registry/...", "./fsm/...", "./internal/config", "./internal/webhook/outbox", "./internal/traffic/...")
+	loaded, err := packages.Load(&packages.Config{Mode: mode, Dir: "../.."}, "./registry/...", "./fsm/...", "./internal/config", "./internal/webhook/outbox", "./internal/traffic/...",
+		"./internal/codec/...")
 	if err != nil || len(loaded) == 0 || packages.PrintErrors(loaded) > 0 {
 		t.Fatalf("load: %v %v", err, loaded)
 	}
@@ -125,6 +160,28 @@ func TestDeterminism_PlantedEffectsAreFound(t *testing.T) {
 	}
 }
 
+func TestDeterminism_PlantedMapIteratorsAreFound(t *testing.T) {
+	const src = `package x
+import ("maps"; "slices")
+var m map[int]int
+func keys() { for range maps.Keys(m) {} } // found
+func values() []int { return slices.Collect(maps.Values(m)) } // found
+func all() { for range maps.All(m) {} } // found
+func sorted() []int { return slices.Sorted(maps.Keys(m)) }
+// list is in no order.
+func list() []int { return slices.Collect(maps.Values(m)) }
+var later = maps.Keys[map[int]int] // found
+func marked() { for range maps.All(m) {} } // order-free: nothing happens
+`
+	found := strings.Join(inspectSource(t, src), "\n")
+	for i, line := range strings.Split(src, "\n") {
+		reported := strings.Contains(found, fmt.Sprintf("x.go:%d:", i+1))
+		if reported != strings.HasSuffix(line, "// found") {
+			t.Errorf("reported is %t for: %s", reported, line)
+		}
+	}
+}
+
 func inspectSource(t *testing.T, src string) []string {
 	t.Helper()
 	fset := token.NewFileSet()
@@ -133,7 +190,7 @@ func inspectSource(t *testing.T, src string) []string {
 		t.Fatal(err)
 	}
 	info := &types.Info{Uses: map[*ast.Ident]types.Object{}, Types: map[ast.Expr]types.TypeAndValue{}}
-	conf := types.Config{Importer: standard(t, "time", "math/rand")}
+	conf := types.Config{Importer: standard(t, "time", "math/rand", "maps", "slices")}
 	if _, err := conf.Check("x", fset, []*ast.File{f}, info); err != nil {
 		t.Fatal(err)
 	}

@@ -26,7 +26,7 @@ type Op string
 
 // Register and Deregister are calls of the provider's SDK, and Edit is an operator's v1 PUT.
 // Drain and Undrain set and end an override, which outlasts everything but a deregistration.
-// Hold and Release set and end a standing drain that matches the instance. No other call affects that.
+// Hold and Release set and end a standing drain that matches the instance, except while that has an entry of the Hold's metadata.
 // Die is no call: the provider's host stops responding and closes nothing.
 const (
 	Register   Op = "register"

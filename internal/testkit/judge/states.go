@@ -13,18 +13,21 @@ type state struct {
 	claim    *Values // nil when not registered
 	edit     Values
 	disabled bool
-	drained  bool   // by an override
-	held     bool   // by a standing drain
-	lostBy   Reason // why an edit was lost, if one was
+	drained  bool              // by an override
+	held     bool              // by a standing drain
+	spared   map[string]string // the metadata entries that the standing drain does not match
+	lostBy   Reason            // why an edit was lost, if one was
 }
 
 func (s state) apply(c Change, heartbeats bool) state {
 	if c.Op == Hold || c.Op == Release {
 		s.held = c.Op == Hold
+		s.spared = c.Metadata
 		return s
 	}
 	next := s.applyOwn(c, heartbeats)
 	next.held = s.held
+	next.spared = s.spared
 	return next
 }
 
@@ -61,11 +64,24 @@ func (s state) applyOwn(c Change, heartbeats bool) state {
 
 // listed returns what consumers should see, or nil for an instance that should not be listed.
 func (s state) listed() *Values {
-	if s.claim == nil || s.disabled || s.drained || s.held {
+	if s.claim == nil || s.disabled || s.drained {
 		return nil
 	}
 	v := overlay(*s.claim, s.edit)
+	if s.held && !s.spares(v) {
+		return nil
+	}
 	return &v
+}
+
+// spares reports whether some values keep the instance out of its standing drain.
+func (s state) spares(v Values) bool {
+	for key, value := range s.spared {
+		if v.Metadata[key] == value {
+			return true
+		}
+	}
+	return false
 }
 
 func overlay(base, top Values) Values {

@@ -173,7 +173,7 @@ func (f *failover) alter(r *rand.Rand, node int) (event, waitAt string) {
 	if f.listed != nil && r.IntN(2) == 0 {
 		l = f.listed
 	}
-	held := rule{l.real.service, []netip.Addr{l.real.addr.Addr()}}
+	held := rule{l.real.service, []netip.Addr{l.real.addr.Addr()}, "lane", "spare"}
 	switch choice := r.IntN(7); {
 	case choice < 2:
 		f.setSources(node, pick(r, nil, []string{"far"}, []string{"far", "near"}, []string{"near", "far"}, []string{"unused", "near"})...)

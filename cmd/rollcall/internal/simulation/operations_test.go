@@ -28,7 +28,7 @@ const restoring = "back up and restore"
 
 var operations = []operation{
 	{name: "transfer the leadership", leastSize: 3, keepsNodes: true, do: (*director).transfer},
-	{name: "restart in turn", do: (*director).restartInTurn},
+	{name: restartingInTurn, do: (*director).restartInTurn},
 	{name: "add a member", leastSize: 3, adds: true, do: (*director).addMember},
 	{name: "remove a member", leastSize: 3, adds: true, do: (*director).shrink},
 	{name: "replace a disk", leastSize: 3, do: (*director).replaceDisk},
@@ -106,12 +106,16 @@ func (d *director) transfer() bool {
 
 // restartInTurn also lets a held feature level rise.
 func (d *director) restartInTurn() bool {
+	held := d.nodes.settings.heldLevel != 0
 	d.nodes.settings.heldLevel = 0
 	for _, n := range d.nodes.members() {
 		release := d.takeDown(d.nodes.stop, n)
 		d.wait(between(d.rand, 0, 3*time.Second))
 		release()
 		d.awaitVoters(n)
+	}
+	if held {
+		d.awaitNewestLevel()
 	}
 	return true
 }

@@ -13,9 +13,6 @@ import (
 // Faults, operations and the clients' changes last for active. The rest lets the slowest SDK come back.
 const active, rest = 2 * time.Minute, time.Minute
 
-// keepsDrains is the feature level from which a restore leaves drains alone.
-const keepsDrains = 17
-
 // setup is what a seed chooses for the whole run.
 type setup struct {
 	size, spares int // nodes at first, and those that may be added
@@ -50,7 +47,7 @@ func newSetup(r *rand.Rand) setup {
 	s := setup{size: pick(r, 1, 3, 3, 3, 3, 3, 3, 3, 3, 5), latency: between(r, 200*time.Microsecond, 5*time.Millisecond), settings: settings{
 		logStore: pick(r, "wal", "wal", "wal", "bolt"), snapshotInterval: d.SnapshotInterval, snapshotEntries: d.SnapshotEntries, trailingLogs: d.TrailingLogs,
 		sessionTTL: pick(r, d.SessionTTL, d.SessionTTL, 45*time.Second), pauseLimit: pick(r, d.ClientPauseLimit, d.ClientPauseLimit, 20*time.Second),
-		staleRestartWindow: pick(r, d.StaleRestartWindow, d.StaleRestartWindow, 0), heldLevel: pick[uint32](r, 0, 0, 0, command.LevelFallbacks-1), fastPath: r.IntN(4) > 0,
+		staleRestartWindow: pick(r, d.StaleRestartWindow, d.StaleRestartWindow, 0), heldLevel: anyHeldLevel(r, command.LevelStandingDrains), fastPath: r.IntN(4) > 0,
 	}}
 	if r.IntN(4) > 0 { // a node that was away for seconds then needs a snapshot
 		s.snapshotInterval, s.snapshotEntries, s.trailingLogs = between(r, 2*time.Second, 8*time.Second), 10+r.Uint64N(30), 16+r.Uint64N(16)
@@ -84,8 +81,8 @@ func newSetup(r *rand.Rand) setup {
 		s.snapshotInterval, s.snapshotEntries, s.trailingLogs = time.Second, outrunEntries, 16
 		s.faults = append(s.faults, s.faults[i], s.faults[i])
 	}
-	if s.restores() && s.heldLevel < keepsDrains {
-		s.heldLevel = 0
+	if s.heldLevel != 0 && restarts {
+		s.operations = withUpgrades(s.operations)
 	}
 	s.longFault = r.IntN(12) == 0
 	return s

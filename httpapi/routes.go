@@ -108,7 +108,7 @@ func (s *Server) directory() clients.Directory {
 // watches answer the routes of watches.
 func (s *Server) watches() *watch.Watches {
 	return &watch.Watches{Watcher: s.opts.Watcher, State: s.opts.Reader, ReadTimeout: s.opts.ReadTimeout, Heartbeat: s.opts.Heartbeat,
-		Memory: &s.streams, Authorize: s.auth.check, Consumers: s.opts.Consumers}
+		Memory: &s.streams, Authorize: s.auth.check, Consumers: s.opts.Consumers, NameCluster: s.reads.nameCluster}
 }
 
 // newEngine builds the router.

@@ -55,6 +55,8 @@ type Watches struct {
 	Authorize func(*request.Context, request.Access) error
 	// Consumers, unless nil, is told of the watches whose Stream is also a consumers.Stream.
 	Consumers *consumers.Memory
+	// NameCluster, unless nil, tells this cluster's id to a request that asks, and reports whether that has named another.
+	NameCluster func(*request.Context) (foreign bool)
 	// renders are the turns of streams that build their texts.
 	renders chan struct{}
 }
@@ -98,6 +100,7 @@ func (h *Watches) watch(r *request.Context) error {
 	if h.Watcher == nil {
 		return registry.ErrUnsupported.Because("this node has no watches")
 	}
+	q = h.withoutForeignIndex(r, q)
 	if err := h.reached(r, q); err != nil {
 		return err
 	}
@@ -162,6 +165,19 @@ func answerHead(r *request.Context, polls bool) error {
 	}
 	r.Head(http.StatusOK, contentType)
 	return nil
+}
+
+// withoutForeignIndex makes a watch start anew if its index is from another cluster, whose log has other entries.
+func (h *Watches) withoutForeignIndex(r *request.Context, q notify.Watch) notify.Watch {
+	if h.NameCluster == nil {
+		return q
+	}
+	foreign := h.NameCluster(r)
+	if foreign {
+		q.After = 0
+		q.Resume = false
+	}
+	return q
 }
 
 // reached waits until this node is where the watcher was on another: what is told must

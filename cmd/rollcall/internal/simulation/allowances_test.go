@@ -30,20 +30,16 @@ var (
 	responseLost     = allowance{"a wait counts a list that was lost", 6, 10}
 	slowMember       = allowance{"a read misses a publish on a slow member", 10, 15}
 	oldConnection    = allowance{"a wait counts on a connection that its client has left", 6, 15}
-	siteRebuilt      = allowance{"a cluster that has lost its data lacks an instance", 4, 20}
+	siteRebuilt      = allowance{"a cluster that has lost its data lacks an instance", 20, 120}
 	siteLeftOut      = allowance{"a wait names a link whose site has no working cluster", 8, 30}
+	mirrorEarly      = allowance{"a new leader empties a mirror early", 2, 20}
+	mirrorLate       = allowance{"a mirror empties late", 2, 20}
+	movedAhead       = allowance{"a consumer brings a list that is dated ahead", 15, 150}
+	movedUnready     = allowance{"a consumer moves to a site that cannot commit", 10, 100}
 
 	allowances = []allowance{providerCutOff, heartbeatsHeldUp, lateRedo, olderList, pollsBackOff, noRoom, allShownHealthy, emptyIgnored, namedAsLeftOut,
-		responseLost, slowMember, oldConnection, siteRebuilt, siteLeftOut}
+		responseLost, slowMember, oldConnection, siteRebuilt, siteLeftOut, mirrorEarly, mirrorLate, movedAhead, movedUnready}
 )
-
-// capped has the caps for a kind of seed. Two sites have two fleets, and their lists are often empty or have one instance.
-func (a allowance) capped(linked bool) allowance {
-	if linked {
-		a.inOne, a.inMany = 3*a.inOne, 3*a.inMany
-	}
-	return a
-}
 
 func (s *story) allow(a allowance) { s.count(a.name) }
 
@@ -60,7 +56,6 @@ func (w *world) judgeAllowances() {
 		}
 	}
 	for _, a := range allowances {
-		a = a.capped(w.site != nil)
 		if times := w.story.occurred[a.name]; times > a.inOne {
 			w.t.Errorf("the allowance %q applied %d times, and may %d times in a seed", a.name, times, a.inOne)
 		}

@@ -35,6 +35,7 @@ func (w *world) judgeWaitsFor(report *judge.Report, o *offer, excuses []judge.Ex
 		delays, feared := w.delaysOf(o, wait)
 		crosses := w.site != nil && !wait.ignoresLinks
 		if crosses {
+			w.site.countFaultsMet(wait)
 			certain, possible := w.site.other.delaysFromAfar(o, wait)
 			delays, feared = append(delays, certain...), append(feared, possible...)
 		}

@@ -16,10 +16,29 @@ const (
 
 	waitCrossed  = "a wait succeeds in both sites"
 	waitLeftLink = "a wait goes on after its loan has expired"
+
+	waitInCalm       = "a wait for both sites meets no fault"
+	waitMetFault     = "a wait for both sites meets a fault of a node"
+	waitMetPartition = "a wait for both sites meets a fault between them"
 )
 
-// loan is how long waits count on a cluster that does not read.
-func (s settings) loan() time.Duration { return mirrorTTL + s.memory() + loanMargin }
+// loan is how long waits count on a cluster that does not read, by the TTL of the one that lends.
+func (s settings) loan(ttl time.Duration) time.Duration { return ttl + s.memory() + loanMargin }
+
+// countFaultsMet shows that waits are judged with faults and without.
+func (s *site) countFaultsMet(wait wait) {
+	ofNode := slices.ContainsFunc(slices.Concat(s.timeline.troubles, s.other.timeline.troubles), func(t *trouble) bool { return overlap(t.Span, wait.Span) })
+	ofLink := meets(slices.Concat(s.severed, s.impaired, s.other.severed), wait.Span)
+	if ofNode {
+		s.story.count(waitMetFault)
+	}
+	if ofLink {
+		s.story.count(waitMetPartition)
+	}
+	if !ofNode && !ofLink {
+		s.story.count(waitInCalm)
+	}
+}
 
 // delaysFromAfar is delaysOf for a wait in the other site.
 func (s *site) delaysFromAfar(o *offer, wait wait) (delays, feared []judge.Span) {
@@ -33,7 +52,7 @@ func (s *site) delaysFromAfar(o *offer, wait wait) (delays, feared []judge.Span)
 				timed = latest(timed, t.To.Add(settle))
 			}
 		}
-		expired := judge.Span{From: timed.Add(s.setup.loan()), To: cut.To}
+		expired := judge.Span{From: timed.Add(s.setup.loan(s.other.ttl)), To: cut.To}
 		if !expired.From.Before(expired.To) {
 			continue
 		}
@@ -57,7 +76,7 @@ func (s *site) judgeSuccessFromAfar(report *judge.Report, o *offer, wait wait, p
 		return
 	}
 	s.story.count(waitCrossed)
-	for _, empty := range slices.Concat(s.mayBeExpired(), s.rebuilt) {
+	for _, empty := range slices.Concat(s.mayBeExpired(recordedLag), s.rebuilt) {
 		if wait.weight != 0 && empty.To.After(promised.From) { // an emptied mirror has no weights
 			promised.To = judge.Earlier(promised.To, empty.From)
 		}
@@ -71,7 +90,7 @@ func (s *site) judgeSuccessFromAfar(report *judge.Report, o *offer, wait wait, p
 func (s *site) judgeLeftOut(report *judge.Report, o *offer, wait wait, promised judge.Span, result []byte) {
 	gaps := s.gaps()
 	i := slices.IndexFunc(gaps, func(gap judge.Span) bool {
-		gap.From = gap.From.Add(s.setup.loan() - loanMargin - linkLag)
+		gap.From = gap.From.Add(s.setup.loan(s.other.ttl) - loanMargin - linkLag)
 		return gap.From.Before(gap.To) && overlap(gap, wait.Span)
 	})
 	report.Check(judge.Awaited, i >= 0, "the wait from %v left out %s, which has read except from %v: %s", wait.Span, s.name, gaps, result)
@@ -80,7 +99,7 @@ func (s *site) judgeLeftOut(report *judge.Report, o *offer, wait wait, promised 
 	}
 	silent := slices.ContainsFunc(s.other.gaps(), func(gap judge.Span) bool { return overlap(gap, wait.Span) })
 	report.Check(judge.Awaited, silent, "the wait from %v left out %s, which would have responded: %s", wait.Span, s.name, result)
-	emptied := s.emptiedBy(wait.To.Add(-mirrorTTL - s.setup.memory()))
+	emptied := s.emptiedBy(wait.To.Add(-s.mirrorTTL() - s.setup.memory()))
 	for _, a := range s.consumersOf(o) {
 		var last time.Time
 		for _, d := range a.lists.of[o.service] {

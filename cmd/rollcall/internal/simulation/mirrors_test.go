@@ -19,8 +19,9 @@ const (
 	// comeBackTime is how long the slowest SDK needs to register with a rebuilt cluster.
 	comeBackTime = time.Minute
 
-	pastTTL  judge.Reason = "the mirror's TTL may have run out"
-	dataLost judge.Reason = "the cluster has lost its data"
+	pastTTL         judge.Reason = "the mirror's TTL may have run out"
+	pastRecordedTTL judge.Reason = "the TTL may have run out since the recorded contact"
+	dataLost        judge.Reason = "the cluster has lost its data"
 
 	sharedBorrowed = "a consumer fails over to the other site"
 	mirrorEmptied  = "a consumer is judged after its mirror's TTL"
@@ -39,7 +40,10 @@ func judgeSites(east, west *site) {
 		own, borrowed := s.split(&report, s.consumers(&report), instances[s.other])
 		s.judgeLists(&report, withExcuses(instances[s], dataLost, extended(s.rebuilt, comeBackTime)), own)
 		s.judgeExpiry(&report, borrowed)
-		s.judgeLists(&report, withExcuses(withExcuses(instances[s.other], pastTTL, s.mayBeExpired()), dataLost, s.rebuilt), s.behindLink(borrowed))
+		theirs := withExcuses(instances[s.other], pastTTL, s.mayBeExpired(linkLag))
+		theirs = withExcuses(theirs, dataLost, s.rebuilt)
+		theirs = withExcuses(theirs, pastRecordedTTL, s.mayBeExpired(recordedLag))
+		s.judgeLists(&report, theirs, s.behindLink(borrowed))
 		s.judgeSeats(&report)
 		s.judgeDeaths(&report)
 		s.judgeWaits(&report)
@@ -72,7 +76,7 @@ func withExcuses(all []judge.Instance, reason judge.Reason, spans []judge.Span) 
 // mirrored is an instance of the other site under its name in the mirror.
 func (s *site) mirrored(o *offer) *offer {
 	copied := *o
-	copied.service.namespace = s.other.name
+	copied.service.namespace = s.mirrorOf(o.service.namespace)
 	return &copied
 }
 
@@ -97,7 +101,7 @@ func (s *site) split(report *judge.Report, consumers []judge.Consumer, theirs []
 		local := map[string][]judge.Sighting{}
 		for key, all := range c.Lists {
 			name, inMirror := strings.CutPrefix(key, s.other.name+"/")
-			far := judge.Consumer{Name: fmt.Sprintf("%s in %s, asking for %s,", c.Name, s.name, key), Lag: c.Lag,
+			far := judge.Consumer{Name: fmt.Sprintf("%s in %s, asking for %s,", c.Name, s.name, key), Lag: c.Lag, Cluster: c.Cluster,
 				Served: judge.Without(c.Served, c.Unsubscribed[key]...), Lists: map[string][]judge.Sighting{}}
 			hadOwn := false
 			for _, seen := range all {
@@ -147,11 +151,12 @@ func (s *site) holds() (spans []judge.Span) {
 }
 
 // mayBeExpired are the times in which the mirror may be empty. A site's own outage is no reason, if it can read the source afterwards.
-func (s *site) mayBeExpired() (spans []judge.Span) {
+// The last contact that a new leader knows of may be inherited before a fault.
+func (s *site) mayBeExpired(inherited time.Duration) (spans []judge.Span) {
 	for _, gap := range s.gaps() {
-		due := gap.From.Add(mirrorTTL - linkLag)
+		due := gap.From.Add(s.mirrorTTL() - linkLag)
 		if !within(s.timeline.working(), judge.Span{From: gap.From, To: due}) {
-			due = gap.From.Add(mirrorTTL - recordedLag)
+			due = gap.From.Add(s.mirrorTTL() - inherited)
 		}
 		if from := inAll(extended(s.unreadable(), linkLag), due, 0); from.Before(gap.To) {
 			spans = append(spans, judge.Span{From: from, To: gap.To})
@@ -162,7 +167,7 @@ func (s *site) mayBeExpired() (spans []judge.Span) {
 
 // emptiedBy is when the mirror must be empty if its source cannot be read from some time on. A leader first finishes one request.
 func (s *site) emptiedBy(cut time.Time) time.Time {
-	return unbroken(s.timeline.working(), cut.Add(mirrorTTL), linkLag)
+	return unbroken(s.timeline.working(), cut.Add(s.mirrorTTL()), linkLag)
 }
 
 // behindLink gives consumers the deadlines for changes in the other site.
@@ -190,6 +195,9 @@ func (s *site) behindLink(consumers []judge.Consumer) (all []judge.Consumer) {
 func (s *site) judgeExpiry(report *judge.Report, consumers []judge.Consumer) {
 	for _, cut := range merged(slices.Concat(s.severed, s.other.lost)) {
 		due := s.emptiedBy(cut.From)
+		if s.keptPastTTL(cut, consumers) {
+			s.story.allow(mirrorLate)
+		}
 		for _, c := range consumers {
 			empty := judge.Span{From: unbroken(c.Served, due, c.Lag), To: cut.To}
 			if !empty.From.Before(empty.To) {
@@ -207,6 +215,21 @@ func (s *site) judgeExpiry(report *judge.Report, consumers []judge.Consumer) {
 	}
 }
 
+// keptPastTTL reports whether the end of the TTL took longer than any other change may to reach a consumer.
+func (s *site) keptPastTTL(cut judge.Span, consumers []judge.Consumer) bool {
+	for _, c := range consumers {
+		late := judge.Span{From: unbroken(c.Served, cut.From.Add(s.mirrorTTL()), c.Lag), To: cut.To}
+		for _, all := range c.Lists {
+			if slices.ContainsFunc(all, func(seen judge.Sighting) bool {
+				return len(seen.Hosts) > 0 && late.Contains(seen.From) && seen.Rewind == judge.Span{}
+			}) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // auditMirror compares what no list shows, such as drained instances. A dead instance may be leaving just now, which has a second to cross.
 func (s *site) auditMirror() {
 	if s.mirrorDiffers() != "" {
@@ -218,11 +241,13 @@ func (s *site) auditMirror() {
 
 // mirrorDiffers is "" if each node's mirror is live and equals its source.
 func (s *site) mirrorDiffers() string {
-	source := s.other.nodes.leader().inventory("public")
-	for _, n := range s.nodes.members() {
-		record, found := n.Node.State().Inspector().Mirrors().Get(s.other.name)
-		if held := n.inventory(s.other.name); !found || record.Stale || !slices.Equal(held, source) {
-			return fmt.Sprintf("the mirror of %s is %+v with %q, and its source has %q", n.ID, record, held, source)
+	for _, namespace := range s.lent() {
+		source := s.other.nodes.leader().inventory(namespace)
+		for _, n := range s.nodes.members() {
+			record, found := n.Node.State().Inspector().Mirrors().Get(s.mirrorOf(namespace))
+			if held := n.inventory(s.mirrorOf(namespace)); !found || record.Stale || !slices.Equal(held, source) {
+				return fmt.Sprintf("the mirror of %s is %+v with %q, and its source has %q", n.ID, record, held, source)
+			}
 		}
 	}
 	return ""

@@ -86,14 +86,20 @@ func startQuiet(op *operator, s setup, r *rand.Rand) *quiet {
 	}
 	q.stored = add(&q.changing, quietServices[0], true)
 	q.running.Go(func() { q.listen(q.stored, time.Hour) })
-	q.probed, q.closed = add(&q.others, quietServices[1], true), after(time.Now().Add(between(r, 5*time.Second, time.Minute)), between(r, 30*time.Second, 55*time.Second))
+	q.closeForAWhile(add(&q.others, quietServices[1], true), after(time.Now().Add(between(r, 5*time.Second, time.Minute)), between(r, 30*time.Second, 55*time.Second)))
+	return q
+}
+
+// closeForAWhile has a persistent fixture take probes, except during a span.
+func (q *quiet) closeForAWhile(f *fixture, closed judge.Span) {
+	q.probed = f
+	q.closed = closed
 	q.story.count(portClosed)
 	q.running.Go(func() {
 		if q.listen(q.probed, time.Until(q.closed.From)); clock.Sleep(q.ctx, time.Until(q.closed.To)) {
 			q.listen(q.probed, time.Hour)
 		}
 	})
-	return q
 }
 
 // listen takes the leader's probes for some time, or until the run ends.

@@ -6,9 +6,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/link"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Each seed with two sites has one crisis, besides the short faults in and between them.
@@ -22,6 +24,9 @@ const (
 	beyondLoan = "a crisis outlasts the loan"
 )
 
+// calmStretch is a time without faults, with which a seed begins.
+const calmStretch = 15 * time.Second
+
 // crises take turns, so that any ten consecutive seeds have all.
 var crises = [][2]string{
 	{lostForAWhile, withinTTL}, {partitioned, beyondLoan}, {lostWithData, withinTTL}, {partitioned, beyondTTL}, {partitioned, withinTTL},
@@ -32,35 +37,70 @@ var crises = [][2]string{
 type plot struct {
 	setup          setup // of both sites
 	crisis, length string
-	lead, lasts    time.Duration // before the crisis, and of it
+	lead, lasts    time.Duration // between the calm stretch and the crisis, and of the crisis
+	// ttls and heldLevels are those of east and west.
+	ttls        [2]time.Duration
+	heldLevels  [2]uint32
+	ownClientIn int // it cannot choose its host, so only one site has it
 }
 
 func newPlot(r *rand.Rand, seed uint64) plot {
 	c := crises[seed%uint64(len(crises))]
-	p := plot{crisis: c[0], length: c[1], lead: between(r, 10*time.Second, 30*time.Second)}
+	p := plot{crisis: c[0], length: c[1], lead: between(r, time.Second, 25*time.Second), ownClientIn: r.IntN(2)}
 	restarts := r.IntN(2) == 0 // after one in either site, no wait succeeds for 90 s
 	for p.setup.size != siteSize || len(p.setup.faults) < 2 {
 		s := newSetup(r)
 		s.faults = slices.DeleteFunc(faultsInSites(s.faults), func(f fault) bool { return f.restarts && !restarts })
 		s.operations = slices.DeleteFunc(operationsInSites(operations), func(o operation) bool { return !o.keepsNodes && !restarts })
-		s.spares, s.traffic, s.namespace, s.longFault, s.heldLevel, s.smallShare = 0, nil, "", false, 0, false
+		s.traffic = slices.DeleteFunc(s.traffic, func(t traffic) bool { return !slices.Contains(trafficInSites, t) })
+		s.spares = 0
+		s.namespace = ""
+		s.longFault = false
+		s.heldLevel = 0
+		s.smallShare = false
 		p.setup = s
 	}
 	if restarts {
 		p.setup.faults = append(p.setup.faults, faults[0]) // which kills a node
 	}
+	ttl := link.MinTTL + pick(r, 0, 0, 15*time.Second)
+	p.ttls = [2]time.Duration{ttl, ttl}
+	patient := r.IntN(2)
+	if p.length == beyondLoan { // that of east must run out
+		patient = 1
+	}
+	p.ttls[patient] = pick(r, ttl, ttl, link.DefaultTTL)
+	for i := range p.heldLevels {
+		p.heldLevels[i] = anyHeldLevel(r, command.LevelLinks)
+	}
 	switch p.length {
 	case withinTTL:
-		p.lasts = between(r, 5*time.Second, pick(r, 30*time.Second, 50*time.Second))
+		p.lasts = between(r, 5*time.Second, pick(r, 30*time.Second, ttl-10*time.Second))
 	case beyondTTL:
-		p.lasts = mirrorTTL + between(r, 5*time.Second, 40*time.Second)
+		p.lasts = ttl + between(r, 5*time.Second, 40*time.Second)
 	case beyondLoan:
-		p.lasts = p.setup.loan() + between(r, 15*time.Second, 35*time.Second)
+		p.lasts = p.setup.loan(ttl) + between(r, 15*time.Second, 35*time.Second)
 	}
 	return p
 }
 
-func (p plot) active() time.Duration { return max(leastActive, p.lead+p.lasts+15*time.Second) }
+// setupOf takes 0 for east. Only east has accounts, since the commands of a process share one token.
+func (p plot) setupOf(site int) setup {
+	s := p.setup
+	s.first = site * siteSize
+	s.heldLevel = p.heldLevels[site]
+	if s.heldLevel != 0 {
+		s.operations = withUpgrades(s.operations)
+	}
+	s.traffic = slices.DeleteFunc(slices.Clone(s.traffic), func(t traffic) bool {
+		return t == withAccounts && site != 0 || t == withOwnClient && site != p.ownClientIn
+	})
+	return s
+}
+
+func (p plot) active() time.Duration {
+	return max(leastActive, calmStretch+p.lead+p.lasts+15*time.Second)
+}
 
 // faultsInSites leaves out those of clients and memory, which do not meet the link.
 func faultsInSites(all []fault) []fault {
@@ -73,24 +113,26 @@ func operationsInSites(all []operation) []operation {
 }
 
 func linkedRepertoire() repertoire {
-	c := repertoire{faults: faultsInSites(faults), operations: operationsInSites(operations), deadlines: []deadline{ofWaits, ofDeaths},
+	c := repertoire{traffic: trafficInSites, faults: faultsInSites(faults), operations: operationsInSites(operations), deadlines: []deadline{ofWaits, ofDeaths},
 		rules: slices.DeleteFunc(slices.Clone(judge.Rules), func(r judge.Rule) bool { return r == judge.Durable || r == judge.Harmless }),
 		events: []string{partitioned, lostForAWhile, lostWithData, withinTTL, beyondTTL, beyondLoan, drained, heldByRule, overridden, rolledOut, processKilled, hostDied,
-			sharedBorrowed, mirrorEmptied, waitSucceeded, waitCrossed, waitLeftLink, movedByRestart, movedByLoss}}
+			sharedBorrowed, mirrorEmptied, waitSucceeded, waitCrossed, waitLeftLink, movedByRestart, movedByLoss,
+			levelRaised, versionSpared, laneChanged, restarted, portClosed, waitInCalm, waitMetFault, waitMetPartition}}
 	for _, f := range linkFaults {
 		c.faults = append(c.faults, fault{name: f.name})
 	}
 	return c
 }
 
-// direct plays the crisis, which hits west, and rounds of faults in both sites until end.
+// direct plays a calm stretch, and then the crisis, which hits west, and rounds of faults in both sites until end.
 func (p plot) direct(r *rand.Rand, east, west *site, end time.Time) {
 	east.story.count(p.crisis)
 	east.story.count(p.length)
+	east.playCalm(r)
 	at, own := time.Now().Add(p.lead), branch(r)
-	var link sync.WaitGroup
-	defer link.Wait()
-	link.Go(func() {
+	var faulting sync.WaitGroup
+	defer faulting.Wait()
+	faulting.Go(func() {
 		if p.crisis == partitioned {
 			time.Sleep(p.lead)
 			west.harmLink(own, pick(own, partitions...), p.lasts)
@@ -106,6 +148,17 @@ func (p plot) direct(r *rand.Rand, east, west *site, end time.Time) {
 		west.lose(r, p.lasts, p.crisis == lostWithData)
 	}
 	east.playRounds(r, end)
+}
+
+// playCalm changes fixtures of both sites, so that waits begin which nothing holds up.
+func (s *site) playCalm(r *rand.Rand) {
+	const changes = 6
+	for range changes {
+		time.Sleep(time.Second)
+		hit := pick(r, s, s.other)
+		hit.quiet.change(branch(r), pick(r, hit.everyNode()...))
+	}
+	time.Sleep(calmStretch - changes*time.Second)
 }
 
 // playRounds has each round in one site, and in half of them a fault in the other.
@@ -153,6 +206,7 @@ func (s *site) lose(r *rand.Rand, lasts time.Duration, wipe bool) {
 	s.rebuilt = append(s.rebuilt, since(began))
 	s.director.wait(comeBackTime) // a further fault could keep clients away for longer than a mirror waits for them
 	s.fleet.doomed.Store(false)
+	s.director.await(s.registerFixtures)
 }
 
 // linkFault is something that goes wrong between a site and the other.

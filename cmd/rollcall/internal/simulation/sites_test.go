@@ -3,19 +3,14 @@ package simulation
 import (
 	"context"
 	"math/rand/v2"
-	"net"
-	"net/http"
 	"net/netip"
-	"slices"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
-	"github.com/rollcall-io/rollcall/internal/link"
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/raftnode"
@@ -27,12 +22,8 @@ const (
 	siteSize = 3
 	// siteDistance is the way from one site to the other.
 	siteDistance = 30 * time.Millisecond
-	linkName     = "east-west"
-	mirrorTTL    = time.Minute
 	// Six idle nodes are most of the cost of a seed, so these are shorter than active and rest.
 	leastActive, leastRest = 80 * time.Second, 20 * time.Second
-	// sharedService has a provider in each site, so its lists switch.
-	sharedService = "orders"
 )
 
 // site is one of two worlds whose clusters mirror each other. They share the network and the story.
@@ -42,6 +33,9 @@ type site struct {
 	director *director
 	// name is also that of its mirror in the other site, and only is the service that no other site provides.
 	name, only string
+	// ttl and tokenFile are among its settings of the link.
+	ttl       time.Duration
+	tokenFile string
 	// blocked counts the firewalls that keep its nodes from dialling those of the other site.
 	blocked atomic.Int32
 
@@ -55,10 +49,13 @@ type site struct {
 func playSites(t *testing.T, seed uint64, story *story) {
 	r := rand.New(rand.NewPCG(seed, 0))
 	p := newPlot(r, seed)
-	story.tell("two sites, each with %v", p.setup)
+	story.tell("two sites, with the TTLs %v, the held levels %v, and each with %v", p.ttls, p.heldLevels, p.setup)
+	for _, traffic := range p.setup.traffic {
+		story.count(string(traffic))
+	}
 	clitest.New(t, commands) // hides the settings of whoever runs the test
 	t.Setenv(cli.EnvName("timeout"), "")
-	east, west := startSites(t, r, p.setup, story)
+	east, west := startSites(t, r, p, story)
 	sites := []*site{east, west}
 
 	ctx, cancel := context.WithTimeout(context.Background(), 15*time.Minute) // ends calls that never get through
@@ -66,7 +63,7 @@ func playSites(t *testing.T, seed uint64, story *story) {
 	changes, endChanges := context.WithDeadline(ctx, end)
 	for _, s := range sites {
 		op := &operator{ctx: ctx, changes: changes, story: story, nodes: s.everyNode(), hooks: httpFrom(s.network.newHost(), 10*time.Second),
-			waiting: make(chan struct{}, 2), lastWait: end.Add(leastRest), linked: true}
+			waiting: make(chan struct{}, 2), lastWait: end.Add(s.setup.memory() + rest), linked: true}
 		s.fleet = &fleet{operator: op, setup: s.setup, readers: s.readers, network: s.network}
 		s.quiet = &quiet{operator: op, holds: true}
 		s.fallBack()
@@ -74,8 +71,13 @@ func playSites(t *testing.T, seed uint64, story *story) {
 	stop := sync.OnceFunc(inOrder(endChanges, cancel, east.endRecords, west.endRecords, east.closeApps, west.closeApps))
 	defer stop()
 	west.fleet.doomed.Store(p.crisis == lostWithData)
-	east.startApps(r)
-	west.startApps(r)
+	for _, s := range sites {
+		s.addFixtures(r)
+		if !s.fleet.doomed.Load() {
+			s.registerFixtures()
+		}
+		s.startApps(r)
+	}
 	travellers := startTravellers(seed, east, west)
 	defer east.director.repairAll()
 	p.direct(r, east, west, end)
@@ -99,27 +101,30 @@ func playSites(t *testing.T, seed uint64, story *story) {
 	story.tell("the end")
 	east.ended, west.ended = time.Now(), time.Now()
 	stop()
-	judgeSites(east, west)
 	for _, traveller := range travellers {
 		traveller.judge(story)
 	}
+	judgeSites(east, west)
 }
 
 // startSites returns when both mirrors are live.
-func startSites(t *testing.T, r *rand.Rand, common setup, story *story) (east, west *site) {
+func startSites(t *testing.T, r *rand.Rand, p plot, story *story) (east, west *site) {
 	east, west = &site{name: "east", only: "stock"}, &site{name: "west", only: "mail"}
 	east.other, west.other = west, east
-	network, shared := newNetwork(2*siteSize, common.latency), &calendar{}
+	network, shared := newNetwork(2*siteSize, p.setup.latency), &calendar{}
 	for i, s := range []*site{east, west} {
-		common.first = i * siteSize
+		own := p.setupOf(i)
+		s.ttl = p.ttls[i]
 		rs := &readers{story: story, nodes: map[*reader]*server.Node{}, inTurn: true,
 			services: append(servicesIn("", s.services()...), service{s.other.name, sharedService})}
 		// Configurations do not cross, so the writers and the publisher have nothing to write.
-		s.world = &world{t: t, site: s, setup: common, story: story, network: network, readers: rs, nodes: newNodes(common, story, network, rs),
+		s.world = &world{t: t, site: s, setup: own, story: story, network: network, readers: rs, nodes: newNodes(own, story, network, rs),
 			writers: &writers{}, publisher: &publisher{}}
 		s.director = &director{world: s.world, calendar: shared, rand: branch(r)}
 	}
 	east.nodes.adoptAll(cluster.Start(t, siteSize, east.configure))
+	east.createAccounts()
+	east.admitOther()
 	west.nodes.adoptAll(east.nodes.cluster.StartNeighbour(siteSize, west.configure))
 	network.harm(bothWays(memnet.Link{Delay: siteDistance}, east.hosts(), west.hosts())...)
 	network.origin = network.newHost()
@@ -128,8 +133,6 @@ func startSites(t *testing.T, r *rand.Rand, common setup, story *story) (east, w
 	east.timeline, west.timeline = newTimeline(siteSize), newTimeline(siteSize)
 	return east, west
 }
-
-func (s *site) services() []string { return []string{sharedService, s.only, s.other.only} }
 
 func (s *site) hosts() []netip.Addr { return s.network.nodes[s.setup.first:][:siteSize] }
 
@@ -140,53 +143,5 @@ func (s *site) configure(o *server.Options) {
 		attach(raft)
 		raft.CommitTimeout = raft.ElectionTimeout / 2 // fewer empty appends save CPU time
 	}
-	l := link.Link{Name: linkName, TTL: mirrorTTL, Mirror: []link.Mirror{{From: "public", To: s.other.name}}, Lend: []string{"public"}}
-	for _, node := range s.other.everyNode() {
-		l.Servers = append(l.Servers, "http://"+httpAddr(node))
-	}
-	host := netip.MustParseAddrPort(o.HTTPAddr).Addr()
-	kills := &s.nodes.disks[slices.Index(s.hosts(), host)].kills
-	before := kills.Load()
-	o.Links = link.Settings{Links: []link.Link{l}, Dial: func(ctx context.Context, _, address string) (net.Conn, error) {
-		conn, err := s.network.wires.DialFrom(ctx, host, address)
-		if err == nil && (s.blocked.Load() > 0 || kills.Load() != before) { // what is left of a killed node must not renew a loan
-			conn.Close()
-			return nil, &net.OpError{Op: "dial", Net: "tcp", Err: syscall.ECONNREFUSED}
-		}
-		return conn, err
-	}}
-}
-
-func (s *site) fallBack() {
-	s.fleet.insist(nil, func() error { return s.fleet.setFallback(0, "public", []string{s.other.name}) })
-}
-
-// startApps starts three applications that consume the services of both sites, and registers the instances of scripts.
-func (s *site) startApps(r *rand.Rand) {
-	for i := 0; i < 2 && !s.fleet.doomed.Load(); i++ { // no script would register them again
-		f := &fixture{offer: s.scripted(s.only, i)}
-		s.quiet.changing = append(s.quiet.changing, f)
-		s.quiet.register(f, 0)
-	}
-	for slot, name := range []string{s.only, s.only, sharedService} {
-		as := role{provides: []string{name}, consumes: s.services(), cluster: defaultCluster, steady: slot == 0}
-		a, own := s.fleet.launch(r, as, pick(r, sdks...), s.network.newHost(), 0), branch(r)
-		s.running.Go(func() { a.live(own) })
-	}
-	s.anchor()
-}
-
-// anchor leaves a disabled instance in each service, since a restore gives one without instances those of its backup.
-func (s *site) anchor() {
-	if !s.setup.restores() {
-		return
-	}
-	for _, name := range []string{s.only, sharedService} {
-		s.fleet.send(s.scripted(name, 9), 0, judge.Change{}, http.MethodPost, "&enabled=false&"+cluster.Lasting)
-	}
-}
-
-func (s *site) scripted(name string, number int) *offer {
-	host := netip.AddrFrom4([4]byte{127, 3, byte(s.setup.first), byte(1 + number)})
-	return &offer{service: service{name: name}, addr: netip.AddrPortFrom(host, appPort), cluster: defaultCluster}
+	o.Links = s.links(netip.MustParseAddrPort(o.HTTPAddr).Addr())
 }

@@ -14,7 +14,7 @@ import (
 // manySeeds are enough for every kind of fault, operation and event to occur.
 const manySeeds = 100
 
-// leastJudged is the percentage of events that must have had a deadline in so many seeds with one site.
+// leastJudged is the percentage of events that must have had a deadline in so many seeds, with one site and with two.
 const leastJudged = 80
 
 // figures are what one seed reports.
@@ -108,10 +108,10 @@ func (t *tally) rows() (rows []row) {
 func (t *tally) gaps() (gaps []string) {
 	for _, r := range t.rows() {
 		switch {
-		case r.kind == "deadline" && (!t.linked || r.name != "waits") && len(t.seeds) >= manySeeds && r.percent() < leastJudged:
+		case r.kind == "deadline" && len(t.seeds) >= manySeeds && r.percent() < leastJudged:
 			gaps = append(gaps, fmt.Sprintf("only %d%% of the %s were judged against a deadline", r.percent(), r.name))
 		case r.kind == "allowance":
-			a := allowances[slices.IndexFunc(allowances, func(a allowance) bool { return a.name == r.name })].capped(t.linked)
+			a := allowances[slices.IndexFunc(allowances, func(a allowance) bool { return a.name == r.name })]
 			if len(t.seeds) >= manySeeds && r.times*manySeeds > a.inMany*len(t.seeds) {
 				gaps = append(gaps, fmt.Sprintf("the allowance %q applied %d times in %d seeds, and may %d times in %d", r.name, r.times, len(t.seeds), a.inMany, manySeeds))
 			}

@@ -75,6 +75,9 @@ func (t *traveller) travel(east, west *site) {
 	clock.Sleep(east.fleet.changes, arrivalLag) // as after each move: Java can miss its event if it brings a list that is under a second old
 	for to := pick(t.rand, east, west); east.fleet.changes.Err() == nil; to = to.other {
 		v := visit{Span: since(time.Now()), site: to, how: pick(t.rand, movedByRestart, movedByLoss), brought: t.depart()}
+		if east.setup.has(withAccounts) { // a login holds in one cluster
+			v.how = movedByRestart
+		}
 		repair := to.network.harm(bothWays(resetting, []netip.Addr{t.host}, to.other.hosts())...)
 		if v.how == movedByRestart {
 			t.client.Close()
@@ -137,17 +140,41 @@ func (*traveller) Failed(sdkmodel.Step, error) {}
 
 func (l list) addresses() []string { return slices.Sorted(maps.Keys(l.usable)) }
 
-// judge checks the visits that docs/runbooks.md makes a promise for: the site could commit an entry in time, and no
-// restore had dated the consumer's list ahead.
+// lastRestore is when the last restore or recovery before some time began, or zero. Each dates the site's lists ahead.
+func (s *site) lastRestore(before time.Time) (last time.Time) {
+	all := slices.Clone(s.timeline.recoveries)
+	for _, r := range s.timeline.restores {
+		all = append(all, r.restore.From)
+	}
+	for _, at := range all {
+		if at.Before(before) {
+			last = latest(last, at)
+		}
+	}
+	return last
+}
+
+// judge accepts a wrong list only within the limits of docs/runbooks.md, and counts those. A restore counts once.
 func (t *traveller) judge(story *story) {
+	counted := map[time.Time]bool{}
 	for _, v := range t.visits {
 		s := v.site
 		prompt := judge.Without(s.member(v.node), slices.Concat(s.timeline.distant, s.rebuilt)...)
-		if !within(prompt, v.Span) || v.brought > v.From.UnixMilli() {
+		right := slices.Equal(v.told, []string{s.signpost().addr.String()})
+		restored := latest(s.lastRestore(v.To), s.other.lastRestore(v.To))
+		if !right && v.brought > v.From.UnixMilli() && !restored.IsZero() {
+			if !counted[restored] {
+				story.allow(movedAhead)
+			}
+			counted[restored] = true
+			continue
+		}
+		if !right && !within(prompt, v.Span) {
+			story.allow(movedUnready)
 			continue
 		}
 		story.count(v.how)
-		story.check(judge.Current, slices.Equal(v.told, []string{s.signpost().addr.String()}),
+		story.check(judge.Current, right,
 			"%s: the listener of %s has %v after its move to %s in %s from %v", v.how, t.sdk.Name, v.told, nodeID(v.node), s.name, v.Span)
 	}
 }

@@ -54,6 +54,9 @@ func (w *world) consumers(report *judge.Report) (consumers []judge.Consumer) {
 
 func (w *world) judgeLists(report *judge.Report, instances []judge.Instance, consumers []judge.Consumer) {
 	excused := report.Lists(instances, consumers)
+	if len(excused[pastRecordedTTL]) > 0 {
+		w.story.allow(mirrorEarly)
+	}
 	for reason, a := range map[judge.Reason]allowance{judge.Cut: providerCutOff, judge.Expired: providerCutOff, hungRequest: heartbeatsHeldUp, judge.Rewound: olderList, dataLost: siteRebuilt} {
 		for range excused[reason] {
 			w.story.allow(a)

@@ -2,6 +2,7 @@ package simulation
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -32,7 +33,8 @@ type watcher struct {
 	stop   func()
 	node   atomic.Int32
 
-	index string
+	// index is from the cluster with that id.
+	index, cluster string
 	hosts map[string][]listed // by service
 }
 
@@ -53,7 +55,7 @@ func startWatcher(a *app, r *rand.Rand) *watcher {
 	w.stop = inOrder(cancel, running.Wait, w.client.CloseIdleConnections)
 	w.node.Store(nowhere)
 	running.Go(func() {
-		for node := pick(r, a.nodes...); ctx.Err() == nil; node = (node + 1) % len(a.nodes) {
+		for node := pick(r, a.nodes...); ctx.Err() == nil; node = a.nodes[(node+1-a.setup.first)%len(a.nodes)] {
 			stay, leave := context.WithTimeout(ctx, between(r, 5*time.Second, time.Minute))
 			w.follow(stay, node)
 			if w.node.Store(nowhere); stay.Err() != nil { // it misses some events by its own will
@@ -76,7 +78,7 @@ func (w *watcher) Close()                 { w.stop() }
 
 func (w *watcher) Settled() (node int, _ time.Time, ok bool) {
 	node = int(w.node.Load())
-	return node, time.Time{}, node != nowhere
+	return node - w.app.setup.first, time.Time{}, node != nowhere
 }
 
 // follow reads one stream until it ends or falls silent.
@@ -89,10 +91,12 @@ func (w *watcher) follow(ctx context.Context, node int) {
 	if len(w.app.consumes) == 1 {
 		selection = "service=" + w.app.consumes[0]
 	}
-	req, _ := http.NewRequestWithContext(ctx, http.MethodGet, fmt.Sprintf("http://%s/api/v1/watch?namespace=%s&%s", httpAddr(node), w.app.service("").namespaceID(), selection), nil)
+	namespace := cmp.Or(w.app.borrowsIn, w.app.service("").namespaceID())
+	req, _ := http.NewRequestWithContext(ctx, http.MethodGet, fmt.Sprintf("http://%s/api/v1/watch?namespace=%s&%s", httpAddr(node), namespace, selection), nil)
 	if authorize(req); w.index != "" {
 		req.Header.Set("Last-Event-ID", w.index)
 	}
+	req.Header.Set("X-Rollcall-Cluster", cmp.Or(w.cluster, "*"))
 	response, err := w.client.Do(req)
 	if err != nil {
 		return
@@ -100,6 +104,10 @@ func (w *watcher) follow(ctx context.Context, node int) {
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
 		return
+	}
+	if cluster := response.Header.Get("X-Rollcall-Cluster"); cluster != w.cluster {
+		w.cluster = cluster
+		w.index = ""
 	}
 	w.node.Store(int32(node))
 	var pending []watchEvent

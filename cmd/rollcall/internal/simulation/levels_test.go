@@ -22,10 +22,10 @@ func anyHeldLevel(r *rand.Rand, least uint32) uint32 {
 	return level
 }
 
-// withUpgrades makes the operation that lets a held level rise about as likely as all others together.
+// withUpgrades adds the operation that lets a held level rise.
 func withUpgrades(others []operation) []operation {
 	i := slices.IndexFunc(operations, func(o operation) bool { return o.name == restartingInTurn })
-	return slices.Concat(others, slices.Repeat(operations[i:i+1], max(1, len(others)-1)))
+	return slices.Concat(others, operations[i:i+1])
 }
 
 // awaitNewestLevel follows the restart of the last node that held the level.

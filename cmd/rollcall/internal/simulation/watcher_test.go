@@ -35,7 +35,7 @@ type watcher struct {
 
 	// index is from the cluster with that id.
 	index, cluster string
-	hosts map[string][]listed // by service
+	hosts          map[string][]listed // by service
 }
 
 type watchEvent struct {

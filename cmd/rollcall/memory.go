@@ -25,7 +25,7 @@ const (
 
 // paceCollector sets how much garbage may pile up, until ctx ends. It
 // does nothing when the environment sets GOGC; GOMEMLIMIT holds in any case.
-func paceCollector(ctx context.Context) {
+func paceCollector(ctx context.Context, readHeap func() (live, allocated uint64)) {
 	if os.Getenv("GOGC") != "" {
 		return
 	}

@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -48,8 +49,17 @@ func TestAllocationRate_ALastingLoadEarnsTheAllowanceAndABurstDoesNot(t *testing
 	}
 }
 
-// garbage keeps the compiler from leaving an allocation out.
-var garbage []byte
+func TestReadHeap_CountsWhatIsHeld(t *testing.T) {
+	const size = 64 << 20
+	_, before := readHeap()
+	held := make([]byte, size)
+	runtime.GC()
+	live, allocated := readHeap()
+	runtime.KeepAlive(held)
+	if live < size || allocated-before < size {
+		t.Errorf("%d bytes live and %d allocated, want at least %d", live, allocated-before, size)
+	}
+}
 
 // gcPercent is the percentage in force. It only reads it: who sets it to learn the old one
 // undoes what paceCollector sets at that moment.
@@ -59,60 +69,36 @@ func gcPercent() int {
 	return int(s[0].Value.Uint64())
 }
 
-// It writes a setting of the whole process, so it runs alone.
+// It writes a setting of the whole process, so it runs alone. The heap is given, since the real one depends on
+// the tests before, and its growth on the machine's load.
 func TestPaceCollector(t *testing.T) {
-	before := gcPercent()
-	defer debug.SetGCPercent(before)
-	pace := func(until func() bool) bool {
-		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
-		defer cancel()
-		ended := make(chan struct{})
-		go func() { defer close(ended); paceCollector(ctx) }()
-		tick := time.NewTicker(5 * time.Millisecond)
-		defer tick.Stop()
-		for !until() {
-			select {
-			case <-ended:
-				return false
-			case <-tick.C:
+	defer debug.SetGCPercent(gcPercent())
+	for name, c := range map[string]struct {
+		gogc        string
+		live        uint64
+		given, want int
+	}{
+		"small heap":          {"", 32 << 20, 100, 400},
+		"large heap":          {"", 2 * maxAllowance, 100, 100},
+		"set by the operator": {"70", 32 << 20, 70, 70},
+	} {
+		t.Setenv("GOGC", c.gogc)
+		debug.SetGCPercent(c.given)
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			var allocated uint64
+			go paceCollector(ctx, func() (uint64, uint64) {
+				allocated += 1 << 30
+				return c.live, allocated
+			})
+			time.Sleep(3 * paceEvery)
+			if p := gcPercent(); p != c.want {
+				t.Errorf("%s: %d %% under load, want %d", name, p, c.want)
 			}
-		}
-		cancel()
-		<-ended
-		return true
-	}
-	t.Run("small heap", func(t *testing.T) {
-		t.Setenv("GOGC", "")
-		debug.SetGCPercent(100)
-		runtime.GC() // what lives now counts, not what a test before has held
-		if !pace(func() bool { garbage = make([]byte, 8<<20); return gcPercent() > 100 }) {
-			t.Error("a small heap under load keeps Go's own rule")
-		}
-		if p := gcPercent(); p != 100 {
-			t.Errorf("%d %% after its end", p)
-		}
-	})
-	t.Run("large heap", func(t *testing.T) {
-		t.Setenv("GOGC", "")
-		held := make([]byte, 2*maxAllowance)
-		runtime.GC()
-		debug.SetGCPercent(100)
-		until := time.Now().Add(3 * paceEvery)
-		pace(func() bool {
-			garbage = make([]byte, 8<<20)
-			if p := gcPercent(); p != 100 {
-				t.Errorf("a large heap under load has %d %%, not Go's own rule", p)
-			}
-			return t.Failed() || time.Now().After(until)
 		})
-		runtime.KeepAlive(held)
-	})
-	t.Run("set by the operator", func(t *testing.T) {
-		t.Setenv("GOGC", "70")
-		debug.SetGCPercent(70)
-		paceCollector(t.Context())
-		if p := gcPercent(); p != 70 {
-			t.Errorf("%d %% though GOGC is 70", p)
+		if p := gcPercent(); p != c.given {
+			t.Errorf("%s: %d %% after its end, want %d", name, p, c.given)
 		}
-	})
+	}
 }

@@ -215,7 +215,7 @@ func setUpProcess(opts *server.Options) (end func()) {
 	gin.SetMode(gin.ReleaseMode)
 	pacing, endPace := context.WithCancel(context.Background())
 	paced := make(chan struct{})
-	go func() { defer close(paced); paceCollector(pacing) }()
+	go func() { defer close(paced); paceCollector(pacing, readHeap) }()
 	return func() { endPace(); <-paced }
 }
 

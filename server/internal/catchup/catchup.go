@@ -5,6 +5,7 @@ package catchup
 
 import (
 	"context"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -22,8 +23,7 @@ const (
 
 	tick = 100 * time.Millisecond
 	poll = 5 * time.Millisecond
-	// longestWait bounds one call to the node, giveUpAfter the wait for one index.
-	longestWait = time.Second
+	// giveUpAfter bounds one attempt to catch up.
 	giveUpAfter = 10 * time.Second
 )
 
@@ -76,15 +76,25 @@ func (g *Gate) Await(ctx context.Context) {
 	}
 }
 
-// Run watches the node and catches up until ctx ends, and returns its error.
+// Run watches the node and catches up until ctx ends, and returns its error. Catching up has its own goroutine, so that
+// the wait for a distant leader is not taken for a pause.
 func (g *Gate) Run(ctx context.Context) error {
+	behind := make(chan struct{}, 1)
+	var catching sync.WaitGroup
+	defer catching.Wait()
+	defer close(behind)
+	catching.Go(func() {
+		for range behind {
+			g.catchUp(ctx)
+		}
+	})
 	for {
 		g.pauses.Tick(time.Now(), tick)
 		if g.node.Lag() > longestSilence {
 			g.silent.Store(new(time.Now()))
 		}
-		if !g.Current() {
-			g.catchUp(ctx)
+		if !g.Current() && len(behind) == 0 {
+			behind <- struct{}{}
 		}
 		if !clock.Sleep(ctx, tick) {
 			return ctx.Err()
@@ -92,26 +102,20 @@ func (g *Gate) Run(ctx context.Context) error {
 	}
 }
 
-// catchUp blocks until the node has applied what was acknowledged before the call, or has found
-// no leader. Each wait is short and announced, so that it is not taken for a pause.
+// catchUp blocks until the node has applied what was acknowledged before the call, or has found no leader.
 func (g *Gate) catchUp(ctx context.Context) {
-	began := time.Now()
-	var index uint64
-	err := g.briefly(ctx, func(ctx context.Context) (err error) {
-		index, err = g.node.ReadIndex(ctx)
-		return err
-	})
-	for err == nil && ctx.Err() == nil && time.Since(began) < giveUpAfter {
-		if g.briefly(ctx, func(ctx context.Context) error { return g.node.WaitApplied(ctx, index) }) == nil {
-			g.caughtUp.Store(&began)
-			return
-		}
+	if g.Current() {
+		return
 	}
-}
-
-func (g *Gate) briefly(ctx context.Context, wait func(context.Context) error) error {
-	g.pauses.Tick(time.Now(), longestWait)
-	ctx, cancel := context.WithTimeout(ctx, longestWait)
+	began := time.Now()
+	ctx, cancel := context.WithTimeout(ctx, giveUpAfter)
 	defer cancel()
-	return wait(ctx)
+	index, err := g.node.ReadIndex(ctx)
+	if err != nil {
+		return
+	}
+	err = g.node.WaitApplied(ctx, index)
+	if err == nil {
+		g.caughtUp.Store(&began)
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -28,8 +29,8 @@ func (f *follower) ReadIndex(context.Context) (uint64, error) {
 }
 
 func (f *follower) WaitApplied(ctx context.Context, _ uint64) error {
-	if f.behind.Load() {
-		<-ctx.Done()
+	for f.behind.Load() && ctx.Err() == nil {
+		time.Sleep(poll)
 	}
 	return ctx.Err()
 }
@@ -85,4 +86,29 @@ func TestGate_AfterAPauseReadsWaitUntilCaughtUpButNotForAMajority(t *testing.T) 
 			}
 		})
 	}
+}
+
+// distantFollower needs several round trips to a distant leader for a read index.
+type distantFollower struct{ follower }
+
+func (f *distantFollower) ReadIndex(ctx context.Context) (uint64, error) {
+	if !clock.Sleep(ctx, 1500*time.Millisecond) {
+		return 0, registry.ErrNoLeader
+	}
+	return f.follower.ReadIndex(ctx)
+}
+
+func TestGate_CatchesUpWithADistantLeader(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := new(distantFollower)
+		f.cutOff.Store(true)
+		g := New(f)
+		running(t, g)
+		time.Sleep(10 * time.Second)
+		f.cutOff.Store(false)
+		time.Sleep(4 * time.Second)
+		if !g.Current() || !g.Resumed().IsZero() {
+			t.Errorf("current %t, last pause %v", g.Current(), g.Resumed())
+		}
+	})
 }

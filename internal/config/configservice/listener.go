@@ -82,7 +82,9 @@ type Listener struct {
 	began    time.Time
 	// connection is false for a long poll.
 	connection bool
-	memory     listenerMemory
+	// reminded is set from a reminder until the next listen, under the service's lock.
+	reminded bool
+	memory   listenerMemory
 }
 
 // listenerClient is who listens. Only app changes, under the service's lock.
@@ -224,6 +226,7 @@ func (l *Listener) add(watches []Watch) ([]*watch, error) {
 		s.watchers[key][w], l.watches[w.Name] = struct{}{}, w
 		s.watches++
 	}
+	l.renewReminders()
 	return added, refusal
 }
 

@@ -32,9 +32,24 @@ func (s *Service) dueReminders() (due []*watch) {
 			continue
 		}
 		due = append(due, w)
+		w.listener.reminded = true
 		if w.reminders--; w.reminders > 0 {
 			s.reminders.fresh = append(s.reminders.fresh, w)
 		}
 	}
 	return due
+}
+
+// renewReminders follows a listen. A client that had many keys to read, or a slow node, may have overlooked all reminders
+// since its last one. Call it under the service's lock.
+func (l *Listener) renewReminders() {
+	if !l.reminded {
+		return
+	}
+	l.reminded = false
+	for _, w := range l.watches {
+		if w.notified {
+			l.service.markNotified(w)
+		}
+	}
 }

@@ -268,6 +268,23 @@ func TestListener_IsRemindedAFewTimesUnlessItListensAgain(t *testing.T) {
 	})
 }
 
+// The Go SDK overlooks notifications for as long as it reads the keys of an earlier change, and then listens only to those.
+func TestListener_IsRemindedAgainAfterALongRound(t *testing.T) {
+	run(t, Options{}, func(t *testing.T, f *follower, s *Service) {
+		busy := make(inbox, 100)
+		l := s.Gate(nil, nil).Listen(config.Client{}, busy)
+		_, before := l.watch(t.Context(), []Watch{{nameA, ""}})
+		f.publish(t, 1, "1")
+		time.Sleep(time.Minute)
+		overlooked := len(busy)
+		_, after := l.watch(t.Context(), []Watch{{Name{Group: "g", DataID: "other"}, ""}})
+		time.Sleep(time.Hour)
+		if len(busy) != overlooked+maxReminders || before != nil || after != nil {
+			t.Errorf("%d notifications after the round; %v, %v", len(busy)-overlooked, before, after)
+		}
+	})
+}
+
 func TestListener_BeyondALimitAddsNothing(t *testing.T) {
 	run(t, Options{Limits: Limits{KeysPerListener: 2}}, func(t *testing.T, _ *follower, s *Service) {
 		watch := func(l *Listener, dataIDs string) error {

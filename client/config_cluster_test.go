@@ -1,10 +1,15 @@
 package client_test
 
 import (
+	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/rollcall-io/rollcall/client"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
@@ -108,4 +113,35 @@ func TestConfig_AServiceThatIsOffIsUnavailableNotAbsent(t *testing.T) {
 			expectError(t, err, client.ErrUnavailable)
 		}
 	})
+}
+
+func TestWatchConfig_ManyChangesShareTheRoundTripsToADistantLeader(t *testing.T) {
+	for _, protocol := range []client.Protocol{client.HTTP, client.GRPC} {
+		memnet.Test(t, func(t *testing.T) {
+			nodes := cluster.StartCalm(t, 3, nil)
+			awaitConfigService(nodes)
+			at := targetOf(nodes)
+			at.protocol = protocol
+			at.servers = []string{nodes.Followers()[0].HTTP}
+			reader := at.client(t, func(o *client.Options) { o.Namespace = "" })
+			writer := newClient(t, nil, nodes.Leader().HTTP)
+			watchers := map[client.ConfigName]*states{}
+			for i := range 32 {
+				name := client.ConfigName{DataID: fmt.Sprint("part-", i)}
+				watchers[name] = watchConfig(t, reader, name)
+			}
+			nodes.Isolate(nodes.Leader(), cluster.Fault{Delay: 100 * time.Millisecond})
+			var writes errgroup.Group
+			for name := range watchers {
+				writes.Go(func() error { return writer.PublishConfig(t.Context(), client.Config{Name: name, Content: "1"}) })
+			}
+			must(t, writes.Wait())
+			time.Sleep(6 * time.Second)
+			for name, w := range watchers {
+				if !slices.Contains(w.all(), "1") {
+					t.Fatalf("over %v, %v has had %q", protocol, name, w.all())
+				}
+			}
+		})
+	}
 }

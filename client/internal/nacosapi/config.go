@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/rollcall-io/rollcall/client/internal/naming"
 )
 
@@ -23,6 +25,8 @@ const (
 	pathConfigs = "/v1/cs/configs"
 	// pollHold is the shortest long poll that servers offer: it bounds how long a silent node goes unnoticed.
 	pollHold = 10500 * time.Millisecond
+	// readsAtOnce bounds the reads that follow one notification.
+	readsAtOnce = 8
 	// wordEnd and lineEnd separate the fields and the keys of a long poll.
 	wordEnd, lineEnd = "\x02", "\x01"
 )
@@ -114,24 +118,50 @@ func (a *API) AwaitConfigs(ctx, wait context.Context, held map[naming.ConfigName
 		return nil, err
 	}
 	text, _ := url.QueryUnescape(strings.TrimSpace(string(r.body))) // what cannot be read names no key
+	var names []naming.ConfigName
 	for line := range strings.SplitSeq(text, lineEnd) {
 		dataID, rest, _ := strings.Cut(line, wordEnd)
 		group, _, _ := strings.Cut(rest, wordEnd)
 		name := naming.ConfigName{Group: group, DataID: dataID}
-		if _, asked := held[name]; !asked {
-			continue
+		if _, asked := held[name]; asked {
+			names = append(names, name)
 		}
+	}
+	return ReadChanged(ctx, names, func(ctx context.Context, name naming.ConfigName) (naming.Config, error) {
 		// The node that reported the change is up to date, but a load balancer may choose another.
 		q := a.readCall(name)
 		q.query.Set("consistency", "linearizable")
 		r, err := a.ask(ctx, at, q)
-		config, err := configOf(name, r, err)
-		if err != nil {
-			return changed, err
-		}
-		changed = append(changed, config)
+		return configOf(name, r, err)
+	})
+}
+
+// ReadChanged reads several configurations at a time, so that they share their node's round trips to the leader. After a
+// failure it begins no further read, and returns those that have succeeded with the error.
+func ReadChanged(ctx context.Context, names []naming.ConfigName, read func(context.Context, naming.ConfigName) (naming.Config, error)) ([]naming.Config, error) {
+	results := make([]*naming.Config, len(names))
+	reads, wanted := errgroup.WithContext(ctx)
+	reads.SetLimit(readsAtOnce)
+	for i, name := range names {
+		reads.Go(func() error {
+			if wanted.Err() != nil {
+				return wanted.Err()
+			}
+			config, err := read(ctx, name)
+			if err == nil {
+				results[i] = &config
+			}
+			return err
+		})
 	}
-	return changed, nil
+	err := reads.Wait()
+	var changed []naming.Config
+	for _, config := range results {
+		if config != nil {
+			changed = append(changed, *config)
+		}
+	}
+	return changed, err
 }
 
 func (a *API) pollCall(held map[naming.ConfigName]string) call {

@@ -55,15 +55,11 @@ func (c *Configs) AwaitConfigs(ctx, wait context.Context, held map[naming.Config
 	}
 	for ctx.Err() == nil {
 		names, err := c.listen(ctx, conn, held)
-		for _, name := range names {
-			config, err := conn.ReadConfig(ctx, name)
-			if err != nil {
-				return changed, err
-			}
-			changed = append(changed, config)
+		if err != nil {
+			return nil, err
 		}
-		if err != nil || len(changed) > 0 {
-			return changed, err
+		if len(names) > 0 {
+			return nacosapi.ReadChanged(ctx, names, conn.ReadConfig)
 		}
 		select {
 		case <-conn.ConfigChanged():

@@ -70,8 +70,11 @@ func (l *leader) admit(ctx context.Context, req *peerpb.JoinRequest) error {
 		if err := checkMoved(ctx, l, known, node); err != nil {
 			return err
 		}
+		if err := l.vacate(address); err != nil {
+			return err
+		}
 	}
-	for _, s := range servers {
+	for _, s := range l.Local.Servers() {
 		if s.ID == id || member.NodeOf(s.ID) != node.Id && s.Address != address {
 			continue
 		}
@@ -107,7 +110,12 @@ func (l *leader) healOwnAddress() {
 	if !known || string(me.Address) == l.Local.Address {
 		return
 	}
-	if err := l.raft.AddVoter(me.ID, raft.ServerAddress(l.Local.Address), 0, configTimeout).Error(); err != nil {
+	me.Address = raft.ServerAddress(l.Local.Address)
+	err := l.vacate(me.Address)
+	if err == nil {
+		err = l.readdress(me)
+	}
+	if err != nil {
 		l.Log.Warn("own address was not changed", "address", l.Local.Address, "err", err)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"syscall"
 	"time"
 
@@ -40,4 +41,31 @@ func checkMoved(ctx context.Context, l *leader, known raft.Server, node *peerpb.
 		return member.Duplicate(node.Id, string(known.Address))
 	}
 	return nil
+}
+
+// vacate frees an address to which a member has moved, because Raft gives no address to two servers. The member that had
+// it has probably moved too, and must keep its vote. Until it tells its new address, it gets another spelling of the old
+// one, with a zero before the port.
+func (l *leader) vacate(address raft.ServerAddress) error {
+	id, taken := l.Local.At(address)
+	if !taken {
+		return nil
+	}
+	host, port, err := net.SplitHostPort(string(address))
+	if err != nil {
+		return err
+	}
+	holder, _ := member.Find(l.Local.Servers(), id)
+	for taken {
+		port = "0" + port
+		holder.Address = raft.ServerAddress(net.JoinHostPort(host, port))
+		_, taken = l.Local.At(holder.Address)
+	}
+	l.Log.Warn("another member has taken this member's address; waiting for its new one", "id", member.NodeOf(id), "address", address)
+	return l.readdress(holder)
+}
+
+// readdress changes only the address of a server: AddNonvoter leaves a voter its vote.
+func (l *leader) readdress(s raft.Server) error {
+	return l.raft.AddNonvoter(s.ID, s.Address, 0, configTimeout).Error()
 }

@@ -14,7 +14,7 @@ import (
 func pastClosedConnections(call func() error) error {
 	err := call()
 	for range MaxPool {
-		if !errors.Is(err, io.EOF) && !errors.Is(err, syscall.ECONNRESET) && !errors.Is(err, syscall.EPIPE) {
+		if !errors.Is(err, io.EOF) && !errors.Is(err, syscall.ECONNRESET) && !errors.Is(err, syscall.EPIPE) && !errors.Is(err, errReassigned) {
 			break
 		}
 		err = call()

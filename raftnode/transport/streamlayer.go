@@ -2,6 +2,7 @@ package transport
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"sync"
@@ -40,13 +41,40 @@ func (s *StreamLayer) Dial(address raft.ServerAddress, timeout time.Duration) (n
 	if err == nil {
 		return &patient{Conn: c}, nil
 	}
+	// Other members' addresses are tried only if the wrong node has answered, and not whenever a member is down.
+	_, taken := errors.AsType[*mux.RefusedError](err)
 	for _, other := range s.FallbackAddrs() {
+		_, configured := s.ServerAt(raft.ServerAddress(other))
+		if other == string(address) || configured && !taken {
+			continue
+		}
 		if c, failed := s.Mux.Dial(ctx, mux.Raft, other, member.IdentityOf(id)); failed == nil {
-			return &patient{Conn: c}, nil
+			return &patient{Conn: &detour{Conn: c, layer: s, address: address, id: id}}, nil
 		}
 	}
 	// A typed nil must not become a net.Conn.
 	return nil, err
+}
+
+// errReassigned fails a call to an address that the configuration has given to another member meanwhile.
+var errReassigned = errors.New("the address now belongs to another member")
+
+// detour is a connection to a member that was not at its address. Raft pools connections by address, so once another
+// member has that address, it would count this one's votes and acknowledgements for the other.
+type detour struct {
+	net.Conn
+	layer   *StreamLayer
+	address raft.ServerAddress
+	id      raft.ServerID
+}
+
+// Write sends nothing once the address is another member's.
+func (d *detour) Write(b []byte) (int, error) {
+	holder, configured := d.layer.ServerAt(d.address)
+	if configured && holder != d.id {
+		return 0, errReassigned
+	}
+	return d.Conn.Write(b)
 }
 
 // dialOnly dials through a stream layer, and takes no connections: those are another's.

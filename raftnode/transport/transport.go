@@ -135,6 +135,9 @@ func (t *Transport) appendWhole(id raft.ServerID, target raft.ServerAddress, arg
 	if err := t.awaitDisk(id, args.Term); err != nil {
 		return err
 	}
+	if t.reassigned(target, id) {
+		return errReassigned
+	}
 	err := t.NetworkTransport.AppendEntries(id, target, args, resp)
 	switch {
 	case err == nil:
@@ -144,6 +147,15 @@ func (t *Transport) appendWhole(id raft.ServerID, target raft.ServerAddress, arg
 		return t.resend(id, args, resp, err)
 	}
 	return err
+}
+
+// reassigned reports whether a member's address has gone to another, while an earlier part of the append waited.
+func (t *Transport) reassigned(address raft.ServerAddress, id raft.ServerID) bool {
+	if t.opts.Local == nil {
+		return false
+	}
+	holder, configured := t.opts.Local.At(address)
+	return configured && holder != id
 }
 
 // AppendEntriesPipeline opens a pipeline of appends.

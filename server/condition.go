@@ -44,6 +44,15 @@ func (n *Node) followCondition(ctx context.Context) error {
 	}
 }
 
+// leaderless is for how long this node has been without a leader, and 0 while it has one.
+func (n *Node) leaderless() time.Duration {
+	leader, _, _ := n.raft.Leader()
+	if leader != "" {
+		return 0
+	}
+	return n.raft.Lag()
+}
+
 // current tells whether what this node has applied is worth telling.
 func (n *Node) current() bool {
 	return n.raft.Ready() == nil && n.raft.Lag() < pushLag && n.catchUp.Current()

@@ -64,6 +64,5 @@ func (n *Node) saveConsumers(stopped time.Time) {
 // cutOff reports whether this node has been without a leader for so long that it must send its subscribers away: soon
 // the majority, if there is one, no longer waits for them.
 func (n *Node) cutOff() bool {
-	leader, _, _ := n.raft.Leader()
-	return leader == "" && n.raft.Lag() > n.opts.SessionTTL
+	return n.leaderless() > n.opts.SessionTTL
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/proxyhint"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
 	"github.com/rollcall-io/rollcall/server/connlimit"
+	"github.com/rollcall-io/rollcall/server/internal/hangup"
 	"github.com/rollcall-io/rollcall/server/internal/quickio"
 )
 
@@ -37,6 +38,7 @@ func (n *Node) listenHTTP() error {
 	general := n.api.HTTPServer(n.base)
 	general.Handler = console.MountWith(general.Handler, console.Options{ContextPath: n.api.ContextPath()})
 	general.Handler = n.closeWhileLeaving(general.Handler)
+	hangup.Install(general, n.leaderless)
 	var fastPaths []string
 	if n.opts.HTTPFastPath {
 		fastPaths = n.api.FastPaths()

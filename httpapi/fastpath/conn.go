@@ -51,6 +51,9 @@ type conn struct {
 // serve answers requests until the connection ends, and then returns nil. It returns the connection
 // if net/http has to go on with it.
 func (s *Server) serve(base context.Context, raw net.Conn) net.Conn {
+	if s.http.ConnContext != nil {
+		base = s.http.ConnContext(base, raw)
+	}
 	ctx, cancel := context.WithCancel(context.WithValue(base, http.LocalAddrContextKey, raw.LocalAddr()))
 	defer cancel()
 	c := &conn{

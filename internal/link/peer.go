@@ -103,6 +103,7 @@ func (c call) server() string {
 func (c call) failed(ctx context.Context, err error) *Failure {
 	if context.Cause(ctx) != context.Canceled {
 		c.turn.CompareAndSwap(c.number, c.number+1)
+		c.polls.CloseIdleConnections() // behind a load balancer, only a new connection reaches another node
 	}
 	f := *describe(err)
 	f.Problem = plain(c.server() + ": " + f.Problem)

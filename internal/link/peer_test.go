@@ -1,0 +1,32 @@
+package link
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+)
+
+// Behind a load balancer, only a new connection reaches another node. Nodes of 1.2.0 keep the old one open.
+func TestChanges_UsesANewConnectionAfterAFailure(t *testing.T) {
+	callers := make(chan string, 2)
+	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		callers <- r.RemoteAddr
+		w.Header().Set(nodeHeader, "n1")
+		w.WriteHeader(http.StatusServiceUnavailable)
+		io.WriteString(w, `{"error":{"code":"no_leader","message":"no leader"}}`)
+	}))
+	defer other.Close()
+	p := Settings{Links: []Link{{Name: "l", Servers: []string{other.URL}}}}.Peers()[0]
+	defer p.CloseIdle()
+	for range cap(callers) {
+		if _, err := p.Changes(t.Context(), "public", "a", Position{}); err == nil {
+			t.Fatal("the call has succeeded")
+		}
+	}
+	first := <-callers
+	second := <-callers
+	if first == second {
+		t.Errorf("both calls came from %s", first)
+	}
+}

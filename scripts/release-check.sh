@@ -17,6 +17,7 @@ cd "$(dirname "$0")/.."
 computing=(
   "simulate SEEDS=100 FLAGS='-sites 1'" # with fewer seeds, a fault that never occurs goes unnoticed
   "simulate SEEDS=100 FLAGS='-sites 2'"
+  "simulate SEEDS=100 FLAGS='-first-seed $((1001 + RANDOM * 30))'" # a fresh range, which the summary names
   "faults-planted FLAGS='-only mirror-never-expires'"
   "ordinary-day FLAGS='-waits 100'"
   "history-budget"

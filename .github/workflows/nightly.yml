@@ -20,4 +20,4 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
-      - run: make simulate SEEDS=1000 FLAGS="-first-seed $((GITHUB_RUN_NUMBER * 1000 + 1))"
+      - run: make simulate SEEDS=1000 FLAGS="-first-seed $((GITHUB_RUN_NUMBER % 1000 * 1000 + 1))"

@@ -152,17 +152,27 @@ func (r *Report) arrival(l Listener, i int) (judged bool) {
 func (r *Report) content(l Listener, read Content) {
 	owed, lately := l.acknowledged(read.From), read.From.Add(-l.Served.Within)
 	fresh := slices.ContainsFunc(l.Fresh, func(s Span) bool { return s.Contains(lately) && s.Contains(read.To) })
-	slow := slices.ContainsFunc(l.Slow, func(s Span) bool { return s.From.Before(read.To) && s.To.After(lately) })
+	slow := slices.IndexFunc(l.Slow, func(s Span) bool { return s.From.Before(read.To) && s.To.After(lately) })
 	switch last := l.Changes[owed]; {
 	case read.Text == "":
 	case !fresh && l.find(0, read.Text, read.To) >= 0:
 		r.Waive(Durable, 1)
 		return
-	case slow || last.To.Sub(last.From) >= publishWait:
+	case slow >= 0 || last.To.Sub(last.From) >= publishWait:
+		cause := last.From
+		if slow >= 0 {
+			cause = l.Slow[slow].From
+		}
 		if l.find(owed, read.Text, read.To) < 0 {
-			r.LateReads++
+			r.LateReads = append(r.LateReads, cause)
 		}
 		owed = l.acknowledged(lately)
 	}
 	r.Check(Durable, l.find(owed, read.Text, read.To) >= 0, "a read at %v gave %q to %v", read.Span, read.Text, l)
+}
+
+// SlowTimes counts the causes of the late reads. One long delay can meet any number of reads.
+func (r *Report) SlowTimes() int {
+	causes := slices.SortedFunc(slices.Values(r.LateReads), time.Time.Compare)
+	return len(slices.CompactFunc(causes, time.Time.Equal))
 }

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -39,5 +40,22 @@ func TestListener_IsJudgedByItsServedTime(t *testing.T) {
 		if !slices.Equal(broken(r), e.want) || !slices.Equal(timed, []bool{!e.untimed, true}) {
 			t.Errorf("%s: %v, want %v; timed %v", name, r.Violations, e.want, timed)
 		}
+	}
+}
+
+func TestListener_ALongDelayCountsOnceHoweverManyReadsItMeets(t *testing.T) {
+	always := []Span{span(2, 100)}
+	l := Listener{Span: always[0], Fresh: []Span{span(0, 100)}, Served: Promise{always, 4 * time.Second}, Slow: []Span{span(2, 46), span(50, 70)}}
+	for second := 1.0; second < 60; second += 3 {
+		if len(l.Changes) > 0 {
+			l.Reads = append(l.Reads, Content{span(second+0.5, second+0.5), l.Changes[len(l.Changes)-1].Text})
+		}
+		l.Changes = append(l.Changes, Content{span(second, second+0.3), fmt.Sprint(second)})
+		l.Heard = append(l.Heard, Content{span(second+1, second+1), fmt.Sprint(second)})
+	}
+	var r Report
+	r.Listener(l)
+	if len(r.Violations) > 0 || len(r.LateReads) != len(l.Reads) || r.SlowTimes() != 2 {
+		t.Errorf("%d late reads in %d slow times: %v", len(r.LateReads), r.SlowTimes(), r.Violations)
 	}
 }

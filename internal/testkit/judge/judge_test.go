@@ -227,3 +227,20 @@ func TestWithout(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+func TestJudge_ABatchThatLeavesOutAnExpiredInstance(t *testing.T) {
+	omit := Change{Op: Deregister, Omitted: true}
+	calls := func(withdrawal Change) []Call {
+		return []Call{acked(1, register1), acked(29, weight9), failed(48, withdrawal), acked(70, withdrawal), acked(80, register2)}
+	}
+	cut := []Excuse{{Span: span(32, 69), Reason: Cut}}
+	edited := &Values{9, version("1")}
+	kept := []saw{{30, edited}, {50, nil}, {81, &Values{9, version("2")}}}
+	check(t, map[string]example{
+		"the edit may stay":        {calls: calls(omit), excuses: cut, lists: kept},
+		"the edit may end":         {calls: calls(omit), excuses: cut, lists: []saw{{30, edited}, {50, nil}, {81, v2}}},
+		"the instance must leave":  {calls: calls(omit), excuses: cut, lists: []saw{{30, edited}, {78, edited}, {81, v2}}, want: []Fault{Stale}},
+		"without a cut it ends":    {calls: calls(omit), lists: kept, want: []Fault{Returned}},
+		"a deregistration ends it": {calls: calls(deregister), excuses: cut, lists: kept, want: []Fault{Returned}},
+	})
+}

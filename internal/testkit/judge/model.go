@@ -39,6 +39,7 @@ const (
 	Die        Op = "die"
 
 	expire, lateDeregister Op = "expire", "late deregister" // see withLostEdits
+	lapse                  Op = "leave out of a batch"      // see withUnseenOmissions
 )
 
 // Values are what a consumer sees of a listed instance.
@@ -59,6 +60,8 @@ type Change struct {
 	Weight   float64           `json:",omitempty"`
 	Metadata map[string]string `json:",omitempty"`
 	Enabled  *bool             `json:",omitempty"`
+	// Omitted is set for a Deregister that only leaves the instance out of a batch.
+	Omitted bool `json:",omitempty"`
 }
 
 // Call is one attempt at a change. Its outcome is unknown unless it was acknowledged.

@@ -1,6 +1,9 @@
 package judge
 
-import "fmt"
+import (
+	"fmt"
+	"time"
+)
 
 // Rule is one thing that rollcall promises its clients. docs/faults.md states each, and docs/promises.md names them.
 type Rule string
@@ -48,8 +51,9 @@ type Report struct {
 	Judged map[Rule]int
 	// Waived counts the observations to which a rule was not applied, because of a fault or an allowance.
 	Waived map[Rule]int
-	// LateReads counts the reads that lacked a configuration because its publish could not wait for a slow member.
-	LateReads  int
+	// LateReads has, for each read that lacked a configuration because its publish could not wait for a slow member, when that
+	// fault began. Without a known fault, it has when the slow publish began.
+	LateReads  []time.Time
 	Violations []Violation
 }
 
@@ -68,7 +72,7 @@ func (r *Report) Add(other Report) {
 	for rule, n := range other.Waived {
 		r.Waive(rule, n)
 	}
-	r.LateReads += other.LateReads
+	r.LateReads = append(r.LateReads, other.LateReads...)
 	r.Violations = append(r.Violations, other.Violations...)
 }
 

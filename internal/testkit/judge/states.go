@@ -44,6 +44,8 @@ func (s state) applyOwn(c Change, heartbeats bool) state {
 		return state{claim: s.claim, drained: s.drained, lostBy: Expired}
 	case c.Op == lateDeregister: // its excuse covers the absence until the claim is back
 		return state{claim: s.claim, lostBy: LateRedo}
+	case c.Op == lapse:
+		s.claim = nil
 	case c.Op == Die:
 		return state{drained: s.drained}
 	case c.Op != Edit:
@@ -166,7 +168,7 @@ func (in Instance) uncovered(all []option, deregistration Call, number int) (opt
 // withLostEdits adds a call of unknown outcome to each excused gap that can end an edit: a long one, and one
 // that began with a deregistration.
 func (in Instance) withLostEdits() Instance {
-	in.Calls = slices.Clone(in.Calls)
+	in.Calls = in.withUnseenOmissions()
 	for _, e := range in.Excuses {
 		if at := e.From.Add(EditRetention); e.Version == "" && !e.KeepsEdits && e.Contains(at) {
 			in.Calls = append(in.Calls, Call{Change: Change{Op: expire}, Span: Span{at, at}})
@@ -177,4 +179,23 @@ func (in Instance) withLostEdits() Instance {
 	}
 	slices.SortStableFunc(in.Calls, func(a, b Call) int { return a.From.Compare(b.From) })
 	return in
+}
+
+// withUnseenOmissions has the calls, where a batch may have left out an instance that a cut had removed already. No request
+// names that instance, so no node can see a deregistration: the claim is gone, but an edit or a drain may stay.
+func (in Instance) withUnseenOmissions() (calls []Call) {
+	unseen := false
+	for _, c := range in.Calls {
+		absent := slices.ContainsFunc(in.Excuses, func(e Excuse) bool {
+			return e.Reason == Cut && e.Version == "" && !e.From.After(c.To) && !c.From.After(e.To)
+		})
+		unseen = c.Omitted && (unseen || absent)
+		if unseen && c.Acked {
+			calls = append(calls, Call{Change: Change{Op: lapse}, Span: c.Span, Acked: true})
+			c.Acked = false
+			c.Error = string(Cut)
+		}
+		calls = append(calls, c)
+	}
+	return calls
 }

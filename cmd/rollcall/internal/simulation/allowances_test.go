@@ -10,36 +10,52 @@ import (
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
 )
 
-// allowance is a wrong list that the judge accepts, because its cause is outside rollcall. docs/faults.md states each.
+// allowance is a wrong or late result that the judge accepts. docs/faults.md states each.
 type allowance struct {
 	name string
 	// inOne and inMany are how often it may apply in one seed, and on average in manySeeds.
 	inOne, inMany int
+	// own is set for a limit of rollcall. The others have a cause outside it.
+	own bool
 }
 
 var (
-	providerCutOff   = allowance{"a provider's link is cut", 8, 80}
-	heartbeatsHeldUp = allowance{"Java 1.4 waits for a lost response", 3, 5}
-	lateRedo         = allowance{"an SDK repeats an outdated registration", 10, 40}
-	olderList        = allowance{"an SDK takes an older list", 15, 120}
-	pollsBackOff     = allowance{"Java 1.4 pauses its polls", 10, 30}
-	noRoom           = allowance{"other clients have filled a node's memory", 6, 20}
-	allShownHealthy  = allowance{"a v1 list shows dead instances as healthy", 3, 5}
-	emptyIgnored     = allowance{"an SDK ignores an empty list", 30, 650}
-	namedAsLeftOut   = allowance{"a wait names a consumer that is cut off", 15, 40}
-	responseLost     = allowance{"a wait counts a list that was lost", 6, 10}
-	slowMember       = allowance{"a read misses a publish on a slow member", 10, 15}
-	oldConnection    = allowance{"a wait counts on a connection that its client has left", 6, 15}
-	siteRebuilt      = allowance{"a cluster that has lost its data lacks an instance", 20, 120}
-	siteLeftOut      = allowance{"a wait names a link whose site has no working cluster", 8, 30}
-	mirrorEarly      = allowance{"a new leader empties a mirror early", 2, 20}
-	mirrorLate       = allowance{"a mirror empties late", 2, 20}
-	movedAhead       = allowance{"a consumer brings a list that is dated ahead", 15, 150}
-	movedUnready     = allowance{"a consumer moves to a site that cannot commit", 10, 100}
+	providerCutOff   = allowance{"a provider's link is cut", 8, 80, false}
+	heartbeatsHeldUp = allowance{"Java 1.4 waits for a lost response", 3, 5, false}
+	lateRedo         = allowance{"an SDK repeats an outdated registration", 10, 40, false}
+	olderList        = allowance{"an SDK takes an older list", 15, 120, false}
+	pollsBackOff     = allowance{"Java 1.4 pauses its polls", 10, 30, false}
+	noRoom           = allowance{"other clients have filled a node's memory", 6, 20, false}
+	allShownHealthy  = allowance{"a v1 list shows dead instances as healthy", 3, 5, false}
+	emptyIgnored     = allowance{"an SDK ignores an empty list", 30, 650, false}
+	namedAsLeftOut   = allowance{"a wait names a consumer that is cut off", 15, 40, false}
+	responseLost     = allowance{"a wait counts a list that was lost", 6, 10, false}
+	oldConnection    = allowance{"a wait counts on a connection that its client has left", 6, 15, false}
+	siteRebuilt      = allowance{"a cluster that has lost its data lacks an instance", 20, 120, false}
+	siteLeftOut      = allowance{"a wait names a link whose site has no working cluster", 8, 30, false}
+
+	slowMember     = allowance{"a read misses a publish on a slow member", 4, 15, true}
+	eventLost      = allowance{"a wait counts a watch's event that was lost", 6, 10, true}
+	keptConnection = allowance{"a wait counts on an old connection that rollcall could rule out", 6, 15, true}
+	crashDoubted   = allowance{"a wait stalls for a node that has forgotten its consumers", 30, 600, true}
+	ownClientLate  = allowance{"rollcall's client is late during a node's fault", 4, 30, true}
+	unnamedCluster = allowance{"a new cluster serves before it has an id", 2, 30, true}
+	mirrorEarly    = allowance{"a new leader empties a mirror early", 2, 20, true}
+	mirrorLate     = allowance{"a mirror empties late", 2, 20, true}
+	movedAhead     = allowance{"a consumer brings a list that is dated ahead", 15, 150, true}
+	movedUnready   = allowance{"a consumer moves to a site that cannot commit", 10, 100, true}
 
 	allowances = []allowance{providerCutOff, heartbeatsHeldUp, lateRedo, olderList, pollsBackOff, noRoom, allShownHealthy, emptyIgnored, namedAsLeftOut,
-		responseLost, slowMember, oldConnection, siteRebuilt, siteLeftOut, mirrorEarly, mirrorLate, movedAhead, movedUnready}
+		responseLost, oldConnection, siteRebuilt, siteLeftOut,
+		slowMember, eventLost, keptConnection, crashDoubted, ownClientLate, unnamedCluster, mirrorEarly, mirrorLate, movedAhead, movedUnready}
 )
+
+func (a allowance) kind() string {
+	if a.own {
+		return "own limit"
+	}
+	return "allowance"
+}
 
 func (s *story) allow(a allowance) { s.count(a.name) }
 
@@ -55,9 +71,12 @@ func (w *world) judgeAllowances() {
 			}
 		}
 	}
+	if slices.ContainsFunc(w.readers.probes, func(p judge.Probe) bool { return p.Cluster == "" }) {
+		w.story.allow(unnamedCluster)
+	}
 	for _, a := range allowances {
 		if times := w.story.occurred[a.name]; times > a.inOne {
-			w.t.Errorf("the allowance %q applied %d times, and may %d times in a seed", a.name, times, a.inOne)
+			w.t.Errorf("the %s %q applied %d times, and may %d times in a seed", a.kind(), a.name, times, a.inOne)
 		}
 	}
 }

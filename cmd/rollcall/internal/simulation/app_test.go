@@ -190,7 +190,7 @@ func (a *app) registerBatch(count int) {
 	e := effects{}
 	var all []sdkmodel.Instance
 	for i, o := range a.offers {
-		if e[o] = (judge.Change{Op: judge.Deregister}); i < count {
+		if e[o] = (judge.Change{Op: judge.Deregister, Omitted: true}); i < count {
 			o.version++
 			e[o], all = registration(o.described()), append(all, o.described())
 		}

@@ -45,7 +45,7 @@ func (w *world) judgeWaitsFor(report *judge.Report, o *offer, excuses []judge.Ex
 		exact, due := w.waitDue(wait, delays), w.waitDue(wait, slices.Concat(delays, feared))
 		w.story.timed(ofWaits, due.Equal(exact) && due.Before(w.fleet.lastWait))
 		if wait.To.After(exact) {
-			w.story.allow(oldConnection)
+			w.story.allow(w.oldConnectionOf(o, wait, exact))
 		}
 		result, _ := json.Marshal(wait.result)
 		report.Check(judge.Awaited, !wait.To.After(due), "the wait for %v of %v (ignoring the silent: %t) lasted from %v, and was due at %s:\n    %s\n    %s",
@@ -177,6 +177,18 @@ func (w *world) abandoned(a *app, o *offer, wait wait) (spans []judge.Span) {
 	return spans
 }
 
+// oldConnectionOf says whose limit has held a wait up. An SDK cannot name the connection that it has left behind a silent
+// link. rollcall's client and a watch could, and it is the nodes that remember Python's anew.
+func (w *world) oldConnectionOf(o *offer, wait wait, due time.Time) allowance {
+	for _, a := range w.consumersOf(o) {
+		own := a.sdk == ownSDK || a.sdk == watchSDK || a.sdk == sdkmodel.Python && len(w.timeline.cutsOf(a.host)) == 0
+		if own && meets(w.abandoned(a, o, wait), judge.Span{From: due, To: wait.To}) {
+			return keptConnection
+		}
+	}
+	return oldConnection
+}
+
 // endsProcess reports whether a span begins with the end of a node's process, which ends its connections.
 func (w *world) endsProcess(node int, s judge.Span) bool {
 	return slices.ContainsFunc(w.timeline.troublesOf(node), func(t *trouble) bool { return t.held && t.From.Equal(s.From) })
@@ -285,7 +297,7 @@ func (w *world) outsideCause(a *app, o *offer, wait wait) (cause allowance, foun
 	}
 	// A node counts a list as held once it has sent it over HTTP.
 	if a.sdk == watchSDK {
-		return responseLost, slices.ContainsFunc(a.seats, func(s seat) bool {
+		return eventLost, slices.ContainsFunc(a.seats, func(s seat) bool {
 			return s.To.After(lastList.Add(-seatEvery)) && meets(during(w.timeline.broken(a.host, s.node), longer(s.Span, seatEvery)), longer(unheard, judge.ResponseTime))
 		})
 	}

@@ -41,7 +41,7 @@ func (w *world) judgeListeners(report *judge.Report) {
 		}
 		report.Check(judge.Available, reads > 0, "%s never read a configuration", l.name)
 	}
-	for range report.LateReads {
+	for range report.SlowTimes() {
 		w.story.allow(slowMember)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -80,7 +79,7 @@ func (rs *readers) follow(r *reader, node *server.Node) {
 
 // noneHealthy reports whether none of the instances in a list is really healthy. A node that holds
 // this list decides, since one that is cut off serves an older list than its peers have. If the list arrives
-// when every node has another, any of those counts. Any goroutine may call it.
+// when every node has another, any counts that knows one of its instances. Any goroutine may call it.
 func (rs *readers) noneHealthy(service service, l list) (anywhere bool) {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
@@ -90,16 +89,25 @@ func (rs *readers) noneHealthy(service service, l list) (anywhere bool) {
 		if s == nil {
 			continue
 		}
-		none := s.Len() > 0 && !slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool {
-			_, shown := l.usable[fmt.Sprint(in.IP, ":", in.Port)]
-			return shown && in.Healthy
-		})
+		none := l.allUnhealthyIn(s.Instances())
 		if s.Stamp == l.stamp || s.Stamp < l.stamp && l.stamp < lastTime { // gRPC dates a list up to the last entry
 			return none
 		}
 		anywhere = anywhere || none
 	}
 	return anywhere
+}
+
+// allUnhealthyIn reports whether a node has some of the usable instances, and none of them as healthy.
+func (l list) allUnhealthyIn(instances []*registry.Instance) (known bool) {
+	for _, in := range instances {
+		_, shown := l.usable[fmt.Sprint(in.IP, ":", in.Port)]
+		if shown && in.Healthy {
+			return false
+		}
+		known = known || shown
+	}
+	return known
 }
 
 func (r *reader) name() string { return nodeID(r.node) + " since " + judge.Clock(r.began) }

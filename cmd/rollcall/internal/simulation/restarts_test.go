@@ -17,12 +17,16 @@ const twoRedos = 65 * time.Second
 // soundAgain is when the nodes of a trouble are back in a working majority.
 func (w *world) soundAgain(t *trouble) time.Time { return inAll(w.timeline.sound(t.nodes...), t.To, 0) }
 
-// doubtedUntil is when the end of some nodes' processes no longer makes every wait incomplete.
+// doubtedUntil is when the end of some nodes' processes no longer makes every wait incomplete. The run must be over.
 func (w *world) doubtedUntil(t *trouble) time.Time {
-	if t.planned && !w.renewsDoubt(t) && !w.mayAbortRequests(t) {
-		return w.soundAgain(t)
+	if !t.doubtEnds.IsZero() {
+		return t.doubtEnds
 	}
-	return w.soundAgain(t).Add(w.setup.memory())
+	t.doubtEnds = w.soundAgain(t)
+	if !t.planned || w.renewsDoubt(t) || w.mayAbortRequests(t) {
+		t.doubtEnds = t.doubtEnds.Add(w.setup.memory())
+	}
+	return t.doubtEnds
 }
 
 // doubts are the times in which a result may name a restart. The look behind it can be as old as slowWaitLag.
@@ -41,11 +45,19 @@ func (w *world) judgeDoubts(report *judge.Report, wait wait) {
 	if w.site != nil {
 		doubts = append(doubts, w.site.other.doubts()...)
 	}
+	stalled := false
 	for _, a := range wait.attempts {
-		if strings.Contains(a.said, " ago, and its consumers may need") && !meets(doubts, after(a.ended, 0)) {
+		if !strings.Contains(a.said, " ago, and its consumers may need") {
+			continue
+		}
+		if !meets(doubts, after(a.ended, 0)) {
 			report.Check(judge.Awaited, false, "a restart still held up a wait at %s: %s", judge.Clock(a.ended), a.said)
 			return
 		}
+		stalled = true
+	}
+	if stalled {
+		w.story.allow(crashDoubted)
 	}
 }
 

@@ -107,6 +107,24 @@ func (w *world) ownClientServed() []judge.Span {
 	return spans
 }
 
+// countLateOwnClients counts those that need the times which ownClientServed leaves out.
+func (w *world) countLateOwnClients(instances []judge.Instance) {
+	for _, a := range w.fleet.apps {
+		if a.sdk != ownSDK {
+			continue
+		}
+		c := w.consumer(a)
+		for _, name := range a.consumes {
+			c.Unsubscribed[a.service(name).String()] = append(complement(w.timeline.working()), a.unsubscribed[name]...)
+		}
+		var strict judge.Report
+		strict.Lists(instances, []judge.Consumer{c})
+		if len(strict.Violations) > 0 {
+			w.story.allow(ownClientLate)
+		}
+	}
+}
+
 // returnTime is how long an SDK may need to notice that its node is of no use, to find another and to repeat its calls.
 func returnTime(sdk sdkmodel.SDK) time.Duration {
 	if sdk == sdkmodel.Python {

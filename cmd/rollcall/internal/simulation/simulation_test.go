@@ -96,7 +96,7 @@ func spawn(t *testing.T, seed uint64) (f figures) {
 	file := filepath.Join(t.TempDir(), "result")
 	cmd := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestSimulation$", "-test.timeout="+hung.String(),
 		"-seed="+strconv.FormatUint(seed, 10), "-node-logs="+*nodeLogs, "-result="+file)
-	cmd.Env = append(os.Environ(), "GOMAXPROCS=1") // a second thread would mostly look for work
+	cmd.Env = append(os.Environ(), "GOGC=400", "GOMAXPROCS=1") // a second thread would mostly look for work
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		t.Errorf("%v\n%s\nA seed fixes the faults and the calls, but neither Raft's timeouts nor the order of goroutines, so it does not replay exactly. "+

@@ -93,7 +93,7 @@ func (t *tally) rows() (rows []row) {
 		occurred("event", event)
 	}
 	for _, a := range allowances {
-		occurred("allowance", a.name)
+		occurred(a.kind(), a.name)
 	}
 	for _, rule := range c.rules {
 		add("rule", string(rule), func(f figures) (int, int) { return f.Judged[rule], f.Waived[rule] })
@@ -110,10 +110,10 @@ func (t *tally) gaps() (gaps []string) {
 		switch {
 		case r.kind == "deadline" && len(t.seeds) >= manySeeds && r.percent() < leastJudged:
 			gaps = append(gaps, fmt.Sprintf("only %d%% of the %s were judged against a deadline", r.percent(), r.name))
-		case r.kind == "allowance":
+		case r.kind == "allowance" || r.kind == "own limit":
 			a := allowances[slices.IndexFunc(allowances, func(a allowance) bool { return a.name == r.name })]
 			if len(t.seeds) >= manySeeds && r.times*manySeeds > a.inMany*len(t.seeds) {
-				gaps = append(gaps, fmt.Sprintf("the allowance %q applied %d times in %d seeds, and may %d times in %d", r.name, r.times, len(t.seeds), a.inMany, manySeeds))
+				gaps = append(gaps, fmt.Sprintf("the %s %q applied %d times in %d seeds, and may %d times in %d", r.kind, r.name, r.times, len(t.seeds), a.inMany, manySeeds))
 			}
 		case r.times > 0:
 		case r.kind == "rule" && len(t.seeds) >= len(fixedSeeds):

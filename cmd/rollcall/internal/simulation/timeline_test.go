@@ -29,6 +29,8 @@ type trouble struct {
 	planned bool
 	// stopTook is how long they needed to end.
 	stopTook time.Duration
+	// doubtEnds keeps the result of doubtedUntil, which depends on all earlier troubles.
+	doubtEnds time.Time
 	// followers is set if none of them led when it began.
 	followers bool
 }

@@ -10,7 +10,9 @@ import (
 func (w *world) judge() {
 	var report judge.Report
 	w.undoProtection()
-	w.judgeLists(&report, w.instances(), w.consumers(&report))
+	instances := w.instances()
+	w.judgeLists(&report, instances, w.consumers(&report))
+	w.countLateOwnClients(instances)
 	w.judgeStamps(&report)
 	w.judgeSeats(&report)
 	w.judgeDeaths(&report)

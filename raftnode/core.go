@@ -99,24 +99,13 @@ func (c *core) transportOnce() *transport.Transport {
 	if c.transport != nil {
 		return c.transport
 	}
-	layer := &transport.StreamLayer{Listener: c.mux.Raft(), Mux: c.mux, ServerAt: c.local.At, FallbackAddrs: c.possibleAddrs}
+	layer := &transport.StreamLayer{Listener: c.mux.Raft(), Mux: c.mux, ServerAt: c.local.At, FallbackAddrs: c.fallback}
 	c.transport = transport.New(raft.NetworkTransportConfig{
 		Stream: layer, MaxPool: transport.MaxPool, Timeout: transport.Timeout, Logger: c.log.Named("transport"),
 	}, transport.Options{
 		Hanging: c.store.Hanging, Local: c.local, FreshContact: c.opts.ElectionTimeout / 2, SnapshotIndex: c.store.Snapshots.LastIndex,
 	})
 	return c.transport
-}
-
-// possibleAddrs are where a member that has moved may be: at a new address of the join list, or at another member's.
-func (c *core) possibleAddrs() []string {
-	addresses := c.fallback()
-	for _, s := range c.local.Servers() {
-		if string(s.Address) != c.local.Address {
-			addresses = append(addresses, string(s.Address))
-		}
-	}
-	return addresses
 }
 
 // committed passes on to Raft that an entry is committed.

@@ -65,6 +65,7 @@ type Node struct {
 	core       *core
 	failover   *failover.Detector
 	bootstrap  *bootstrap.Bootstrap
+	taken      takenAddrs
 	proposer   *proposer.Proposer
 	forwarder  *proposer.Forwarder
 	router     *proposer.Router
@@ -194,7 +195,9 @@ func (n *Node) assemble() (err error) {
 	if err != nil {
 		return err
 	}
-	n.core.fallback = n.bootstrap.FallbackAddrs
+	n.core.fallback = func() []string {
+		return append(n.taken.pending(n.local.Servers()), n.bootstrap.FallbackAddrs()...)
+	}
 	n.transfer = maintenance.NewTransfer(n.local, max(2*o.ElectionTimeout, 5*time.Second), n.faults.stuck)
 	n.readiness = readiness.New(readiness.Options{
 		Local: n.local, Observer: n.observer, Peers: n.peers, Applied: n.fsm.Applied,

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/hashicorp/raft"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/keepalive"
@@ -191,6 +192,7 @@ func (s *server) Join(ctx context.Context, req *peerpb.JoinRequest) (*peerpb.Joi
 	if err := n.identity.Second(); err != nil {
 		return &peerpb.JoinResponse{Refusal: "node " + n.local.Node + " is of a second cluster; its /readyz says more"}, nil
 	}
+	n.taken.note(n.local, member.IDOf(req.Node), raft.ServerAddress(req.Node.GetAddress()))
 	if n.leadership.leads() == 0 {
 		return &peerpb.JoinResponse{NotLeader: true, Leader: n.observer.Load().Hint()}, nil
 	}

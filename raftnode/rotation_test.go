@@ -65,3 +65,27 @@ func takePlaces(t *testing.T, places []int) {
 		}
 	}
 }
+
+func TestMembership_ANodeThatIsBehindTakesTheAddressOfADeadOne(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		c := startCluster(t, 3, nil)
+		c.stop(0)
+		time.Sleep(5 * time.Second)
+		stays := c.nodes[1]
+		if _, err := stays.Propose(t.Context(), instance(0)); err != nil {
+			t.Fatal(err)
+		}
+		c.stop(2)
+		time.Sleep(5 * time.Second)
+		c.nodes[0].opts.PeerAddr = c.nodes[2].opts.PeerAddr
+		c.start(0)
+		time.Sleep(10 * time.Second)
+		if _, err := c.nodes[0].Propose(t.Context(), instance(1)); err != nil {
+			t.Fatal(err)
+		}
+		dead, _ := member.Find(stays.local.Servers(), c.nodes[2].local.ID())
+		if dead.Address != "unknown-n3" || dead.Suffrage != raft.Voter {
+			t.Errorf("the configuration is %v", stays.local.Servers())
+		}
+	})
+}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"syscall"
 	"time"
 
@@ -23,6 +22,9 @@ const moveSilence = 10 * time.Second
 func checkMoved(ctx context.Context, l *leader, known raft.Server, node *peerpb.Member) error {
 	if known.ID == l.Local.ID() {
 		return member.Duplicate(node.Id, l.Local.Address)
+	}
+	if known.Address == nowhere(known.ID) {
+		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, progressTimeout)
 	defer cancel()
@@ -43,26 +45,20 @@ func checkMoved(ctx context.Context, l *leader, known raft.Server, node *peerpb.
 	return nil
 }
 
+// nowhere is the address of a member until it tells its new one. It has no port, so no other node can respond in its name.
+func nowhere(id raft.ServerID) raft.ServerAddress {
+	return raft.ServerAddress("unknown-" + member.NodeOf(id))
+}
+
 // vacate frees an address to which a member has moved, because Raft gives no address to two servers. The member that had
-// it has probably moved too, and must keep its vote. Until it tells its new address, it gets another spelling of the old
-// one, with a zero before the port.
+// it has probably moved too, and must keep its vote.
 func (l *leader) vacate(address raft.ServerAddress) error {
 	id, taken := l.Local.At(address)
 	if !taken {
 		return nil
 	}
-	host, port, err := net.SplitHostPort(string(address))
-	if err != nil {
-		return err
-	}
-	holder, _ := member.Find(l.Local.Servers(), id)
-	for taken {
-		port = "0" + port
-		holder.Address = raft.ServerAddress(net.JoinHostPort(host, port))
-		_, taken = l.Local.At(holder.Address)
-	}
 	l.Log.Warn("another member has taken this member's address; waiting for its new one", "id", member.NodeOf(id), "address", address)
-	return l.readdress(holder)
+	return l.readdress(raft.Server{ID: id, Address: nowhere(id)})
 }
 
 // readdress changes only the address of a server: AddNonvoter leaves a voter its vote.

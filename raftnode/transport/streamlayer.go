@@ -41,13 +41,7 @@ func (s *StreamLayer) Dial(address raft.ServerAddress, timeout time.Duration) (n
 	if err == nil {
 		return &patient{Conn: c}, nil
 	}
-	// Other members' addresses are tried only if the wrong node has answered, and not whenever a member is down.
-	_, taken := errors.AsType[*mux.RefusedError](err)
 	for _, other := range s.FallbackAddrs() {
-		_, configured := s.ServerAt(raft.ServerAddress(other))
-		if other == string(address) || configured && !taken {
-			continue
-		}
 		if c, failed := s.Mux.Dial(ctx, mux.Raft, other, member.IdentityOf(id)); failed == nil {
 			return &patient{Conn: &detour{Conn: c, layer: s, address: address, id: id}}, nil
 		}

@@ -149,7 +149,7 @@ func (t *Transport) appendWhole(id raft.ServerID, target raft.ServerAddress, arg
 	return err
 }
 
-// reassigned reports whether a member's address has gone to another, while an earlier part of the append waited.
+// reassigned reports whether a member's address has gone to another while a call waited for the disk or for an earlier part.
 func (t *Transport) reassigned(address raft.ServerAddress, id raft.ServerID) bool {
 	if t.opts.Local == nil {
 		return false
@@ -195,6 +195,9 @@ func (t *Transport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, args
 func (t *Transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
 	if err := t.awaitDisk(id, args.Term); err != nil {
 		return err
+	}
+	if t.reassigned(target, id) {
+		return errReassigned
 	}
 	err := t.snapshots.InstallSnapshot(id, target, args, resp, data)
 	if err != nil {

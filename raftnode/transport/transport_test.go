@@ -24,9 +24,6 @@ func testTransport(t *testing.T, node string) (*Transport, raft.ServerAddress) {
 	m := mux.New(mux.Options{
 		Listener: l, Dial: network.Dial, Advertise: l.Addr().String(), Secret: []byte("a-secret-of-the-test"),
 		Self: func() mux.Identity { return mux.Identity{Node: node, Incarnation: "1"} },
-		Admit: func(_ mux.Kind, _, target mux.Identity) error {
-			return mux.Mismatch(target, mux.Identity{Node: node, Incarnation: "1"})
-		},
 	})
 	layer := &StreamLayer{Listener: m.Raft(), Mux: m, ServerAt: func(raft.ServerAddress) (raft.ServerID, bool) { return "b/1", true }, FallbackAddrs: func() []string { return nil }}
 	tr := New(raft.NetworkTransportConfig{

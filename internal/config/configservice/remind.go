@@ -8,6 +8,8 @@ import "time"
 const (
 	reminderTick = time.Second
 	maxReminders = 3
+	// maxRenewals ends them for a key whose listener was removed, of which those SDKs tell no node.
+	maxRenewals = 3
 )
 
 // reminders are the notified watches of this tick and of the one before. The service's lock guards them.
@@ -48,7 +50,8 @@ func (l *Listener) renewReminders() {
 	}
 	l.reminded = false
 	for _, w := range l.watches {
-		if w.notified {
+		if w.notified && w.renewals < maxRenewals {
+			w.renewals++
 			l.service.markNotified(w)
 		}
 	}

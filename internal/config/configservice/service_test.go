@@ -282,6 +282,13 @@ func TestListener_IsRemindedAgainAfterALongRound(t *testing.T) {
 		if len(busy) != overlooked+maxReminders || before != nil || after != nil {
 			t.Errorf("%d notifications after the round; %v, %v", len(busy)-overlooked, before, after)
 		}
+		for range 2 * maxRenewals {
+			_, after = l.watch(t.Context(), []Watch{{Name{Group: "g", DataID: "other"}, ""}})
+			time.Sleep(5 * time.Minute)
+		}
+		if len(busy) != overlooked+maxRenewals*maxReminders || after != nil {
+			t.Errorf("%d notifications for a listener that was removed; %v", len(busy), after)
+		}
 	})
 }
 

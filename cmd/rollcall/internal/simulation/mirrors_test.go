@@ -80,6 +80,14 @@ func (s *site) mirrored(o *offer) *offer {
 	return &copied
 }
 
+// ignoredEmpty counts the services of the other site apart, since most crises empty all of them.
+func (w *world) ignoredEmpty(of service) allowance {
+	if w.site != nil && (of.name == w.site.other.only || of.name == w.site.other.further()) {
+		return emptyMirror
+	}
+	return emptyIgnored
+}
+
 func (s *site) undoProtectionInMirror() {
 	for _, a := range s.other.theDead() {
 		for _, r := range s.readers.all {

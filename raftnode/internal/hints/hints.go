@@ -50,7 +50,7 @@ type entry struct {
 func (t *Table) Applies(address string) bool {
 	host, _, _ := net.SplitHostPort(address)
 	_, err := netip.ParseAddr(host)
-	return t != nil && err != nil
+	return t != nil && host != "" && err != nil
 }
 
 // Called notes a call of the member that the Raft configuration has at address.

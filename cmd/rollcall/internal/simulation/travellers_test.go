@@ -36,6 +36,8 @@ type traveller struct {
 	mu     sync.Mutex
 	cached list     // outlives a restart
 	told   []string // the addresses that its listener got last
+	// sender is the node of the list that it is taking, and first the one that first sent the cached addresses.
+	sender, first int
 }
 
 // visit is from the start of a move until arrivalLag after the subscription.
@@ -43,6 +45,7 @@ type visit struct {
 	judge.Span
 	site    *site
 	node    int
+	first   int // the node that first sent the addresses in its cache
 	how     string
 	brought int64 // the stamp of its list from the other site
 	told    []string
@@ -113,6 +116,7 @@ func (t *traveller) arrive(v visit) {
 		}
 		t.mu.Lock()
 		v.told = t.told
+		v.first = t.first
 		t.mu.Unlock()
 		v.node = node
 		v.To = time.Now()
@@ -133,7 +137,16 @@ func (t *traveller) Listed(_ string, body []byte) {
 	if l.stamp >= t.cached.stamp && !slices.Equal(l.addresses(), t.cached.addresses()) {
 		t.told = l.addresses()
 	}
+	if !slices.Equal(l.addresses(), t.cached.addresses()) {
+		t.first = t.sender
+	}
 	t.cached = l
+}
+
+func (t *traveller) Received(_ string, node int, _ bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.sender = node
 }
 
 func (*traveller) Failed(sdkmodel.Step, error) {}
@@ -159,7 +172,11 @@ func (t *traveller) judge(story *story) {
 	counted := map[time.Time]bool{}
 	for _, v := range t.visits {
 		s := v.site
-		prompt := judge.Without(s.member(v.node), slices.Concat(s.timeline.distant, s.rebuilt)...)
+		decisive := v.node
+		if t.sdk == sdkmodel.Java && slices.Contains(s.everyNode(), v.first) { // the same list from its next node is no event
+			decisive = v.first
+		}
+		prompt := judge.Without(s.member(decisive), slices.Concat(s.timeline.distant, s.rebuilt)...)
 		right := slices.Equal(v.told, []string{s.signpost().addr.String()})
 		restored := latest(s.lastRestore(v.To), s.other.lastRestore(v.To))
 		if !right && v.brought > v.From.UnixMilli() && !restored.IsZero() {

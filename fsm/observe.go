@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rollcall-io/rollcall/fsm/internal/displaced"
 	"github.com/rollcall-io/rollcall/fsm/measure"
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
@@ -102,6 +103,14 @@ func (f told) SessionClosed(id string) {
 func (f told) SessionLost(id string, key registry.InstanceKey) {
 	for _, o := range f.sessionObservers {
 		o.SessionLost(id, key)
+	}
+}
+
+var _ displaced.Observer = told{}
+
+func (f told) SessionDisplaced(id string, key registry.InstanceKey) {
+	for _, o := range f.sessionObservers {
+		displaced.Tell(o.SessionObserver, id, key)
 	}
 }
 

@@ -31,3 +31,10 @@ func (r *Reader) HidesOldClaims(session string) (hides bool) {
 	}
 	return hides
 }
+
+// WaitingClaims is how many claims wait behind the one that an instance shows.
+func (r *Reader) WaitingClaims(key registry.InstanceKey) int {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return len(r.state.Covered[key])
+}

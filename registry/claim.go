@@ -25,4 +25,6 @@ type Challenge struct {
 	Index uint64
 	// Withdrawn is set when that entry was a deregistration.
 	Withdrawn bool
+	// Called is the index up to which that deregistration ends edits and overrides. It is 0 below feature level 21.
+	Called uint64
 }

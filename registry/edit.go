@@ -24,7 +24,13 @@ type InstanceEdit struct {
 	Origin *Origin
 	// Until is the entry time at which the edit ends, 0 while the instance exists.
 	Until int64
+	// SetAt tells how old each field is.
+	SetAt EditIndexes
 }
+
+// EditIndexes has the index of the last request for each field of an edit. It is 0 for a field that the edit does not
+// change, or that was set below feature level 21. Metadata also stands for the removed keys.
+type EditIndexes struct{ Weight, Enabled, Healthy, App, Metadata uint64 }
 
 // Equal reports whether two edits change the same fields to the same values.
 func (e *InstanceEdit) Equal(o *InstanceEdit) bool {

@@ -32,6 +32,9 @@ type Override struct {
 	Revision uint64
 	// Drain is nil unless Enabled is false, and for a drain from below feature level 14.
 	Drain *Drain
+	// EnabledAt and ValuesAt are the indexes of the last requests for Enabled, and for Weight or Metadata. Apply fills
+	// them in from feature level 21 on.
+	EnabledAt, ValuesAt uint64
 }
 
 // overlay is what an edited or overridden instance was made of.
@@ -109,7 +112,7 @@ func (o *Override) applyTo(in *Instance) {
 	}
 }
 
-// Equal tells whether two overrides say the same; Since and Revision do not count.
+// Equal tells whether two overrides say the same; what Apply fills in does not count.
 func (o *Override) Equal(p *Override) bool {
 	return o.Key == p.Key && sameOptional(o.Weight, p.Weight) && sameOptional(o.Enabled, p.Enabled) &&
 		o.Metadata.Equal(p.Metadata) && o.Reason == p.Reason && o.Author == p.Author && o.Until == p.Until &&

@@ -94,7 +94,8 @@ type SessionObserver interface {
 	// runs under another epoch, or that the leader ended one of its claims as abandoned.
 	SessionClosed(id string)
 	// SessionLost reports that a session no longer publishes an instance although it did not
-	// withdraw it: it was deregistered, or MaxCovered newer owners came.
+	// withdraw it: it was deregistered, or MaxCovered newer owners came. An observer that has a method
+	// SessionDisplaced with the same parameters is told of the latter there instead.
 	SessionLost(id string, key InstanceKey)
 	// SessionsReset reports that all state was replaced by a snapshot: whatever was not told
 	// is to be found by comparing with the state.

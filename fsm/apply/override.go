@@ -13,8 +13,11 @@ func overrideSet(t *txn.Tx, c command.OverrideSet) command.Result {
 	if err := registry.ValidateOverride(c.Override); err != nil {
 		return t.Refuse(err)
 	}
-	switch before := t.State.Overrides.Get(c.Override.Key); {
+	before := t.State.Overrides.Get(c.Override.Key)
+	dateOverride(t, &c, before)
+	switch {
 	case before != nil && before.Equal(&c.Override):
+		t.Overrides.Renew(c.Override)
 		return t.Done(false)
 	case before == nil && t.State.Overrides.Len() >= registry.MaxOverrides:
 		return t.Refuse(registry.Invalid("override", c.Override.Key.String(),
@@ -22,6 +25,18 @@ func overrideSet(t *txn.Tx, c command.OverrideSet) command.Result {
 	}
 	t.Overrides.Set(c.Override)
 	return t.Done(true)
+}
+
+// dateOverride gives each part of a command's override its age. before may be nil.
+func dateOverride(t *txn.Tx, c *command.OverrideSet, before *registry.Override) {
+	c.Override.EnabledAt = t.Dated(t.Index)
+	c.Override.ValuesAt = t.Dated(t.Index)
+	if before != nil && c.KeepsEnabled {
+		c.Override.EnabledAt = before.EnabledAt
+	}
+	if before != nil && c.KeepsValues {
+		c.Override.ValuesAt = before.ValuesAt
+	}
 }
 
 func overrideClear(t *txn.Tx, c command.OverrideClear) command.Result {

@@ -21,15 +21,25 @@ func (s InstanceEdits) Get(k registry.InstanceKey) *registry.InstanceEdit {
 // Set puts a valid edit in place of the one that its key has; an empty edit removes that one.
 // It reports whether the instance's values change.
 func (s InstanceEdits) Set(given registry.InstanceEdit) (visible bool) {
+	return s.set(given, s.tx.Now, s.tx.Timeline.origin)
+}
+
+func (s InstanceEdits) set(given registry.InstanceEdit, since int64, origin *registry.Origin) (visible bool) {
 	t := s.tx
+	given.SetAt = editAges(&given)
 	before := s.Get(given.Key)
-	if before == nil && given.Empty() || before != nil && before.Equal(&given) {
+	if before == nil && given.Empty() {
+		return false
+	}
+	if before != nil && before.Equal(&given) {
+		s.renew(*before, given.SetAt)
 		return false
 	}
 	s.drop(given.Key)
 	var after *registry.InstanceEdit
 	if !given.Empty() {
-		given.Since, given.Origin = t.Now, t.Timeline.origin
+		given.Since = since
+		given.Origin = origin
 		after = t.Texts.Edit(given)
 		s.add(after)
 	}

@@ -11,8 +11,11 @@ import (
 type Overrides struct{ tx *Tx }
 
 // Set puts a valid override in place of the one that its key has.
-func (s Overrides) Set(given registry.Override) {
+func (s Overrides) Set(given registry.Override) { s.set(given, s.tx.Timeline.Cause) }
+
+func (s Overrides) set(given registry.Override, cause timeline.Cause) {
 	t := s.tx
+	setOverrideAges(&given, given.EnabledAt, given.ValuesAt)
 	given.Since, given.Revision = t.Now, t.Index
 	o := t.Texts.Override(given)
 	before := t.State.Overrides.Get(o.Key)
@@ -24,8 +27,8 @@ func (s Overrides) Set(given registry.Override) {
 	s.count(o, 1)
 	t.AddRecord(codec.AppendOverride(t.Scratch(), o))
 	s.republish(o.Key, o)
-	t.Timeline.add(o.Key, timeline.OverrideSet, t.Timeline.Cause, timeline.OverrideDetail(o))
-	t.Webhooks.overrideChanged(before, o, t.Timeline.Cause)
+	t.Timeline.add(o.Key, timeline.OverrideSet, cause, timeline.OverrideDetail(o))
+	t.Webhooks.overrideChanged(before, o, cause)
 }
 
 // Clear removes a key's override and tells whether there was one.

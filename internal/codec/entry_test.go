@@ -31,6 +31,7 @@ var entryFiles = map[uint32]string{
 
 	command.LevelStandingDrains: "entry-v1-level18.hex",
 	command.LevelFallbacks:      "entry-v1-level19.hex",
+	command.LevelCalls:          "entry-v1-level21.hex",
 }
 
 // sampleEntry is an entry of the samples of one level, of all with level 0.
@@ -49,6 +50,9 @@ func sampleEntry(t testing.TB, level uint32) (command.Entry, []byte) {
 		}
 		if !reflect.DeepEqual(command.AtLevel(samples[name], command.LevelPublishBatch), samples[name]) {
 			needs = command.LevelLastingEdits
+		}
+		if !reflect.DeepEqual(command.AtLevel(samples[name], command.LevelCalls-1), samples[name]) {
+			needs = command.LevelCalls
 		}
 		if level == 0 || needs == level {
 			names = append(names, name)

@@ -1675,9 +1675,13 @@ type Override struct {
 	Reason        string                 `protobuf:"bytes,9,opt,name=reason,proto3" json:"reason,omitempty"`
 	Author        string                 `protobuf:"bytes,10,opt,name=author,proto3" json:"author,omitempty"`
 	UntilMs       int64                  `protobuf:"varint,11,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
-	SinceMs       int64                  `protobuf:"varint,12,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"` // ignored in a command
-	Revision      uint64                 `protobuf:"varint,13,opt,name=revision,proto3" json:"revision,omitempty"`              // ignored in a command
-	Drain         *Drain                 `protobuf:"bytes,14,opt,name=drain,proto3" json:"drain,omitempty"`                     // version 2
+	SinceMs       int64                  `protobuf:"varint,12,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"`                // ignored in a command
+	Revision      uint64                 `protobuf:"varint,13,opt,name=revision,proto3" json:"revision,omitempty"`                             // ignored in a command
+	Drain         *Drain                 `protobuf:"bytes,14,opt,name=drain,proto3" json:"drain,omitempty"`                                    // version 2
+	EnabledAt     uint64                 `protobuf:"varint,15,opt,name=enabled_at,json=enabledAt,proto3" json:"enabled_at,omitempty"`          // only in a record, from feature level 21 on
+	ValuesAt      uint64                 `protobuf:"varint,16,opt,name=values_at,json=valuesAt,proto3" json:"values_at,omitempty"`             // likewise
+	KeepsEnabled  bool                   `protobuf:"varint,17,opt,name=keeps_enabled,json=keepsEnabled,proto3" json:"keeps_enabled,omitempty"` // only in a command, version 3
+	KeepsValues   bool                   `protobuf:"varint,18,opt,name=keeps_values,json=keepsValues,proto3" json:"keeps_values,omitempty"`    // likewise
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1808,6 +1812,34 @@ func (x *Override) GetDrain() *Drain {
 		return x.Drain
 	}
 	return nil
+}
+
+func (x *Override) GetEnabledAt() uint64 {
+	if x != nil {
+		return x.EnabledAt
+	}
+	return 0
+}
+
+func (x *Override) GetValuesAt() uint64 {
+	if x != nil {
+		return x.ValuesAt
+	}
+	return 0
+}
+
+func (x *Override) GetKeepsEnabled() bool {
+	if x != nil {
+		return x.KeepsEnabled
+	}
+	return false
+}
+
+func (x *Override) GetKeepsValues() bool {
+	if x != nil {
+		return x.KeepsValues
+	}
+	return false
 }
 
 // Drain has the terms of an override's weight and metadata while the override's own are those of a drain.
@@ -2014,9 +2046,11 @@ type Deregister struct {
 	Cluster       string                 `protobuf:"bytes,3,opt,name=cluster,proto3" json:"cluster,omitempty"`
 	Ip            string                 `protobuf:"bytes,4,opt,name=ip,proto3" json:"ip,omitempty"`
 	Port          uint32                 `protobuf:"varint,5,opt,name=port,proto3" json:"port,omitempty"`
-	Kind          uint32                 `protobuf:"varint,6,opt,name=kind,proto3" json:"kind,omitempty"`                         // 0 any, 1 ephemeral, 2 persistent
-	ByClient      bool                   `protobuf:"varint,7,opt,name=by_client,json=byClient,proto3" json:"by_client,omitempty"` // version 2
-	ClientIp      string                 `protobuf:"bytes,8,opt,name=client_ip,json=clientIp,proto3" json:"client_ip,omitempty"`  // version 2
+	Kind          uint32                 `protobuf:"varint,6,opt,name=kind,proto3" json:"kind,omitempty"`                                     // 0 any, 1 ephemeral, 2 persistent
+	ByClient      bool                   `protobuf:"varint,7,opt,name=by_client,json=byClient,proto3" json:"by_client,omitempty"`             // version 2
+	ClientIp      string                 `protobuf:"bytes,8,opt,name=client_ip,json=clientIp,proto3" json:"client_ip,omitempty"`              // version 2
+	CallIndex     uint64                 `protobuf:"varint,9,opt,name=call_index,json=callIndex,proto3" json:"call_index,omitempty"`          // version 3
+	CallAtLeast   bool                   `protobuf:"varint,10,opt,name=call_at_least,json=callAtLeast,proto3" json:"call_at_least,omitempty"` // version 3
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2105,6 +2139,20 @@ func (x *Deregister) GetClientIp() string {
 		return x.ClientIp
 	}
 	return ""
+}
+
+func (x *Deregister) GetCallIndex() uint64 {
+	if x != nil {
+		return x.CallIndex
+	}
+	return 0
+}
+
+func (x *Deregister) GetCallAtLeast() bool {
+	if x != nil {
+		return x.CallAtLeast
+	}
+	return false
 }
 
 type Text struct {
@@ -3970,6 +4018,8 @@ type SessionPublish struct {
 	Withdrawn     []*Address             `protobuf:"bytes,6,rep,name=withdrawn,proto3" json:"withdrawn,omitempty"`
 	Batch         bool                   `protobuf:"varint,7,opt,name=batch,proto3" json:"batch,omitempty"`
 	DeadlineMs    int64                  `protobuf:"varint,8,opt,name=deadline_ms,json=deadlineMs,proto3" json:"deadline_ms,omitempty"`
+	CallIndex     uint64                 `protobuf:"varint,9,opt,name=call_index,json=callIndex,proto3" json:"call_index,omitempty"`          // version 3
+	CallAtLeast   bool                   `protobuf:"varint,10,opt,name=call_at_least,json=callAtLeast,proto3" json:"call_at_least,omitempty"` // version 3
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4058,6 +4108,20 @@ func (x *SessionPublish) GetDeadlineMs() int64 {
 		return x.DeadlineMs
 	}
 	return 0
+}
+
+func (x *SessionPublish) GetCallIndex() uint64 {
+	if x != nil {
+		return x.CallIndex
+	}
+	return 0
+}
+
+func (x *SessionPublish) GetCallAtLeast() bool {
+	if x != nil {
+		return x.CallAtLeast
+	}
+	return false
 }
 
 type Address struct {
@@ -5716,7 +5780,7 @@ func (x *WebhookSighting) GetPresence() uint32 {
 // From feature level 13 on.
 type PublishBatch struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Publishes     []*SessionPublish      `protobuf:"bytes,1,rep,name=publishes,proto3" json:"publishes,omitempty"` // with the fields of version 2
+	Publishes     []*SessionPublish      `protobuf:"bytes,1,rep,name=publishes,proto3" json:"publishes,omitempty"` // with the fields of their version 2; those of 3 make this version 2
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6673,7 +6737,7 @@ const file_log_proto_rawDesc = "" +
 	"\vif_revision\x18\x06 \x01(\v2\x17.rollcall.log.v1.NumberR\n" +
 	"ifRevision\"\x1e\n" +
 	"\x06Number\x12\x14\n" +
-	"\x05value\x18\x01 \x01(\x04R\x05value\"\xb6\x03\n" +
+	"\x05value\x18\x01 \x01(\x04R\x05value\"\xba\x04\n" +
 	"\bOverride\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12\x18\n" +
@@ -6689,7 +6753,12 @@ const file_log_proto_rawDesc = "" +
 	"\buntil_ms\x18\v \x01(\x03R\auntilMs\x12\x19\n" +
 	"\bsince_ms\x18\f \x01(\x03R\asinceMs\x12\x1a\n" +
 	"\brevision\x18\r \x01(\x04R\brevision\x12,\n" +
-	"\x05drain\x18\x0e \x01(\v2\x16.rollcall.log.v1.DrainR\x05drainB\t\n" +
+	"\x05drain\x18\x0e \x01(\v2\x16.rollcall.log.v1.DrainR\x05drain\x12\x1d\n" +
+	"\n" +
+	"enabled_at\x18\x0f \x01(\x04R\tenabledAt\x12\x1b\n" +
+	"\tvalues_at\x18\x10 \x01(\x04R\bvaluesAt\x12#\n" +
+	"\rkeeps_enabled\x18\x11 \x01(\bR\fkeepsEnabled\x12!\n" +
+	"\fkeeps_values\x18\x12 \x01(\bR\vkeepsValuesB\t\n" +
 	"\a_weightB\n" +
 	"\n" +
 	"\b_enabled\"f\n" +
@@ -6706,7 +6775,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04port\x18\x05 \x01(\rR\x04port\";\n" +
 	"\x0eOverrideExpire\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x15\n" +
-	"\x06now_ms\x18\x02 \x01(\x03R\x05nowMs\"\xd0\x01\n" +
+	"\x06now_ms\x18\x02 \x01(\x03R\x05nowMs\"\x93\x02\n" +
 	"\n" +
 	"Deregister\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
@@ -6716,7 +6785,11 @@ const file_log_proto_rawDesc = "" +
 	"\x04port\x18\x05 \x01(\rR\x04port\x12\x12\n" +
 	"\x04kind\x18\x06 \x01(\rR\x04kind\x12\x1b\n" +
 	"\tby_client\x18\a \x01(\bR\bbyClient\x12\x1b\n" +
-	"\tclient_ip\x18\b \x01(\tR\bclientIp\"\x1a\n" +
+	"\tclient_ip\x18\b \x01(\tR\bclientIp\x12\x1d\n" +
+	"\n" +
+	"call_index\x18\t \x01(\x04R\tcallIndex\x12\"\n" +
+	"\rcall_at_least\x18\n" +
+	" \x01(\bR\vcallAtLeast\"\x1a\n" +
 	"\x04Text\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\":\n" +
 	"\vMetadataSet\x12+\n" +
@@ -6865,7 +6938,7 @@ const file_log_proto_rawDesc = "" +
 	"\x05epoch\x18\x03 \x01(\x04R\x05epoch\x12\x1b\n" +
 	"\tclient_ip\x18\x04 \x01(\tR\bclientIp\x12\x10\n" +
 	"\x03app\x18\x05 \x01(\tR\x03app\x12\x14\n" +
-	"\x05agent\x18\x06 \x01(\tR\x05agent\"\xb8\x02\n" +
+	"\x05agent\x18\x06 \x01(\tR\x05agent\"\xfb\x02\n" +
 	"\x0eSessionPublish\x126\n" +
 	"\asession\x18\x01 \x01(\v2\x1c.rollcall.log.v1.SessionInfoR\asession\x12\x1c\n" +
 	"\tnamespace\x18\x02 \x01(\tR\tnamespace\x12\x18\n" +
@@ -6875,7 +6948,11 @@ const file_log_proto_rawDesc = "" +
 	"\twithdrawn\x18\x06 \x03(\v2\x18.rollcall.log.v1.AddressR\twithdrawn\x12\x14\n" +
 	"\x05batch\x18\a \x01(\bR\x05batch\x12\x1f\n" +
 	"\vdeadline_ms\x18\b \x01(\x03R\n" +
-	"deadlineMs\"G\n" +
+	"deadlineMs\x12\x1d\n" +
+	"\n" +
+	"call_index\x18\t \x01(\x04R\tcallIndex\x12\"\n" +
+	"\rcall_at_least\x18\n" +
+	" \x01(\bR\vcallAtLeast\"G\n" +
 	"\aAddress\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x0e\n" +
 	"\x02ip\x18\x02 \x01(\tR\x02ip\x12\x12\n" +

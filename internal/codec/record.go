@@ -306,8 +306,7 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Tombstone = value.ReadInstanceKey(d)
 		r.Until = d.Int(6)
 	case RecordOverride:
-		o := value.ReadOverride(d)
-		r.Override = &o
+		r.Override = readOverride(d)
 	case RecordEvent:
 		r.Event = readEvent(d)
 	case RecordMinute:

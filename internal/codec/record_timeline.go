@@ -14,8 +14,17 @@ func AppendOverride(b []byte, o *registry.Override) []byte {
 	e := &wire.Encoder{Buf: b}
 	mark := e.Begin(protowire.Number(RecordOverride))
 	value.WriteOverride(e, o)
+	e.Uint(15, o.EnabledAt)
+	e.Uint(16, o.ValuesAt)
 	e.End(mark)
 	return e.Buf
+}
+
+func readOverride(d *wire.Decoder) *registry.Override {
+	o := value.ReadOverride(d)
+	o.EnabledAt = d.Uint64(15)
+	o.ValuesAt = d.Uint64(16)
+	return &o
 }
 
 // AppendEvent appends the record of an event of the timeline.

@@ -149,6 +149,10 @@ var samples = map[string]command.Command{
 	"override-set-drain": command.OverrideSet{Override: registry.Override{
 		Key: sampleKey, Enabled: new(false), Drain: &registry.Drain{Host: true, Reason: "canary", Author: "alice", Until: 1_800_000_003_000},
 	}},
+	"deregister-called":      command.Deregister{Key: sampleKey, Call: command.Call{Index: 300, AtLeast: true}},
+	"session-publish-called": command.SessionPublish{Session: sampleSession, Service: sampleService, Call: command.Call{Index: 300, AtLeast: true}},
+	"publish-batch-called":   command.PublishBatch{Publishes: []command.SessionPublish{{}, {Session: sampleSession, Call: command.Call{Index: 300}}}},
+	"override-set-keeps":     command.OverrideSet{Override: registry.Override{Key: sampleKey, Enabled: new(false)}, KeepsEnabled: true, KeepsValues: true},
 	"publish-batch": command.PublishBatch{Publishes: []command.SessionPublish{
 		{Session: sampleSession, Service: sampleService, Specs: []registry.Spec{sampleSpec}, Sequence: 9, Batch: true, Deadline: 1_800_000_003_000},
 		{Session: sampleSession, Sequence: 10, Withdrawn: []registry.Address{sampleSpec.Address}}, {},

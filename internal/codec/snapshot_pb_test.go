@@ -2132,6 +2132,11 @@ type Edit struct {
 	OriginUser    string                 `protobuf:"bytes,14,opt,name=origin_user,json=originUser,proto3" json:"origin_user,omitempty"`
 	OriginAddr    string                 `protobuf:"bytes,15,opt,name=origin_addr,json=originAddr,proto3" json:"origin_addr,omitempty"`
 	OriginAgent   string                 `protobuf:"bytes,16,opt,name=origin_agent,json=originAgent,proto3" json:"origin_agent,omitempty"`
+	WeightAt      uint64                 `protobuf:"varint,17,opt,name=weight_at,json=weightAt,proto3" json:"weight_at,omitempty"` // this and the following: from feature level 21 on
+	EnabledAt     uint64                 `protobuf:"varint,18,opt,name=enabled_at,json=enabledAt,proto3" json:"enabled_at,omitempty"`
+	HealthyAt     uint64                 `protobuf:"varint,19,opt,name=healthy_at,json=healthyAt,proto3" json:"healthy_at,omitempty"`
+	AppAt         uint64                 `protobuf:"varint,20,opt,name=app_at,json=appAt,proto3" json:"app_at,omitempty"`
+	MetadataAt    uint64                 `protobuf:"varint,21,opt,name=metadata_at,json=metadataAt,proto3" json:"metadata_at,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2278,6 +2283,41 @@ func (x *Edit) GetOriginAgent() string {
 	return ""
 }
 
+func (x *Edit) GetWeightAt() uint64 {
+	if x != nil {
+		return x.WeightAt
+	}
+	return 0
+}
+
+func (x *Edit) GetEnabledAt() uint64 {
+	if x != nil {
+		return x.EnabledAt
+	}
+	return 0
+}
+
+func (x *Edit) GetHealthyAt() uint64 {
+	if x != nil {
+		return x.HealthyAt
+	}
+	return 0
+}
+
+func (x *Edit) GetAppAt() uint64 {
+	if x != nil {
+		return x.AppAt
+	}
+	return 0
+}
+
+func (x *Edit) GetMetadataAt() uint64 {
+	if x != nil {
+		return x.MetadataAt
+	}
+	return 0
+}
+
 // Challenge is a session's claim that waits for the leader's verdict.
 type Challenge struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -2289,6 +2329,7 @@ type Challenge struct {
 	Session       string                 `protobuf:"bytes,6,opt,name=session,proto3" json:"session,omitempty"`
 	Index         uint64                 `protobuf:"varint,7,opt,name=index,proto3" json:"index,omitempty"`
 	Withdrawn     bool                   `protobuf:"varint,8,opt,name=withdrawn,proto3" json:"withdrawn,omitempty"`
+	Called        uint64                 `protobuf:"varint,9,opt,name=called,proto3" json:"called,omitempty"` // from feature level 21 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2377,6 +2418,13 @@ func (x *Challenge) GetWithdrawn() bool {
 		return x.Withdrawn
 	}
 	return false
+}
+
+func (x *Challenge) GetCalled() uint64 {
+	if x != nil {
+		return x.Called
+	}
+	return 0
 }
 
 type StagedChunk struct {
@@ -3510,7 +3558,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x06logins\x18\x03 \x03(\v2\x1b.rollcall.snapshot.v1.LoginR\x06logins\"4\n" +
 	"\x05Login\x12\x1b\n" +
 	"\texpires_s\x18\x01 \x01(\x03R\bexpiresS\x12\x0e\n" +
-	"\x02id\x18\x02 \x01(\x04R\x02id\"\xa2\x04\n" +
+	"\x02id\x18\x02 \x01(\x04R\x02id\"\xb5\x05\n" +
 	"\x04Edit\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12\x18\n" +
@@ -3530,12 +3578,20 @@ const file_snapshot_proto_rawDesc = "" +
 	"originUser\x12\x1f\n" +
 	"\vorigin_addr\x18\x0f \x01(\tR\n" +
 	"originAddr\x12!\n" +
-	"\forigin_agent\x18\x10 \x01(\tR\voriginAgentB\t\n" +
+	"\forigin_agent\x18\x10 \x01(\tR\voriginAgent\x12\x1b\n" +
+	"\tweight_at\x18\x11 \x01(\x04R\bweightAt\x12\x1d\n" +
+	"\n" +
+	"enabled_at\x18\x12 \x01(\x04R\tenabledAt\x12\x1d\n" +
+	"\n" +
+	"healthy_at\x18\x13 \x01(\x04R\thealthyAt\x12\x15\n" +
+	"\x06app_at\x18\x14 \x01(\x04R\x05appAt\x12\x1f\n" +
+	"\vmetadata_at\x18\x15 \x01(\x04R\n" +
+	"metadataAtB\t\n" +
 	"\a_weightB\n" +
 	"\n" +
 	"\b_enabledB\n" +
 	"\n" +
-	"\b_healthy\"\xcf\x01\n" +
+	"\b_healthy\"\xe7\x01\n" +
 	"\tChallenge\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12\x18\n" +
@@ -3544,7 +3600,8 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x04port\x18\x05 \x01(\rR\x04port\x12\x18\n" +
 	"\asession\x18\x06 \x01(\tR\asession\x12\x14\n" +
 	"\x05index\x18\a \x01(\x04R\x05index\x12\x1c\n" +
-	"\twithdrawn\x18\b \x01(\bR\twithdrawn\"b\n" +
+	"\twithdrawn\x18\b \x01(\bR\twithdrawn\x12\x16\n" +
+	"\x06called\x18\t \x01(\x04R\x06called\"b\n" +
 	"\vStagedChunk\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +

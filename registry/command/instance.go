@@ -31,6 +31,8 @@ type Deregister struct {
 	// instance that sessions claim stays, and the claims of those from ClientIP are challenged.
 	ByClient bool
 	ClientIP string
+	// Call limits what is cleared. The node that proposes the command fills it in.
+	Call Call
 }
 
 // Update replaces an instance that must be there (PUT by a Java client): the service,

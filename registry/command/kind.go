@@ -171,6 +171,9 @@ const LevelLinks = 19
 // LevelEndedClaims is the feature level from which a deregistration waits for no verdict on a claim that has ended.
 const LevelEndedClaims = 20
 
+// LevelCalls is the feature level from which a deregistration ends only the operators' values that are older than its Call.
+const LevelCalls = 21
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {

@@ -7,7 +7,12 @@ import (
 // OverrideSet puts an override in place of the one that its key has. Neither instance nor service
 // need exist. Since and Revision are ignored. An equal override changes nothing; a new one beyond
 // registry.MaxOverrides is ErrInvalid.
-type OverrideSet struct{ Override registry.Override }
+type OverrideSet struct {
+	Override registry.Override
+	// KeepsEnabled and KeepsValues say that the request was not about Enabled, or not about Weight and Metadata. That part
+	// is only carried over and keeps its age; see Call. Any other part counts as set now, even to the same values.
+	KeepsEnabled, KeepsValues bool
+}
 
 // OverrideClear removes a key's override. Nothing there: success without change.
 type OverrideClear struct{ Key registry.InstanceKey }

@@ -30,6 +30,8 @@ type SessionPublish struct {
 	// Deadline, unless 0, is the entry time in milliseconds after which the publish is refused with
 	// ErrTimeout. By then the client may have changed the instance through another node.
 	Deadline int64
+	// Call is that of the last request which withdrew an address, by naming it or by leaving it out.
+	Call Call
 }
 
 // PublishBatch carries publishes that must reach the log together and in order. Each acts as if it

@@ -35,8 +35,14 @@ func Version(c Command) uint64 {
 	case MetadataBatch:
 		newer = c.Lasting
 	case OverrideSet:
+		if c.KeepsEnabled || c.KeepsValues {
+			return 3
+		}
 		newer = c.Override.Drain != nil
 	case Deregister:
+		if c.Call != (Call{}) {
+			return 3
+		}
 		newer = c.ByClient || c.ClientIP != ""
 	case ServiceCreate:
 		newer = c.Ephemeral
@@ -48,7 +54,12 @@ func Version(c Command) uint64 {
 		newer = c.Quota.ConfigBytes != 0
 	case Evolving:
 		newer = c.Extended()
+	case PublishBatch:
+		newer = slices.ContainsFunc(c.Publishes, hasCall)
 	case SessionPublish:
+		if hasCall(c) {
+			return 3
+		}
 		newer = c.Sequence != 0 || c.Deadline != 0 || c.Batch || len(c.Withdrawn) > 0 || slices.ContainsFunc(c.Specs, hasID)
 	}
 	if newer {
@@ -96,7 +107,7 @@ func AtLevel(c Command, level uint32) Command {
 	if c, is := c.(Evolving); is {
 		return c.AtLevel(level)
 	}
-	if level >= LevelLastingEdits {
+	if level >= LevelCalls {
 		return c
 	}
 	if e, is := c.(Envelope); is {
@@ -104,6 +115,10 @@ func AtLevel(c Command, level uint32) Command {
 		return e
 	}
 	if Version(c) == 1 {
+		return c
+	}
+	c = beforeCalls(c)
+	if level >= LevelLastingEdits {
 		return c
 	}
 	if c = beforeLastingEdits(c); level < LevelClaims {

@@ -27,44 +27,61 @@ func claimants(t *txn.Tx, key registry.InstanceKey) []string {
 	return owners
 }
 
-// challenge challenges the claims on a key of the sessions from the caller's address, other than
-// the caller itself, and returns these sessions.
-func challenge(t *txn.Tx, key registry.InstanceKey, caller *registry.SessionInfo, withdrawn bool) (rivals []string) {
+// rivalsOf are the sessions from the caller's address that claim a key, other than the caller itself.
+func rivalsOf(t *txn.Tx, key registry.InstanceKey, caller *registry.SessionInfo) (rivals []string) {
 	for _, id := range claimants(t, key) {
-		if s := t.State.Sessions.Get(id); s != nil && s.ID != caller.ID && s.ClientIP == caller.ClientIP {
-			if !withdrawn {
-				settleWithdrawal(t, key, s.ID)
-			}
-			setChallenge(t, registry.Claim{Key: key, Session: s.ID}, withdrawn)
+		if s := t.State.Sessions.Peek(id); s != nil && s.ID != caller.ID && s.ClientIP == caller.ClientIP {
 			rivals = append(rivals, s.ID)
 		}
 	}
 	return rivals
 }
 
-// challengeRivals follows a publish that registered claims and withdrew the dropped addresses.
-func challengeRivals(t *txn.Tx, c *command.SessionPublish, claims []claim, dropped []registry.Address) {
+// byRegistration stands for the index of the call in a challenge that no deregistration has made.
+const byRegistration = 0
+
+// challenge challenges the claims of the caller's rivals on a key, and returns these sessions.
+func challenge(t *txn.Tx, key registry.InstanceKey, caller *registry.SessionInfo, called uint64) []string {
+	rivals := rivalsOf(t, key, caller)
+	for _, id := range rivals {
+		if called == byRegistration {
+			settleWithdrawal(t, key, id)
+		}
+		setChallenge(t, registry.Claim{Key: key, Session: id}, called)
+	}
+	return rivals
+}
+
+// challengeRivals follows a publish that registered claims and withdrew the dropped addresses, each with its index in called.
+func challengeRivals(t *txn.Tx, c *command.SessionPublish, claims []claim, dropped []registry.Address, called []uint64) {
 	var rivals []string
-	for _, a := range dropped {
-		rivals = append(rivals, challenge(t, a.In(c.Service), &c.Session, true)...)
+	for i, a := range dropped {
+		rivals = append(rivals, challenge(t, a.In(c.Service), &c.Session, called[i])...)
 	}
 	for i := range claims {
 		if key := claims[i].spec.In(c.Service); len(t.State.Covered[key]) > 0 {
-			rivals = append(rivals, challenge(t, key, &c.Session, false)...)
+			rivals = append(rivals, challenge(t, key, &c.Session, byRegistration)...)
 		}
 	}
 	if !c.Batch {
 		return
 	}
-	// SDKs deregister from a batch by sending what remains of it.
+	for _, left := range leftOut(t, c.Service, rivals, claims) {
+		setChallenge(t, left, calledAt(t, left.Key, c.Call))
+	}
+}
+
+// leftOut are the rivals' claims that a batch lacks. SDKs deregister from a batch by sending what remains of it.
+func leftOut(t *txn.Tx, service registry.ServiceKey, rivals []string, batch []claim) (left []registry.Claim) {
 	slices.Sort(rivals)
 	for _, id := range slices.Compact(rivals) {
-		for _, a := range t.State.Sessions.Get(id).Publication(c.Service) {
-			if !isAmong(claims, a) {
-				setChallenge(t, registry.Claim{Key: a.In(c.Service), Session: id}, true)
+		for _, a := range t.State.Sessions.Get(id).Publication(service) {
+			if !isAmong(batch, a) {
+				left = append(left, registry.Claim{Key: a.In(service), Session: id})
 			}
 		}
 	}
+	return left
 }
 
 // withdrawals counts the claims on a key, and those among them that a deregistration has challenged.
@@ -89,11 +106,11 @@ func deregistered(t *txn.Tx, key registry.InstanceKey) bool {
 
 // startAnew follows a claim on a deregistered instance. The deregistration is complete with it, so
 // that the verdicts do not end what an operator sets from now on.
-func startAnew(t *txn.Tx, key registry.InstanceKey) {
-	clearOperatorValues(t, key)
+func startAnew(t *txn.Tx, key registry.InstanceKey, called uint64) {
+	clearOperatorValues(t, key, called)
 	for _, id := range claimants(t, key) {
 		if claim := (registry.Claim{Key: key, Session: id}); t.State.Challenges[claim].Withdrawn {
-			setChallenge(t, claim, false)
+			setChallenge(t, claim, byRegistration)
 		}
 	}
 }
@@ -101,11 +118,13 @@ func startAnew(t *txn.Tx, key registry.InstanceKey) {
 // completeDeregistration ends the edit once no verdict on the deregistration is missing: until then an
 // abandoned claim would show through. A claim that stays is a successor's, and must not stay drained.
 // The override stays while any claim does.
-func completeDeregistration(t *txn.Tx, key registry.InstanceKey) {
+func completeDeregistration(t *txn.Tx, key registry.InstanceKey, called uint64) {
 	if t.Instances.Get(key) == nil {
-		clearOperatorValues(t, key)
+		clearOperatorValues(t, key, called)
 	} else if withdrawn, _ := withdrawals(t, key); withdrawn == 0 {
-		t.Edits.Clear(key)
+		t.Edits.ClearUpTo(key, called)
+	} else {
+		leaveToVerdicts(t, key, called)
 	}
 }
 
@@ -122,15 +141,16 @@ func dropWithdrawal(t *txn.Tx, key registry.InstanceKey, session string) bool {
 
 // settleWithdrawal is dropWithdrawal for a command that is no deregistration itself.
 func settleWithdrawal(t *txn.Tx, key registry.InstanceKey, session string) {
+	called := t.State.Challenges[registry.Claim{Key: key, Session: session}].Called
 	if dropWithdrawal(t, key, session) {
-		completeDeregistration(t, key)
+		completeDeregistration(t, key, called)
 	}
 }
 
-// clearOperatorValues ends the edit and the override of a deregistered key.
-func clearOperatorValues(t *txn.Tx, key registry.InstanceKey) {
-	t.Edits.Clear(key)
-	t.Overrides.Clear(key, timeline.ByDeregistration)
+// clearOperatorValues ends the edit and the override of a deregistered key, as far as they were set up to the index called.
+func clearOperatorValues(t *txn.Tx, key registry.InstanceKey, called uint64) {
+	t.Edits.ClearUpTo(key, called)
+	t.Overrides.ClearUpTo(key, called)
 }
 
 // ChallengeBatch applies a command.ChallengeBatch.
@@ -150,7 +170,7 @@ func ChallengeBatch(t *txn.Tx, c command.ChallengeBatch) command.Result {
 			changed = endAbandoned(t, open) || changed
 		}
 		if open.Withdrawn {
-			completeDeregistration(t, open.Key)
+			completeDeregistration(t, open.Key, open.Called)
 		}
 	}
 	return t.Skipped(skipped, changed)
@@ -173,11 +193,14 @@ func endAbandoned(t *txn.Tx, c registry.Challenge) (visible bool) {
 	return visible
 }
 
-func setChallenge(t *txn.Tx, claim registry.Claim, withdrawn bool) {
-	dropChallenge(t, claim)
+func setChallenge(t *txn.Tx, claim registry.Claim, called uint64) {
 	claim.Key = t.Texts.InstanceKey(claim.Key)
-	c := registry.Challenge{Claim: claim, Index: t.Index, Withdrawn: withdrawn}
-	t.State.Challenges[claim] = c
+	putChallenge(t, registry.Challenge{Claim: claim, Index: t.Index, Withdrawn: called != byRegistration, Called: t.Dated(called)})
+}
+
+func putChallenge(t *txn.Tx, c registry.Challenge) {
+	dropChallenge(t, c.Claim)
+	t.State.Challenges[c.Claim] = c
 	t.AddRecord(codec.AppendChallenge(t.Scratch(), c))
 }
 

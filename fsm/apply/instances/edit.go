@@ -65,6 +65,7 @@ func addTo(t *txn.Tx, e registry.InstanceEdit, p *command.Patch) command.Result 
 		known.setKeys(&e, *p.Metadata)
 	}
 	known.dropRepeats(&e, p, named)
+	dateEdit(t, &e, p, named)
 	if err := e.Validate(); err != nil {
 		return t.Refuse(err)
 	}
@@ -97,6 +98,9 @@ func currentEdit(t *txn.Tx, key registry.InstanceKey) registry.InstanceEdit {
 // batchEdit is the edit of an instance after a metadata batch.
 func batchEdit(t *txn.Tx, c *command.MetadataBatch, in *registry.Instance) (registry.InstanceEdit, error) {
 	e := currentEdit(t, in.In(c.Service))
+	if !c.Delete || !c.Lasting { // a lasting deletion sets nothing
+		e.SetAt.Metadata = t.Dated(t.Index)
+	}
 	switch {
 	case c.Delete && c.Lasting:
 		e.Metadata = e.Metadata.Without(c.Metadata)

@@ -141,20 +141,24 @@ var errNoLease = registry.ErrTooManyInstances.Because("no lease is free: the lim
 
 // Deregister applies a command.Deregister.
 func Deregister(t *txn.Tx, c command.Deregister) command.Result {
+	if unplaced(t, c.Key, c.Call) {
+		return t.Refuse(errCallUnplaced)
+	}
+	called := calledAt(t, c.Key, c.Call)
 	old := t.Instances.Get(c.Key)
 	if old == nil {
-		clearOperatorValues(t, c.Key)
+		clearOperatorValues(t, c.Key, called)
 		return t.Done(false)
 	}
 	if (c.Kind == registry.KindEphemeral && !old.Ephemeral) || (c.Kind == registry.KindPersistent && old.Ephemeral) {
 		return t.Refuse(mismatch(old))
 	}
 	if c.ByClient && claimedBySession(t, c.Key) {
-		return t.Done(withdrawHeartbeats(t, &c))
+		return t.Done(withdrawHeartbeats(t, &c, called))
 	}
 	end(t, c.Key.Service, old)
 	e := t.Instances.Remove(c.Key.Service, old)
-	clearOperatorValues(t, c.Key)
+	clearOperatorValues(t, c.Key, called)
 	if old.Ephemeral {
 		t.Tombstones.Add(old.Address.In(e.Key), old.Timeouts.Interval)
 	}
@@ -162,14 +166,14 @@ func Deregister(t *txn.Tx, c command.Deregister) command.Result {
 }
 
 // withdrawHeartbeats is an SDK's deregistration of an instance that sessions claim.
-func withdrawHeartbeats(t *txn.Tx, c *command.Deregister) (visible bool) {
+func withdrawHeartbeats(t *txn.Tx, c *command.Deregister, called uint64) (visible bool) {
 	claimed := slices.Contains(claimants(t, c.Key), "")
 	visible = letGo(t, c.Key.Service, c.Key.Address(), "")
 	if c.ClientIP != "" {
-		challenge(t, c.Key, &registry.SessionInfo{ClientIP: c.ClientIP}, true)
+		challenge(t, c.Key, &registry.SessionInfo{ClientIP: c.ClientIP}, called)
 	}
 	if claimed {
-		completeDeregistration(t, c.Key)
+		completeDeregistration(t, c.Key, called)
 	}
 	return visible
 }

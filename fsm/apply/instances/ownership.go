@@ -48,7 +48,7 @@ func take(t *txn.Tx, k registry.ServiceKey, c claim) (visible bool) {
 func takeOver(t *txn.Tx, k registry.ServiceKey, old *registry.Instance, c claim, lease uint32) (visible bool) {
 	key := ownKey(t, k, old)
 	if deregistered(t, key) {
-		defer startAnew(t, key)
+		defer startAnew(t, key, lastPendingCall(t, key))
 	}
 	if isMirror(t, old) {
 		setCovered(t, key, t.State.Covered.Without(key, c.owner))
@@ -62,7 +62,7 @@ func takeOver(t *txn.Tx, k registry.ServiceKey, old *registry.Instance, c claim,
 	setCovered(t, key, list)
 	visible = settleOwner(t, k, old, c, lease)
 	if lost {
-		lose(t, dropped, key)
+		displace(t, dropped, key)
 		settleWithdrawal(t, key, dropped)
 	}
 	return visible

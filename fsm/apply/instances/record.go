@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/fsm/internal/displaced"
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
@@ -49,6 +50,12 @@ func setPublication(t *txn.Tx, s *registry.Session, k registry.ServiceKey, claim
 func lose(t *txn.Tx, id string, key registry.InstanceKey) {
 	unpublish(t, id, key)
 	t.Observer.SessionLost(id, key)
+}
+
+// displace is lose for a claim that has only made room for newer ones. Its node publishes it again when it is needed.
+func displace(t *txn.Tx, id string, key registry.InstanceKey) {
+	unpublish(t, id, key)
+	displaced.Tell(t.Observer, id, key)
 }
 
 // unpublish takes an address out of what a session publishes.

@@ -39,17 +39,22 @@ func SessionPublish(t *txn.Tx, c command.SessionPublish) command.Result {
 	if err := roomForSet(t, &c, had, claims); err != nil {
 		return t.Refuse(err)
 	}
+	dropped := droppedBy(&c, had, claims)
+	if publishUnplaced(t, &c, claims, dropped) {
+		return t.Refuse(errCallUnplaced)
+	}
 	t.Timeline.From(c.Session.Origin())
 	changed := false
-	dropped := droppedBy(&c, had, claims)
-	for _, a := range dropped {
+	called := make([]uint64, len(dropped))
+	for i, a := range dropped {
 		key := a.In(c.Service)
-		changed = withdraw(t, key, c.Session.ID) || changed
+		called[i] = calledAt(t, key, c.Call)
+		changed = withdraw(t, key, c.Session.ID, called[i]) || changed
 		if t.State.Globals.Level >= command.LevelEndedClaims && isAmong(claims, a) {
 			// The node has merged a deregistration with the next registration, which must come second.
-			challenge(t, key, &c.Session, true)
+			challenge(t, key, &c.Session, called[i])
 			if slices.Contains(had, a) {
-				completeDeregistration(t, key)
+				completeDeregistration(t, key, called[i])
 			}
 		}
 	}
@@ -60,10 +65,11 @@ func SessionPublish(t *txn.Tx, c command.SessionPublish) command.Result {
 	}
 	setPublication(t, session, c.Service, claims)
 	if t.State.Globals.Level >= command.LevelClaims {
-		challengeRivals(t, &c, claims, dropped)
+		challengeRivals(t, &c, claims, dropped, called)
 		for _, a := range had {
 			if !isAmong(claims, a) {
-				completeDeregistration(t, a.In(c.Service))
+				i, _ := slices.BinarySearchFunc(dropped, a, registry.Address.Compare)
+				completeDeregistration(t, a.In(c.Service), called[i])
 			}
 		}
 	}
@@ -85,13 +91,13 @@ func droppedBy(c *command.SessionPublish, had []registry.Address, claims []claim
 
 // withdraw is a session's own deregistration; the session need not claim the key. Unlike the end
 // of its connection it clears edit and override, unless another owner keeps the instance.
-func withdraw(t *txn.Tx, key registry.InstanceKey, session string) (visible bool) {
+func withdraw(t *txn.Tx, key registry.InstanceKey, session string, called uint64) (visible bool) {
 	if t.Instances.Get(key) != nil {
 		visible = letGo(t, key.Service, key.Address(), session)
 		dropWithdrawal(t, key, session)
 	}
 	if t.Instances.Get(key) == nil {
-		clearOperatorValues(t, key)
+		clearOperatorValues(t, key, called)
 	}
 	return visible
 }

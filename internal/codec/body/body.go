@@ -28,7 +28,7 @@ func row[C command.Command](name string, newest uint64, encode func(*wire.Encode
 // bodies is the table of all commands, by kind.
 var bodies = [command.KindEnd]Body{
 	command.KindRegister:         row("register", 3, writeRegister, readRegister),
-	command.KindDeregister:       row("deregister", 2, writeDeregister, readDeregister),
+	command.KindDeregister:       row("deregister", 3, writeDeregister, readDeregister),
 	command.KindUpdate:           row("update", 2, writeUpdate, readUpdate),
 	command.KindPatch:            row("patch", 3, writePatch, readPatch),
 	command.KindMetadataBatch:    row("metadata_batch", 2, writeMetadataBatch, readMetadataBatch),
@@ -62,12 +62,12 @@ var bodies = [command.KindEnd]Body{
 	command.KindTokenRevoke:      row("token_revoke", 1, writeTokenRevoke, readTokenRevoke),
 	command.KindLogout:           row("logout", 1, writeLogout, readLogout),
 
-	command.KindOverrideSet:    row("override_set", 2, writeOverrideSet, readOverrideSet),
+	command.KindOverrideSet:    row("override_set", 3, writeOverrideSet, readOverrideSet),
 	command.KindOverrideClear:  row("override_clear", 1, writeOverrideClear, readOverrideClear),
 	command.KindOverrideExpire: row("override_expire", 1, writeOverrideExpire, readOverrideExpire),
 
-	command.KindSessionPublish:     row("session_publish", 2, writeSessionPublish, readSessionPublish),
-	command.KindPublishBatch:       row("publish_batch", 1, writePublishBatch, readPublishBatch),
+	command.KindSessionPublish:     row("session_publish", 3, writeSessionPublish, readSessionPublish),
+	command.KindPublishBatch:       row("publish_batch", 2, writePublishBatch, readPublishBatch),
 	command.KindSessionClose:       row("session_close", 1, writeSessionClose, readSessionClose),
 	command.KindSessionCloseEpochs: row("session_close_epochs", 1, writeSessionCloseEpochs, readSessionCloseEpochs),
 	command.KindChallengeBatch:     row("challenge_batch", 1, writeChallengeBatch, readChallengeBatch),

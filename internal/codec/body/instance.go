@@ -61,10 +61,23 @@ func writeDeregister(e *wire.Encoder, c command.Deregister) {
 	value.WriteKind(e, 6, c.Kind)
 	e.Bool(7, c.ByClient)
 	e.Str(8, c.ClientIP)
+	writeCall(e, 9, c.Call)
 }
 
 func readDeregister(d *wire.Decoder) command.Deregister {
-	return command.Deregister{Key: value.ReadInstanceKey(d), Kind: value.ReadKind(d, 6), ByClient: d.Bool(7), ClientIP: d.Str(8)}
+	return command.Deregister{
+		Key: value.ReadInstanceKey(d), Kind: value.ReadKind(d, 6), ByClient: d.Bool(7), ClientIP: d.Str(8), Call: readCall(d, 9),
+	}
+}
+
+// writeCall writes two fields from num on.
+func writeCall(e *wire.Encoder, num protowire.Number, c command.Call) {
+	e.Uint(num, c.Index)
+	e.Bool(num+1, c.AtLeast)
+}
+
+func readCall(d *wire.Decoder, num protowire.Number) command.Call {
+	return command.Call{Index: d.Uint64(num), AtLeast: d.Bool(num + 1)}
 }
 
 // patch writes the optional fields 6 to 10 only when they are given, defaults included.
@@ -135,10 +148,14 @@ func readMetadataBatch(d *wire.Decoder) command.MetadataBatch {
 	return c
 }
 
-func writeOverrideSet(e *wire.Encoder, c command.OverrideSet) { value.WriteOverride(e, &c.Override) }
+func writeOverrideSet(e *wire.Encoder, c command.OverrideSet) {
+	value.WriteOverride(e, &c.Override)
+	e.Bool(17, c.KeepsEnabled)
+	e.Bool(18, c.KeepsValues)
+}
 
 func readOverrideSet(d *wire.Decoder) command.OverrideSet {
-	return command.OverrideSet{Override: value.ReadOverride(d)}
+	return command.OverrideSet{Override: value.ReadOverride(d), KeepsEnabled: d.Bool(17), KeepsValues: d.Bool(18)}
 }
 
 func writeOverrideClear(e *wire.Encoder, c command.OverrideClear) { value.WriteInstanceKey(e, c.Key) }

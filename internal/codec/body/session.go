@@ -22,6 +22,7 @@ func writeSessionPublish(e *wire.Encoder, c command.SessionPublish) {
 	value.WriteAddresses(e, 6, c.Withdrawn)
 	e.Bool(7, c.Batch)
 	e.Int(8, c.Deadline)
+	writeCall(e, 9, c.Call)
 }
 
 func readSessionPublish(d *wire.Decoder) (c command.SessionPublish) {
@@ -42,6 +43,7 @@ func readSessionPublish(d *wire.Decoder) (c command.SessionPublish) {
 		}
 	}
 	c.Sequence, c.Withdrawn, c.Batch, c.Deadline = d.Uint64(5), value.ReadAddresses(d, 6), d.Bool(7), d.Int(8)
+	c.Call = readCall(d, 9)
 	return c
 }
 

@@ -1,8 +1,10 @@
 package grpcapi
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/backlog"
@@ -10,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/internal/observe/note"
+	"github.com/rollcall-io/rollcall/internal/protocol/anycluster"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -184,7 +187,9 @@ func (c *call) persistent() (*payload.Payload, error) {
 	if r.Instance == nil {
 		return nil, registry.Invalid("instance", "", "must be given")
 	}
+	cluster := strings.TrimSpace(string(r.Instance.ClusterName))
 	if r.Type == message.Deregister {
+		r.Instance.ClusterName = message.Text(anycluster.ForCheck(cluster))
 		r.Instance.Weight, r.Instance.Metadata = message.Number{}, nil // they do not count
 	}
 	spec, err := c.spec(key, r.Instance, false)
@@ -194,19 +199,23 @@ func (c *call) persistent() (*payload.Payload, error) {
 	if err != nil {
 		return nil, err
 	}
-	var change command.Command
+	var commit func() error
 	var registered []registry.Spec
 	switch r.Type {
 	case message.Register:
-		change, registered = command.Register{Service: key, Spec: spec, OverGRPC: true}, []registry.Spec{spec}
+		registered = []registry.Spec{spec}
+		commit = func() error {
+			return c.sessions.Persist(c.noted(), command.Register{Service: key, Spec: spec, OverGRPC: true})
+		}
 	case message.Deregister:
-		change = command.Deregister{Key: spec.Address.In(key), Kind: registry.KindPersistent}
+		spec.Cluster = cmp.Or(cluster, spec.Cluster)
+		commit = func() error { return c.sessions.RemovePersistent(c.noted(), spec.In(key)) }
 	default:
 		return nil, badType(r.Type)
 	}
 	replaces := backlog.Key{Connection: c.conn.ID(), Service: key, Persistent: spec.Address}
 	err = c.register(key, registered, func() error {
-		return c.backlog.Do(c.ctx, replaces, r.Type == message.Register, func() error { return c.sessions.Persist(c.noted(), change) })
+		return c.backlog.Do(c.ctx, replaces, r.Type == message.Register, commit)
 	})
 	if err != nil {
 		return nil, err

@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/internal/limits/memlimit"
+	"github.com/rollcall-io/rollcall/raftnode/internal/pastindex"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 	"github.com/rollcall-io/rollcall/raftnode/proposer"
@@ -18,7 +19,7 @@ import (
 )
 
 // core is the Raft of a node, with its transport. It is used by one goroutine at a time,
-// save committed.
+// save committed and history.
 type core struct {
 	opts     *Options
 	fsm      FSM
@@ -31,6 +32,7 @@ type core struct {
 	log      hclog.Logger
 
 	transport *transport.Transport // nil until Raft runs or is about to
+	history   pastindex.History
 }
 
 // start runs Raft. notify hears of each change of leadership.
@@ -43,7 +45,12 @@ func (c *core) start(notify chan<- bool) (*raft.Raft, error) {
 	}
 	c.logSnapshotSize()
 	c.transportOnce().Opened(log, snapshot)
-	r, err := raft.NewRaft(config, proposer.WithTerms(c.applier, c.visible), c.store.Log, c.store.Stable, c.store.Snapshots, c.transport)
+	last, err := c.store.Log.LastIndex()
+	if err != nil {
+		return nil, fmt.Errorf("start raft on %s: %w", c.opts.DataDir, err)
+	}
+	entries := c.history.Watch(c.store.Log, max(last, snapshot.Index))
+	r, err := raft.NewRaft(config, proposer.WithTerms(c.applier, c.visible), entries, c.store.Stable, c.store.Snapshots, c.transport)
 	if err != nil {
 		return nil, fmt.Errorf("start raft on %s: %w", c.opts.DataDir, err)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
+	"github.com/rollcall-io/rollcall/raftnode/internal/pastindex"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/membership"
@@ -212,6 +213,9 @@ func (s *server) Ask(ctx context.Context, req *peerpb.AskRequest) (*peerpb.AskRe
 	answer := s.node.opts.QueryHandlers[req.Topic]
 	if req.Topic == membership.Topic {
 		answer = s.node.membership.Answer
+	}
+	if req.Topic == pastindex.Topic {
+		answer = s.node.core.history.Answer
 	}
 	if answer == nil {
 		return nil, status.Errorf(codes.Unimplemented, "topic %q is not known here", req.Topic)

@@ -32,6 +32,9 @@ import (
 // A command.Note in ctx goes into the log with the command.
 func (n *Node) Propose(ctx context.Context, cmd command.Command) (command.Result, error) {
 	level := n.fsm.FeatureLevel()
+	if _, is := command.Open(cmd).Command.(command.Deregister); is && level >= command.LevelCalls {
+		return n.deregister(ctx, cmd, level)
+	}
 	if err := allowed(level, cmd); err != nil {
 		return command.Result{}, err
 	}

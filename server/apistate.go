@@ -4,6 +4,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 // apiState is the state as the HTTP and gRPC ports read it. Its methods make it an airegistry.Cluster.
@@ -14,3 +15,5 @@ func (s apiState) Override(k registry.InstanceKey) *registry.Override {
 }
 
 func (s apiState) StandingDrains() standing.Rules { return s.Inspector().StandingDrains() }
+
+func (s apiState) Events(q timeline.Query) []*timeline.Event { return s.Inspector().Events(q) }

@@ -7,6 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/protocol/anycluster"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
@@ -19,5 +20,6 @@ var (
 	_ audit.Configs                             = (*fsm.FSM)(nil)
 	_ interface{ Configs() *config.View }       = (*fsm.FSM)(nil) // for the namespaces of httpapi/native
 	_ interface{ ClusterID() string }           = apiState{}      // for the reads of httpapi
+	_ anycluster.Timeline                       = apiState{}
 	_ publish.ClaimState                        = apiState{}
 )

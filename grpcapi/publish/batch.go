@@ -22,10 +22,11 @@ const (
 
 // part is one version of a want on its way to the log.
 type part struct {
-	w       *want
-	change  Change
-	version uint64
-	err     error // the outcome
+	w          *want
+	change     Change
+	version    uint64
+	withdrawal *withdrawal // nil if there is none
+	err        error       // the outcome
 }
 
 // perCommand is how many services one command may carry at the cluster's feature level.
@@ -59,8 +60,9 @@ func (s *session) next(parts []part, most int) []part {
 		}
 		room -= w.backlog
 		w.queued, w.flight = false, w.version
+		w.carried = len(w.withdrawn)
 		change := Change{Service: w.key, Specs: w.specs, Withdrawn: w.withdrawn, Batch: w.batch}
-		parts = append(parts, part{w: w, change: change, version: w.version})
+		parts = append(parts, part{w: w, change: change, version: w.version, withdrawal: w.withdrawal})
 	}
 	if len(passed) > 0 || len(s.queue) == 0 {
 		s.queue = append(passed, s.queue...)

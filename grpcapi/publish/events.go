@@ -3,6 +3,7 @@ package publish
 import (
 	"context"
 	"slices"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -22,6 +23,7 @@ const (
 	eventReset eventKind = iota
 	eventClosed
 	eventLost
+	eventDisplaced
 	// eventOvertaken: the state was replaced while a command of the session was on its way.
 	eventOvertaken
 )
@@ -36,6 +38,11 @@ func (m *Manager) SessionClosed(id string) { m.tell(event{kind: eventClosed, id:
 // does not block.
 func (m *Manager) SessionLost(id string, key registry.InstanceKey) {
 	m.tell(event{kind: eventLost, id: id, key: key})
+}
+
+// SessionDisplaced is told by the state that a session's claim has made room for newer ones. It does not block.
+func (m *Manager) SessionDisplaced(id string, key registry.InstanceKey) {
+	m.tell(event{kind: eventDisplaced, id: id, key: key})
 }
 
 // SessionsReset is told by the state that all of it was replaced. It does not block.
@@ -79,9 +86,13 @@ func (m *Manager) Run(ctx context.Context) error {
 }
 
 func (m *Manager) runEvents(ctx context.Context) error {
+	var refill <-chan time.Time // nil while no claim is on standby
 	for {
+		due := false
 		select {
 		case <-m.eventCh:
+		case <-refill:
+			due = true
 		case <-ctx.Done():
 			return ctx.Err()
 		}
@@ -92,6 +103,13 @@ func (m *Manager) runEvents(ctx context.Context) error {
 		for _, e := range events {
 			m.heard(e)
 		}
+		if due {
+			m.refill()
+			refill = nil
+		}
+		if refill == nil && len(m.standby) > 0 {
+			refill = time.After(refillEvery)
+		}
 	}
 }
 
@@ -99,6 +117,9 @@ func (m *Manager) heard(e event) {
 	m.mu.Lock()
 	s := m.open[e.id]
 	m.mu.Unlock()
+	if e.kind == eventLost {
+		m.standby.end(e.key)
+	}
 	switch {
 	case e.kind == eventReset:
 		m.compare()
@@ -108,6 +129,8 @@ func (m *Manager) heard(e event) {
 		m.opts.Closed(e.id)
 	case e.kind == eventLost:
 		s.forget(e.key)
+	case e.kind == eventDisplaced:
+		m.standby.add(e.key, s)
 	case e.kind == eventOvertaken && s.diverged():
 		m.opts.Closed(e.id)
 	}

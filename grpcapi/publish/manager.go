@@ -29,6 +29,8 @@ type Manager struct {
 
 	resets atomic.Uint64 // how often all state was replaced
 
+	standby standby
+
 	eventMu sync.Mutex
 	events  []event
 	eventCh chan struct{} // holds one
@@ -45,7 +47,7 @@ type ended struct {
 func New(o Options) *Manager {
 	m := &Manager{
 		opts: o, gate: make(chan struct{}, o.AtOnce), open: make(map[string]*session), gone: make(map[string]*ended),
-		eventCh: make(chan struct{}, 1),
+		eventCh: make(chan struct{}, 1), standby: make(standby),
 	}
 	m.closer = closer{m: m, wakeCh: make(chan struct{}, 1)}
 	m.metrics = newMetrics(o.Metrics, m)

@@ -50,6 +50,9 @@ type Options struct {
 	// Closed is told of a session that the cluster closed: its connection is to be ended. It
 	// must not block.
 	Closed func(id string)
+	// IndexAt finds the exact index of a command.Call that Apply has refused. Without it, or with a State that has no method
+	// Applied, a deregistration counts from its commit.
+	IndexAt func(ctx context.Context, moment time.Time) uint64
 	// Memory bounds the sets that wait for their commit; nil does not.
 	Memory *inflight.Pool
 

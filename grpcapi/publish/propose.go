@@ -30,6 +30,7 @@ func (s *session) propose(call context.Context, parts []part, timeout time.Durat
 	}
 	defer func() { <-s.m.gate }()
 	s.commit(ctx, s.withoutRepeats(ctx, parts), deadline)
+	s.commitUnplaced(ctx, parts, deadline)
 }
 
 func failAll(parts []part, err error) {
@@ -90,19 +91,24 @@ func (s *session) commit(ctx context.Context, parts []part, deadline int64) {
 // command numbers the parts. One alone goes as a plain publish, which every feature level has.
 func (s *session) command(parts []part, deadline int64) command.Command {
 	if len(parts) == 1 {
-		return s.numbered(&parts[0].change, deadline)
+		return s.numbered(&parts[0], deadline)
 	}
 	batch := command.PublishBatch{Publishes: make([]command.SessionPublish, len(parts))}
 	for i := range parts {
-		batch.Publishes[i] = s.numbered(&parts[i].change, deadline)
+		batch.Publishes[i] = s.numbered(&parts[i], deadline)
 	}
 	return batch
 }
 
-func (s *session) numbered(c *Change, deadline int64) command.SessionPublish {
+func (s *session) numbered(p *part, deadline int64) command.SessionPublish {
+	c := &p.change
+	var call command.Call
+	if p.withdrawal != nil {
+		call = p.withdrawal.call
+	}
 	s.sequence++
 	return command.SessionPublish{
-		Session: s.info, Sequence: s.sequence, Deadline: deadline,
+		Session: s.info, Sequence: s.sequence, Deadline: deadline, Call: call,
 		Service: c.Service, Specs: slices.Clone(c.Specs), Withdrawn: c.Withdrawn, Batch: c.Batch,
 	}
 }

@@ -94,6 +94,7 @@ func (s *session) settle(p *part) (again bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	w.flight = 0
+	w.landed(err == nil)
 	switch {
 	case s.ended:
 	case err == nil:
@@ -101,7 +102,7 @@ func (s *session) settle(p *part) (again bool) {
 			s.lowDisk = lowDisk{}
 		}
 		w.lowDisk = false
-		w.committed, w.withdrawn = s.shared(w.key, change.Specs), w.withdrawn[len(change.Withdrawn):]
+		w.committed = s.shared(w.key, change.Specs)
 		s.settled(w, version, nil)
 	case errors.Is(err, registry.ErrSessionClosed):
 		s.answer(w, w.version, err)
@@ -128,6 +129,9 @@ func (s *session) settled(w *want, version uint64, err error) {
 	if w.version != version {
 		s.enqueue(w)
 		return
+	}
+	if len(w.withdrawn) == 0 {
+		w.withdrawal = nil
 	}
 	w.specs = w.committed // after a refusal, the set from before
 	s.setBacklog(w, 0)

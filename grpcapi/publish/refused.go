@@ -31,7 +31,7 @@ func (s *session) accepted(refused *part) (_ part, had bool) {
 	}
 	kept := Change{Service: w.key, Specs: state.Returning(&s.info, w.key, refused.change.Specs), Batch: refused.change.Batch}
 	// No want has version 0, so the part is never taken for a repeat, and keeps its place in propose.
-	return part{w: w, change: kept}, len(kept.Specs) > 0 && !equal(kept.Specs, refused.change.Specs)
+	return part{w: w, change: kept, withdrawal: refused.withdrawal}, len(kept.Specs) > 0 && !equal(kept.Specs, refused.change.Specs)
 }
 
 // keepAccepted publishes what accepted found for each refused part. That part's refusal stands,

@@ -54,7 +54,10 @@ type want struct {
 	batch   bool   // specs came as a batch
 	// withdrawn are the addresses that deregistrations named and no commit has carried yet.
 	withdrawn []registry.Address
-	repeat    bool // specs equal the settled version before them, so they may need no command
+	carried   int // how many of them are in flight
+	// withdrawal is the last call that took an address away, until it is settled.
+	withdrawal *withdrawal
+	repeat     bool // specs equal the settled version before them, so they may need no command
 	// settled is the version up to which the outcome is known, committed what was published
 	// with the last success, nil when nothing was.
 	settled   uint64
@@ -103,12 +106,8 @@ func (s *session) wish(change Change) (_ <-chan error, wasIdle bool, _ error) {
 		}
 		s.wants[key] = w
 	}
-	same := w.version > 0 && equal(w.specs, specs)
-	for _, a := range change.Withdrawn {
-		if !slices.Contains(w.withdrawn, a) && len(w.withdrawn) < maxWithdrawn {
-			w.withdrawn, same = append(w.withdrawn, a), false
-		}
-	}
+	same := w.version > 0 && equal(w.specs, specs) && len(change.Withdrawn) == 0
+	s.noteWithdrawal(w, &change)
 	if !same || w.settled == w.version {
 		s.warnOfReplacement(w, specs)
 		w.specs, w.batch, w.repeat = specs, change.Batch, same
@@ -121,11 +120,17 @@ func (s *session) wish(change Change) (_ <-chan error, wasIdle bool, _ error) {
 		s.enqueue(w)
 	}
 	s.arrived()
-	if wasIdle = !s.running; wasIdle {
-		s.running = true
-		s.m.reconcilers.Add(1)
+	return outcome, s.wake(), nil
+}
+
+// wake reports whether the reconciler was idle, in which case the caller must start it. It needs mu.
+func (s *session) wake() (wasIdle bool) {
+	if s.running {
+		return false
 	}
-	return outcome, wasIdle, nil
+	s.running = true
+	s.m.reconcilers.Add(1)
+	return true
 }
 
 // warnOfReplacement logs, once for a connection, that one instance replaces another. Applications

@@ -67,7 +67,7 @@ func (h drains) begin(c *rest.Call, in *putDrain) (apiv1.DrainResult, error) {
 	if err := cmp.Or(err, registry.ValidateOverride(drain)); err != nil {
 		return apiv1.DrainResult{}, err
 	}
-	return h.change(c, in.Key(), func(old *registry.Override) (*registry.Override, string) {
+	return h.change(c, in.Key(), command.OverrideSet{KeepsValues: true}, func(old *registry.Override) (*registry.Override, string) {
 		if !in.Host || !old.Drained() {
 			return drained(old, drain, h.separatesDrains()), apiv1.Drained
 		}
@@ -101,7 +101,7 @@ func (h drains) end(c *rest.Call, in *DrainRef) (apiv1.DrainResult, error) {
 	if err := respell(c, &in.InstanceRef, h.overrideIP); err != nil {
 		return apiv1.DrainResult{}, err
 	}
-	out, err := h.change(c, in.Key(), func(old *registry.Override) (*registry.Override, string) {
+	out, err := h.change(c, in.Key(), command.OverrideSet{KeepsEnabled: true, KeepsValues: true}, func(old *registry.Override) (*registry.Override, string) {
 		switch {
 		case !old.Drained():
 			return old, apiv1.NotDrained
@@ -119,9 +119,9 @@ func (h drains) end(c *rest.Call, in *DrainRef) (apiv1.DrainResult, error) {
 	return out, err
 }
 
-// change replaces a key's override by what decide makes of it; nil stands for none.
+// change replaces a key's override by what decide makes of it; nil stands for none. set tells which parts the request leaves alone.
 func (h drains) change(
-	c *rest.Call, key registry.InstanceKey, decide func(old *registry.Override) (next *registry.Override, outcome string),
+	c *rest.Call, key registry.InstanceKey, set command.OverrideSet, decide func(old *registry.Override) (next *registry.Override, outcome string),
 ) (out apiv1.DrainResult, err error) {
 	for range maxConflicts {
 		if err := c.Request.CatchUp(c); err != nil {
@@ -134,7 +134,7 @@ func (h drains) change(
 		var next *registry.Override
 		var cmd command.Command = command.OverrideClear{Key: key}
 		if next, out.Outcome = decide(old); next != nil {
-			cmd = command.OverrideSet{Override: *next}
+			cmd = command.OverrideSet{Override: *next, KeepsEnabled: set.KeepsEnabled && old.Drained(), KeepsValues: set.KeepsValues}
 		}
 		// Also what changes nothing is committed, so that the result has an index to wait for.
 		if out.Result, err = c.Commit(command.IfRevision(cmd, revision)); !errors.Is(err, registry.ErrGuardFailed) {

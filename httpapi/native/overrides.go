@@ -82,7 +82,9 @@ func (h overrides) put(c *rest.Call, in *putOverride) (apiv1.Result, error) {
 	}
 	in.KeepDrain = in.KeepDrain && h.separatesDrains()
 	if in.KeepDrain && in.IfMatch == "" {
-		kept, err := drains(h).change(c, in.Key(), func(old *registry.Override) (*registry.Override, string) { return withDrain(o, old, true), "" })
+		kept, err := drains(h).change(c, in.Key(), command.OverrideSet{KeepsEnabled: true}, func(old *registry.Override) (*registry.Override, string) {
+			return withDrain(o, old, true), ""
+		})
 		return kept.Result, err
 	}
 	if revision, _ := in.Revision(); revision != nil && *revision != 0 && valueOr(h.Inspector.Override(in.Key()), o).Revision < *revision {
@@ -90,7 +92,8 @@ func (h overrides) put(c *rest.Call, in *putOverride) (apiv1.Result, error) {
 			return apiv1.Result{}, err
 		}
 	}
-	return in.Commit(c, command.OverrideSet{Override: *withDrain(o, h.Inspector.Override(in.Key()), in.KeepDrain)})
+	old := h.Inspector.Override(in.Key())
+	return in.Commit(c, command.OverrideSet{Override: *withDrain(o, old, in.KeepDrain), KeepsEnabled: in.KeepDrain && old.Drained()})
 }
 
 // endOf is when an override ends, in milliseconds since 1970; 0 means never.

@@ -142,6 +142,9 @@ func New(e *Env) *Context {
 func (r *Context) Begin(c *gin.Context, v2 bool) {
 	r.Gin, r.Start, r.V2, r.Origin = c, time.Now(), v2, registry.Origin{}
 	r.Base = c.Request.Context()
+	if c.Request.Method == http.MethodDelete {
+		r.Base = note.WithArrival(r.Base, note.Arrival{At: r.Start, Applied: r.env.applied()})
+	}
 }
 
 // Release forgets all of the exchange, so that the request can be pooled.

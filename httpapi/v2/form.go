@@ -7,6 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/protocol/anycluster"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -115,7 +116,11 @@ func ReadAddress(r *request.Context) (a registry.Address, err error) {
 		return a, err
 	}
 	a.Cluster = r.Optional("clusterName", registry.DefaultCluster)
-	if !form.AllBytes(a.Cluster, "-") {
+	checked := a.Cluster
+	if r.Gin.Request.Method == http.MethodDelete {
+		checked = anycluster.ForCheck(checked)
+	}
+	if !form.AllBytes(checked, "-") {
 		return a, envelope.Failure(http.StatusBadRequest, envelope.CodeInstance,
 			"Instance 'clusterName' should be characters with only 0-9a-zA-Z-. (current: "+a.Cluster+")")
 	}

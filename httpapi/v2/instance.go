@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/internal/readers"
+	"github.com/rollcall-io/rollcall/httpapi/internal/removal"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -135,8 +136,12 @@ func (h *Instances) deregister(r *request.Context) error {
 	if err := form.AwaitSpelling(r, address); err != nil {
 		return err
 	}
-	h.Readers.Deregisters(r, h.Reader.Service(key), address)
-	return envelope.Commit(r, h.Writer, form.Deregistration(r, address.In(key), kind, r.FromSDK()))
+	c, err := removal.Command(r, address.In(key), kind, r.FromSDK())
+	if err != nil {
+		return err
+	}
+	h.Readers.Deregisters(r, h.Reader.Service(key), c.Key.Address())
+	return envelope.Commit(r, h.Writer, c)
 }
 
 // patch is PATCH, which answers a bare `ok` and wants all of its parameters; metadata is

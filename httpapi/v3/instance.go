@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/internal/spelling"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
+	"github.com/rollcall-io/rollcall/internal/protocol/anycluster"
 	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -197,6 +198,8 @@ func (h *Instances) remove(r *request.Context, key registry.ServiceKey, byClient
 	if !byClient {
 		target = locateByValue(h.V2.Reader.Service(key), target.Address()).In(key)
 	}
-	h.V2.Readers.Deregisters(r, h.V2.Reader.Service(key), target.Address())
-	return envelope.Commit(r, h.V2.Writer, form.Deregistration(r, target, kind, byClient))
+	c := form.Deregistration(r, target, kind, byClient)
+	c.Key = anycluster.Key(r.Catalog, c)
+	h.V2.Readers.Deregisters(r, h.V2.Reader.Service(key), c.Key.Address())
+	return envelope.Commit(r, h.V2.Writer, c)
 }

@@ -10,7 +10,9 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/internal/readers"
+	"github.com/rollcall-io/rollcall/httpapi/internal/removal"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/protocol/anycluster"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/liveness"
@@ -200,7 +202,11 @@ func (h *Instances) deregister(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := form.CheckStoredTarget(r, key, address); err != nil {
+	checked := address
+	if r.V1Compat2 {
+		checked.Cluster = anycluster.ForCheck(address.Cluster)
+	}
+	if err := form.CheckStoredTarget(r, key, checked); err != nil {
 		return err
 	}
 	kind := registry.AnyKind
@@ -213,8 +219,12 @@ func (h *Instances) deregister(r *request.Context) error {
 	if err := form.AwaitSpelling(r, address); err != nil {
 		return err
 	}
-	h.Readers.Deregisters(r, h.Reader.Service(key), address)
-	err = r.Commit(h.Writer, form.Deregistration(r, address.In(key), kind, r.FromSDK()))
+	c, err := removal.Command(r, address.In(key), kind, r.FromSDK())
+	if err != nil {
+		return err
+	}
+	h.Readers.Deregisters(r, h.Reader.Service(key), c.Key.Address())
+	err = r.Commit(h.Writer, c)
 	if errors.Is(err, registry.ErrKindMismatch) {
 		return registry.Invalid("ephemeral", r.Optional("ephemeral", ""), "the instance is registered as the other kind")
 	}

@@ -1,0 +1,79 @@
+// Package anycluster finds the instance that a deregistration means when it names no cluster or a wrong one. Nacos 2
+// ignores the cluster there, while it is part of an instance's key here.
+package anycluster
+
+import (
+	"strings"
+
+	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/timeline"
+)
+
+// State is this node's state.
+type State interface {
+	Service(registry.ServiceKey) *registry.Service
+}
+
+// Timeline is what a State may offer besides. With it, a repeated deregistration does not go on to another cluster.
+type Timeline interface {
+	Events(timeline.Query) []*timeline.Event
+}
+
+// ForCheck is the name to validate for the cluster of a deregistration. Nacos 2 also takes underscores there, as in
+// DEFAULT_GROUP from a caller that mixes up its parameters. No cluster has such a name.
+func ForCheck(cluster string) string { return strings.ReplaceAll(cluster, "_", "-") }
+
+// Holds reports whether the named cluster has the address. Otherwise the node must catch up before Key.
+func Holds(state State, key registry.InstanceKey) bool {
+	return state.Service(key.Service).Holds(key.Address())
+}
+
+// Key is the key of the only other cluster that has a deregistration's address, if the named one lacks it.
+// In every other case it is the command's own.
+func Key(state State, c command.Deregister) registry.InstanceKey {
+	service := state.Service(c.Key.Service)
+	if service == nil || service.Holds(c.Key.Address()) {
+		return c.Key
+	}
+	var found []*registry.Instance
+	for _, in := range service.Instances() {
+		// Only an operator may spell the address in another way.
+		if in.Port == c.Key.Port && (in.IP == c.Key.IP || !c.ByClient && ipaddr.Same(in.IP, c.Key.IP)) {
+			found = append(found, in)
+		}
+	}
+	if len(found) != 1 || !mayRemove(c, found[0]) || stoodBeside(state, c.Key, found[0]) {
+		return c.Key
+	}
+	return found[0].In(c.Key.Service)
+}
+
+func mayRemove(c command.Deregister, in *registry.Instance) bool {
+	if c.ByClient && in.Session != "" {
+		return false
+	}
+	return c.Kind == registry.AnyKind || in.Ephemeral == (c.Kind == registry.KindEphemeral)
+}
+
+// stoodBeside reports whether the named key had an instance of its own while the other was registered. The request
+// then means that one: it is a repeat, or comes after an eviction.
+func stoodBeside(state State, named registry.InstanceKey, other *registry.Instance) bool {
+	past, ok := state.(Timeline)
+	if !ok {
+		return false
+	}
+	events := past.Events(timeline.Query{
+		Namespace: named.Service.Namespace, Grouped: named.Service.Grouped, IP: named.IP, Port: named.Port, Since: other.Since,
+	})
+	for _, e := range events { // the newest first
+		if e.Cluster == other.Cluster && e.Kind == timeline.Registered {
+			return false
+		}
+		if e.Cluster == named.Cluster && e.Kind.Removal() {
+			return true
+		}
+	}
+	return false
+}

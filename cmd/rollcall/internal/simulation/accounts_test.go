@@ -60,6 +60,6 @@ func (w *world) createAccounts() {
 		user, _ := accounts().User(name)
 		return issuer.Token(user)
 	}
-	create(appUser, "rw", "public:*:*", otherNamespace+":*:*", laptopNamespace+":*:*")
+	create(appUser, "rw", "public:*:*", otherNamespace+":*:*", laptopNamespace+":*:*", raced.namespace+":*:*")
 	w.guests = inviteGuests(create)
 }

@@ -63,7 +63,8 @@ type repertoire struct {
 
 func singleRepertoire() repertoire {
 	return repertoire{traffic: append(traffics, withFallback), faults: faults, operations: operations, rules: judge.Rules, deadlines: deadlines,
-		events: slices.Concat(appEvents, quietEvents, configEvents, []string{levelRaised, versionSpared, laneChanged, longFault, shareRefused, unknownApplied, unknownAbsent, waitSucceeded, waitMeetsOldList})}
+		events: slices.Concat(appEvents, quietEvents, configEvents, []string{levelRaised, versionSpared, laneChanged, longFault, shareRefused, unknownApplied, unknownAbsent, waitSucceeded, waitMeetsOldList,
+			raceJudged, raceOvertakes})}
 }
 
 func (t *tally) rows() (rows []row) {

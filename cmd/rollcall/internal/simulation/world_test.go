@@ -67,6 +67,7 @@ func play(t *testing.T, seed uint64, story *story) {
 	stop := sync.OnceFunc(inOrder(endChanges, cancel, w.stopClients))
 	defer stop()
 	w.startClients(ctx, changes, r)
+	racers := w.startRaces(changes, seed)
 	d := &director{world: w, rand: branch(r), calendar: &calendar{}}
 	defer d.repairAll()
 	d.direct(end)
@@ -79,6 +80,7 @@ func play(t *testing.T, seed uint64, story *story) {
 	w.ended = time.Now()
 	stop()
 	w.writers.audit(story, indexes(w.nodes.members()...))
+	racers.judgeRaces()
 	w.judge()
 }
 

@@ -5,8 +5,6 @@ const patience = Number(process.env.ROLLCALL_PATIENCE_SECONDS ?? 60) * 1000;
 
 export default defineConfig({
   workers: 1,
-  // The console rightly shows an error when a change meets an election. CI repeats such a scenario on a new cluster.
-  retries: Number(process.env.ROLLCALL_RETRIES ?? 0),
   grepInvert: process.env.ROLLCALL_E2E === 'long' ? undefined : /@daily/,
   maxFailures: 3,
   forbidOnly: true,

@@ -124,6 +124,7 @@ export async function configListener(cluster, node, { namespace = 'public', grou
   const name = `listener-${randomUUID()}`;
   const spec = { name, kind: 'access-key', namespaces: ['*'], action: 'none', configAction: 'r', ttl: '1h' };
   const { secret } = await cluster.call('POST /tokens', {}, spec);
+  await cluster.sync();
   // NacosConfigClient wraps this class, and shares the first one with all other processes of the host.
   const client = new nacosConfig.DataClient({
     serverAddr: node.flags['http-addr'],

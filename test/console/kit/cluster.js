@@ -104,8 +104,9 @@ export class Cluster {
     await this.startAll();
     if (auth) await this.#logIn();
     // Configurations begin at feature level 8.
-    if (flags?.['config-service'] === false) return;
-    await expect.poll(async () => (await this.call('GET /status')).featureLevel).toBeGreaterThanOrEqual(8);
+    if (flags?.['config-service'] !== false)
+      await expect.poll(async () => (await this.call('GET /status')).featureLevel).toBeGreaterThanOrEqual(8);
+    await this.sync();
   }
 
   async #logIn() {
@@ -134,6 +135,19 @@ export class Cluster {
     if (response.status > 500) await expect.poll(async () => (response = await send()).status).toBeLessThan(500);
     if (!response.ok) throw new Error(`${route}: ${response.status} ${await response.text()}`);
     return response.json();
+  }
+
+  /** Waits until each running node has applied what any of them has applied by now. */
+  async sync() {
+    const headers = { Authorization: `Bearer ${this.token}` };
+    const appliedAt = async ({ url }) => {
+      const response = await fetch(`${url}/api/v1/status`, { headers });
+      return (await response.json()).applied ?? 0; // a node that lacks the account refuses
+    };
+    const running = this.nodes.filter((node) => node.process);
+    const newest = Math.max(...(await Promise.all(running.map(appliedAt))));
+    expect(newest).toBeGreaterThan(0);
+    for (const node of running) await expect.poll(() => appliedAt(node)).toBeGreaterThanOrEqual(newest);
   }
 
   /** Registers an instance that stays healthy for an hour without a beat. */

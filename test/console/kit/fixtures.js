@@ -56,18 +56,41 @@ export class Console {
     await this.button('Log in').click();
   }
 
+  /** Waits for the reload that ends a logout. A poll can bring up the login form before it. */
+  async logOut() {
+    await Promise.all([this.page.waitForEvent('load'), this.button('Log out').click()]);
+    await expect(this.button('Log in')).toBeVisible();
+  }
+
+  /** Opens a dialog and waits until it has taken the focus, which would otherwise leave a field that is being filled. */
+  async openDialog(button, within) {
+    await this.button(button, within).click();
+    await expect(this.dialog.and(this.page.locator(':focus-within'))).toBeVisible();
+  }
+
+  /** Waits for the dialog's plan and diff. Each moves the controls below it, and a click on a moving one is lost. */
+  async #dialogLoaded() {
+    await expect(this.dialog.locator('[aria-busy=true], [role=img][aria-label=Loading]')).toHaveCount(0);
+  }
+
+  async cancel() {
+    await this.#dialogLoaded();
+    await this.button('Cancel', this.dialog).click();
+  }
+
   /** Fills in the open dialog, by label, and submits it. */
   async submit(fields = {}) {
     for (const [label, value] of Object.entries({ Reason: 'scenario', ...fields }))
       await this.field(label, this.dialog).fill(value);
+    await this.#dialogLoaded();
     await this.submitButton.click();
   }
 
   /** Submits the open dialog and expects the change to be accepted. */
   async confirm(fields) {
     await this.submit(fields);
-    await expect(this.dialog.filter({ hasNot: this.page.getByRole('alert') })).toHaveCount(0);
-    expect(await this.dialog.allInnerTexts()).toEqual([]);
+    await expect(this.dialog).toHaveText([]); // unlike a count, this prints a refusal
+    await expect(this.result.nth(1), 'the result of the change before has left').toHaveCount(0);
   }
 
   /** Types at the end of the first line of the editor that has a text. */
@@ -80,6 +103,7 @@ export class Console {
   /** Expects the dialog to hold its change back until a box is ticked, and ticks it. */
   async consent(label) {
     await expect(this.field(label, this.dialog)).not.toBeChecked();
+    await this.#dialogLoaded();
     await expect(this.submitButton).toBeDisabled();
     await this.field(label, this.dialog).check();
   }
@@ -94,13 +118,13 @@ export class Console {
 
   /** Drains the last serving instance of a service. */
   async drainLast(within, fields) {
-    await this.button('Drain', within).click();
+    await this.openDialog('Drain', within);
     await this.consent('Leave no serving instance');
     await this.confirm(fields);
   }
 
   async change(button, within, fields) {
-    await this.button(button, within).click();
+    await this.openDialog(button, within);
     await this.confirm(fields);
   }
 }
@@ -127,6 +151,7 @@ export const test = base.extend({
   async listen({ cluster }, use) {
     const all = [];
     await use(async (key, count) => {
+      await cluster.sync();
       const started = Array.from({ length: count }, (_, i) =>
         longPoller(cluster, cluster.nodes[i % cluster.nodes.length], key, `127.0.0.${11 + i}`, `shop-${i + 1}`),
       );

@@ -10,9 +10,8 @@ export default class Reporter {
     console.log(stripVTControlCharacters(error.stack ?? error.message));
   }
 
-  onTestEnd(test, { status, duration, errors, retry }) {
-    const failure = retry < test.retries ? '--- again' : 'FAIL';
-    console.log(`${status === 'passed' ? 'ok  ' : failure}  console: ${test.title} (${Math.round(duration / 1000)} s)`);
+  onTestEnd(test, { status, duration, errors }) {
+    console.log(`${status === 'passed' ? 'ok  ' : 'FAIL'}  console: ${test.title} (${Math.round(duration / 1000)} s)`);
     errors.forEach(this.onError);
   }
 }

@@ -14,15 +14,9 @@ test('a login survives a reload, hides from scripts and forged requests, and end
   const useCopy = () =>
     fetch(`${cluster.nodes[0].url}/api/v1/whoami`, { headers: { Authorization: `Bearer ${token}` } });
   expect((await useCopy()).status).toBe(200);
-  let warned = false; // during an election the revocation may fail, and then the console must say so
-  page.on('dialog', (dialog) => {
-    warned = true;
-    return dialog.accept();
-  });
-  await ui.button('Log out').click();
-  await expect(ui.button('Log in')).toBeVisible();
+  await ui.logOut();
   expect(await page.context().cookies()).toEqual([]);
-  if (!warned) expect((await useCopy()).status).toBe(401);
+  expect((await useCopy()).status).toBe(401);
 });
 
 test('a read-only role sees no change buttons', daily, async ({ ui, page, cluster }) => {

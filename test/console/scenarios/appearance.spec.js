@@ -70,9 +70,9 @@ test('with hostile text, pages pass axe and keep their layout', async ({ ui, pag
   await expect(ui.row(key.ip)).toContainText(`admin: ${hostile.replace('\u202e', '‹U+202E›')}`);
   await ui.tab('Timeline').click();
   await expect(ui.panel('Timeline')).toContainText('<script>');
-  expect(await page.evaluate(overflowing)).toEqual([]);
+  await expect.poll(() => page.evaluate(overflowing)).toEqual([]);
   await ui.tab('Instances').click();
-  await ui.button('Edit', ui.row(key.ip)).click();
+  await ui.openDialog('Edit', ui.row(key.ip));
   await ui.button('Add entry').click();
   await inspect(page, 'override dialog');
   await page.keyboard.press('Escape');

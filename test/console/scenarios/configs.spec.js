@@ -22,7 +22,7 @@ test('a configuration is edited, reaches a listener, is rolled back, released gr
   expect(scripts.join()).toContain('codemirror');
   await ui.button('Review and publish').click();
   await expect(ui.plan).toContainText('line 2, column 11');
-  await ui.button('Cancel').click();
+  await ui.cancel();
   await expect(ui.editor.locator('.fault')).toHaveText('  size: 10: x');
   await ui.editor.focus();
   for (let i = 0; i < 3; i++) await page.keyboard.press('Delete'); // the cursor is at the error
@@ -42,7 +42,7 @@ test('a configuration is edited, reaches a listener, is rolled back, released gr
   await expect.poll(() => listener.held).toBe('pool:\n  size: 1\n');
 
   await ui.append('size', '5');
-  await ui.button('Review and publish').click();
+  await ui.openDialog('Review and publish');
   await ui.field('Publish to').selectOption('addresses');
   await ui.confirm({ 'IP addresses': '127.0.0.1' });
   await expect.poll(() => listener.held).toBe('pool:\n  size: 15\n');
@@ -130,14 +130,14 @@ test('a configuration is created, forced, cloned, exported and imported', daily,
   const key = { dataId: 'rules.json' };
   const copy = { ...key, namespace: 'copy' };
   await ui.open('/configs');
-  await ui.button('New configuration').click();
+  await ui.openDialog('New configuration');
   await ui.field('Data ID', ui.dialog).fill(key.dataId);
   await ui.button('Create').click();
   await ui.editor.fill('{"qps": }');
   await ui.button('Review and publish').click();
   await ui.consent('Publish although applications may fail to load it');
   await ui.confirm();
-  await ui.button('Clone').click();
+  await ui.openDialog('Clone');
   await ui.field('Namespace', ui.dialog).selectOption('copy');
   await ui.confirm();
   expect(await cluster.call('GET /config', copy)).toMatchObject({ content: '{"qps": }', version: { type: 'json' } });

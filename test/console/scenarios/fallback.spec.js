@@ -20,7 +20,7 @@ test('a fallback is set, named wherever it lends, planned for in drains, and rem
 
   await ui.open('/namespaces?namespace=laptop');
   await read();
-  await ui.button('Set fallback').click();
+  await ui.openDialog('Set fallback');
   await ui.field('Sources').fill('lender, lendr');
   await expect(ui.plan).toContainText('lent falls back to lender');
   await ui.consent('Use sources that have no service and may be mistyped');
@@ -56,7 +56,7 @@ test('a fallback is set, named wherever it lends, planned for in drains, and rem
   await ui.shoot('fallback-service-en');
   await ui.button('Enable').click();
   await expect(ui.plan).toContainText('lent returns from lender to its own instances');
-  await ui.button('Cancel').click();
+  await ui.cancel();
   await ui.tab('Dependencies').click();
   await expect(ui.graph).toContainText('1 serving · from lender');
   await ui.shoot('fallback-graph-en');
@@ -80,7 +80,7 @@ test('a fallback is set, named wherever it lends, planned for in drains, and rem
     for (const text of texts) await expect(ui.main).toContainText(text);
     await ui.shoot(`fallback-${shot}-zh`, { fullPage: true });
   }
-  await ui.button('设置回退规则').click();
+  await ui.openDialog('设置回退规则');
   await ui.field('来源').fill('lender/DEFAULT_GROUP');
   await expect(ui.dialog).toContainText('还须填写消费者查询的分组');
   await expect(ui.submitButton).toBeDisabled();
@@ -88,7 +88,7 @@ test('a fallback is set, named wherever it lends, planned for in drains, and rem
   await expect(ui.dialog).toContainText('lent 将回退到 lender/DEFAULT_GROUP');
   await ui.shoot('fallback-set-zh');
   await ui.open('/overrides?namespace=laptop');
-  await ui.button('按选择器下线').click();
+  await ui.openDialog('按选择器下线');
   await ui.field('选择器').fill('network=127.39.0.0/24');
   await expect(ui.dialog).toContainText(`lent 的 ${lent.ip}:8080（借自 lender）`);
 

@@ -3,6 +3,7 @@ import { daily, expect, test } from '../kit/fixtures.js';
 
 test('log in, find a service, drain an instance, see a real client lose it, undo', async ({ ui, page, cluster }) => {
   for (const ip of ['10.0.0.1', '10.0.0.2']) await cluster.register({ service: 'orders', ip });
+  await cluster.sync();
   const client = await nacosClient(cluster);
   const usable = async () => (await client.selectInstances('orders')).map(({ ip }) => ip).sort();
   await expect.poll(usable).toEqual(['10.0.0.1', '10.0.0.2']);

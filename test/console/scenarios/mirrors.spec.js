@@ -43,7 +43,7 @@ const test = base.extend({
       [east, 'west'],
       [west, 'east'],
     ]) {
-      await expect.poll(async () => (await cluster.call('GET /links')).mirrors[0].state).toBe('live');
+      await expect.poll(async () => (await cluster.call('GET /links')).mirrors?.[0]?.state).toBe('live');
       await cluster.call('PUT /fallback', { namespace: 'public' }, { sources: [mirror] });
     }
     await use(new Console(page, east));

@@ -1,6 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { daily, expect, test } from '../kit/fixtures.js';
 
+// An option gives this file a cluster of its own. For 90 s after a crash, no wait for consumers succeeds.
+test.use({ clusterOptions: { size: 3 } });
+
 test('a downloaded backup verifies', async ({ ui, page }) => {
   await ui.open('/nodes');
   const download = page.waitForEvent('download');
@@ -41,8 +44,8 @@ test('the page goes on when the leader is killed, marks an outage, and reconnect
   await ui.link('Nodes').click();
   const cards = ui.panel('Cluster').getByRole('listitem');
   await expect(cards).toHaveCount(3);
-  const lefts = await cards.evaluateAll((all) => all.map((card) => card.getBoundingClientRect().left));
-  expect(new Set(lefts).size, 'the members stand in one column').toBe(1);
+  const lefts = () => cards.evaluateAll((all) => all.map((card) => card.getBoundingClientRect().left));
+  await expect.poll(async () => new Set(await lefts()).size, 'the members stand in one column').toBe(1);
   await page.goBack();
   await expect(ui.row('10.6.0.1')).toBeVisible();
   await own.kill();

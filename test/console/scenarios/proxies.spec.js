@@ -24,8 +24,7 @@ test('behind nginx, with a prefix and a password', async ({ ui, page, cluster, s
   await ui.drainLast(ui.row('127.0.7.1'));
   await expect(ui.row('127.0.7.1').first()).toContainText('drained');
 
-  await ui.button('Log out').click();
-  await expect(ui.button('Log in')).toBeVisible();
+  await ui.logOut();
   expect(await page.context().cookies()).toEqual([]);
   expect(strays).toEqual([]);
 });

@@ -107,7 +107,7 @@ test('an account with one namespace starts there, sees its figures, and changes 
   await expect(ui.button('New service')).toHaveCount(0);
 
   const password = 'another-one-for-this-scenario';
-  await ui.button('Change password').click();
+  await ui.openDialog('Change password');
   await ui.field('Current password').fill(account.password);
   for (const label of ['New password', 'Repeat the new password']) await ui.field(label).fill(password);
   await ui.button('Change password', ui.dialog).click();

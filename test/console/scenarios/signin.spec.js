@@ -17,6 +17,7 @@ test.beforeAll(async ({ cluster }) => {
     await cluster.publish({ ...config, namespace: team, content: 'editors=none' });
     await cluster.call('PUT /permission', { role: team, resource: `${team}:*:config/*`, action: 'rw' });
   }
+  await cluster.sync();
 });
 
 /** Runs the command line against the first node, with a contexts file of its own. No browser opens. */
@@ -45,6 +46,7 @@ async function editsOnly(ui, site, team, user) {
   await ui.append('editors', `,${user}`);
   await expect(ui.page).toHaveURL(pageOf(site, team));
   await ui.change('Review and publish');
+  await ui.cluster.sync(); // the proxy gave the change to any node
   const { items } = await ui.cluster.call('GET /config/history', { ...config, namespace: team });
   expect(JSON.stringify(items[0])).toContain(`"${user}"`);
   await expect(ui.button('Change password')).toHaveCount(0);
@@ -72,7 +74,7 @@ test('a person from the directory edits only the namespace of their present grou
   await editsOnly(ui, site, 'shop', 'LDAP_ann');
 
   directory.move('ann', 'shop', 'billing');
-  await ui.button('Log out').click();
+  await ui.logOut();
   await ui.logIn(ann);
   await editsOnly(ui, site, 'billing', 'LDAP_ann');
 });
@@ -150,6 +152,7 @@ test('rollcall login signs in through the browser', async ({ ui, page, cluster, 
   } finally {
     login.child.kill();
   }
+  await cluster.sync();
   const { stdout } = await rollcall(cluster, ['whoami', '-o', 'json']);
   expect(JSON.parse(stdout)).toMatchObject({ user: 'OIDC_kim', source: 'oidc', roles: ['shop'] });
 });

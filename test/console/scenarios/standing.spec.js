@@ -11,7 +11,7 @@ test('a standing drain is set, named wherever it holds, and ended by those who m
   const rule = ui.row(term, ui.panel('Standing drains'));
 
   await ui.open('/overrides?namespace=public');
-  await ui.button('Drain by selector').click();
+  await ui.openDialog('Drain by selector');
   await ui.field('Selector').fill('metadata.rack=A');
   await expect(ui.plan).toContainText('values such as a, b');
   await ui.consent('Drain despite these warnings');
@@ -21,7 +21,7 @@ test('a standing drain is set, named wherever it holds, and ended by those who m
   await expect(rule).toHaveCount(0);
 
   await read();
-  await ui.button('Drain by selector').click();
+  await ui.openDialog('Drain by selector');
   await ui.field('Selector').fill(term);
   await ui.field('Group').fill('DEFAULT_GROUP');
   await ui.field('Duration of the drain').selectOption('2h');
@@ -69,7 +69,7 @@ test('a standing drain is set, named wherever it holds, and ended by those who m
     await ui.shoot(`standing-${shot}-zh`);
   }
   await ui.open('/overrides');
-  await ui.button('按选择器下线').click();
+  await ui.openDialog('按选择器下线');
   await ui.field('选择器').fill('rack=a');
   await expect(ui.dialog).toContainText('选择器“rack=a”：必须以');
   await expect(ui.submitButton).toBeDisabled();
@@ -84,7 +84,7 @@ test('a standing drain is set, named wherever it holds, and ended by those who m
   await ui.button('End drain', rule).click();
   await expect(ui.dialog).toContainText('may not change all');
   await expect(ui.submitButton).toBeDisabled();
-  await ui.button('Cancel').click();
+  await ui.cancel();
   await ui.change('Drain by selector', page, { Selector: 'all', Service: key.service, Reason: 'my own' });
 
   await ui.open('/overrides');

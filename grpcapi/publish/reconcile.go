@@ -109,6 +109,9 @@ func (s *session) settle(p *part) (again bool) {
 		s.m.SessionClosed(s.info.ID)
 		return true // nothing to do until the connection has ended
 	case permanent(err):
+		if version == w.refill {
+			s.refillAfter = time.Now().Add(refillPause).UnixNano()
+		}
 		s.settled(w, version, err)
 	default:
 		if w.lowDisk = errors.Is(err, registry.ErrDiskFull); !w.lowDisk {

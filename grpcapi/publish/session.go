@@ -44,6 +44,9 @@ type session struct {
 	// backlog is the sum of those of the wants, and memory holds it.
 	backlog int64
 	memory  inflight.Hold
+
+	// refillAfter is the earliest time of its next refill, in nanoseconds since 1970. It needs mu.
+	refillAfter int64
 }
 
 // want is the set that a client wants in one service.
@@ -58,6 +61,8 @@ type want struct {
 	// withdrawal is the last call that took an address away, until it is settled.
 	withdrawal *withdrawal
 	repeat     bool // specs equal the settled version before them, so they may need no command
+	// refill is the last version that publishAgain has made, for which no client has called.
+	refill uint64
 	// settled is the version up to which the outcome is known, committed what was published
 	// with the last success, nil when nothing was.
 	settled   uint64
@@ -245,18 +250,27 @@ func (s *session) forget(key registry.InstanceKey) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	w := s.wants[key.Service]
-	if w == nil || w.settled != w.version {
+	if w == nil {
+		return
+	}
+	refilling := w.settled != w.version && w.refill == w.version && len(w.waiters) == 0
+	if w.settled != w.version && !refilling {
 		return
 	}
 	// The event may be older than a publish that brought the instance back.
 	record, found := s.m.opts.State.Session(s.info.ID)
-	if found && slices.Contains(record.Publication(key.Service), key.Address()) {
+	if found && !refilling && slices.Contains(record.Publication(key.Service), key.Address()) {
 		return
 	}
 	without := func(specs []registry.Spec) []registry.Spec {
 		return slices.DeleteFunc(slices.Clone(specs), func(spec registry.Spec) bool { return spec.Address == key.Address() })
 	}
 	w.specs, w.committed = without(w.specs), without(w.committed)
+	if refilling { // the reconciler runs, and the smaller set follows or replaces the refill
+		w.version++
+		w.refill = w.version
+		return
+	}
 	if len(w.specs) == 0 {
 		delete(s.wants, key.Service)
 	}

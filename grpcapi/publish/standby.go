@@ -13,6 +13,8 @@ import (
 const (
 	// refillEvery is how often a node with such claims looks at the claims that are left.
 	refillEvery = 250 * time.Millisecond
+	// refillPause follows a refill that was refused, as by a quota.
+	refillPause = 5 * time.Second
 	// refillBelow is the number of waiting claims below which it adds one. That is early enough for a scale-down to leave no gap.
 	refillBelow = registry.MaxCovered / 2
 )
@@ -86,10 +88,11 @@ func (s *session) publishAgain(key registry.ServiceKey) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	w := s.wants[key]
-	if w == nil || w.settled != w.version {
+	if w == nil || w.settled != w.version || time.Now().UnixNano() < s.refillAfter {
 		return
 	}
 	w.version++
+	w.refill = w.version
 	w.repeat = false
 	w.batch = false // the client has not called, so nothing is withdrawn from its other connections
 	s.enqueue(w)

@@ -4,12 +4,16 @@ package anycluster
 
 import (
 	"strings"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/timeline"
 )
+
+// retryTime covers an SDK's wait for a lost response, which is 50 s in Java 1.x.
+const retryTime = time.Minute
 
 // State is this node's state.
 type State interface {
@@ -44,7 +48,7 @@ func Key(state State, c command.Deregister) registry.InstanceKey {
 			found = append(found, in)
 		}
 	}
-	if len(found) != 1 || !mayRemove(c, found[0]) || stoodBeside(state, c.Key, found[0]) {
+	if len(found) != 1 || !mayRemove(c, found[0]) || stoodBeside(state, c, found[0]) {
 		return c.Key
 	}
 	return found[0].In(c.Key.Service)
@@ -58,17 +62,22 @@ func mayRemove(c command.Deregister, in *registry.Instance) bool {
 }
 
 // stoodBeside reports whether the named key had an instance of its own while the other was registered. The request
-// then means that one: it is a repeat, or comes after an eviction.
-func stoodBeside(state State, named registry.InstanceKey, other *registry.Instance) bool {
+// then means that one: it is a repeat, or comes after an eviction. An SDK's retry may also come after a successor's registration.
+func stoodBeside(state State, c command.Deregister, other *registry.Instance) bool {
 	past, ok := state.(Timeline)
 	if !ok {
 		return false
 	}
+	named := c.Key
+	since := other.Since
+	if c.ByClient {
+		since -= retryTime.Milliseconds()
+	}
 	events := past.Events(timeline.Query{
-		Namespace: named.Service.Namespace, Grouped: named.Service.Grouped, IP: named.IP, Port: named.Port, Since: other.Since,
+		Namespace: named.Service.Namespace, Grouped: named.Service.Grouped, IP: named.IP, Port: named.Port, Since: since,
 	})
 	for _, e := range events { // the newest first
-		if e.Cluster == other.Cluster && e.Kind == timeline.Registered {
+		if !c.ByClient && e.Cluster == other.Cluster && e.Kind == timeline.Registered {
 			return false
 		}
 		if e.Cluster == named.Cluster && e.Kind.Removal() {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"testing"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/server"
@@ -73,5 +74,16 @@ func TestDeregistration_AsNacos1MeansItsCluster(t *testing.T) {
 		s.via.MustRegister("pay", "127.0.0.9", 80, "clusterName=BJ")
 		deleteAt(t, s.via, v1Instance, "pay", "", 1)
 		deleteAt(t, s.via, "/nacos/v2/ns/instance", "pay", "", 0)
+	})
+}
+
+func TestDeregistration_AnSDKsRetryLeavesASuccessorInAnotherCluster(t *testing.T) {
+	asNacos2(t, func(t *testing.T, m *cluster.Member) {
+		m.MustRegister("pay", "127.0.0.9", 80, "clusterName=BJ")
+		deleteAt(t, m, v1Instance, "pay", "&clusterName=BJ", 0, "User-Agent: "+java2)
+		time.Sleep(time.Second)
+		m.MustRegister("pay", "127.0.0.9", 80, "clusterName=SH")
+		deleteAt(t, m, v1Instance, "pay", "&clusterName=BJ", 1, "User-Agent: "+java2)
+		deleteAt(t, m, v1Instance, "pay", "&clusterName=BJ", 0)
 	})
 }

@@ -8,8 +8,11 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
+
+var sharedKey = registry.Address{Cluster: "DEFAULT", IP: "10.0.0.9", Port: 80}.In(registry.NewServiceKey("", "", "pay"))
 
 // replicas are connections to all nodes that register one address, the newest first.
 func (s *shop) replicas(count int) (all []*grpcclient.Client) {
@@ -59,14 +62,36 @@ func TestSharedAddress_HasNoGapInAScaleDown(t *testing.T) {
 func TestSharedAddress_RestsAndStaysRemovedByAnOperator(t *testing.T) {
 	inShop(t, 3, func(t *testing.T, s *shop) {
 		s.replicas(20)
-		key := registry.Address{Cluster: "DEFAULT", IP: "10.0.0.9", Port: 80}.In(registry.NewServiceKey("", "", "pay"))
-		before := s.via.Node.State().Instance(key).Generation
+		before := s.via.Node.State().Instance(sharedKey).Generation
 		time.Sleep(5 * time.Second)
-		if s.via.Node.State().Instance(key).Generation != before {
+		if s.via.Node.State().Instance(sharedKey).Generation != before {
 			t.Error("the replicas go on displacing each other")
 		}
 		native[apiv1.Result](t, s.via, http.MethodDelete, "/instance?service=pay&ip=10.0.0.9&port=80", "")
 		time.Sleep(5 * time.Second)
+		s.wantShared(0, "after an operator's removal")
+	})
+}
+
+func TestSharedAddress_ARefillThatIsHeldUpDoesNotUndoARemoval(t *testing.T) {
+	inShop(t, 3, func(t *testing.T, s *shop) {
+		slow := s.Followers()[0]
+		s.via = s.Leader()
+		var all []*grpcclient.Client
+		for _, m := range append([]*cluster.Member{slow}, slices.Repeat([]*cluster.Member{s.via}, 9)...) {
+			c := dial(t, m)
+			c.OK("InstanceRequest", grpcclient.InstanceBody("pay", "registerInstance", "10.0.0.9", 80))
+			all = append(all, c)
+		}
+		time.Sleep(5 * time.Second)
+		s.Link(slow, s.via, cluster.Fault{Delay: 600 * time.Millisecond})
+		for _, c := range all[2:] {
+			c.Close()
+		}
+		s.Until("the claims have ended", func() bool { return slow.Node.State().WaitingClaims(sharedKey) == 0 })
+		time.Sleep(300 * time.Millisecond)
+		native[apiv1.Result](t, s.via, http.MethodDelete, "/instance?service=pay&ip=10.0.0.9&port=80", "")
+		time.Sleep(10 * time.Second)
 		s.wantShared(0, "after an operator's removal")
 	})
 }

@@ -26,6 +26,7 @@ func (n *Node) followCondition(ctx context.Context) error {
 		case <-tick.C:
 		}
 		condition := n.raft.Condition()
+		n.wasCutOff.Store(n.cutOff())
 		n.followDeparture(condition)
 		switch serves := condition.Serves(); {
 		case served && !serves:

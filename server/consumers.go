@@ -62,7 +62,7 @@ func (n *Node) saveConsumers(stopped time.Time) {
 }
 
 // cutOff reports whether this node has been without a leader for so long that it must send its subscribers away: soon
-// the majority, if there is one, no longer waits for them.
+// the majority, if there is one, no longer waits for them. That lasts until it has caught up, since a leader's first heartbeat brings no entries.
 func (n *Node) cutOff() bool {
-	return n.leaderless() > n.opts.SessionTTL
+	return n.leaderless() > n.opts.SessionTTL || n.wasCutOff.Load() && !n.catchUp.Current()
 }

@@ -81,6 +81,7 @@ type Node struct {
 	links     *linker.Linker
 	departure handover.Departure
 	away      atomic.Bool // clients are sent away, because this node is left behind, removed or about to be
+	wasCutOff atomic.Bool // what cutOff said when followCondition last asked
 	// firstPassword is that of AuthAdminPasswordFile, empty without one.
 	firstPassword string
 

@@ -38,8 +38,9 @@ var (
 	slowMember     = allowance{"a read misses a publish on a slow member", 4, 15, true}
 	eventLost      = allowance{"a wait counts a watch's event that was lost", 6, 10, true}
 	keptConnection = allowance{"a wait counts on an old connection that rollcall could rule out", 6, 15, true}
-	crashDoubted   = allowance{"a wait stalls for a node that has forgotten its consumers", 10, 150, true}
+	crashDoubted   = allowance{"a wait stalls for a node that has forgotten its consumers", 12, 250, true}
 	ownClientLate  = allowance{"rollcall's client is late during a node's fault", 4, 20, true}
+	strangerServed = allowance{"a node that is cut off serves a poller that it does not know", 3, 5, true}
 	unnamedCluster = allowance{"a new cluster serves before it has an id", 2, 5, true}
 	mirrorEarly    = allowance{"a new leader empties a mirror early", 2, 20, true}
 	mirrorLate     = allowance{"a mirror empties late", 2, 20, true}
@@ -48,7 +49,7 @@ var (
 
 	allowances = []allowance{providerCutOff, heartbeatsHeldUp, lateRedo, olderList, pollsBackOff, noRoom, allShownHealthy, emptyIgnored, namedAsLeftOut,
 		responseLost, oldConnection, siteRebuilt, siteLeftOut, emptyMirror,
-		slowMember, eventLost, keptConnection, crashDoubted, ownClientLate, unnamedCluster, mirrorEarly, mirrorLate, movedAhead, movedUnready}
+		slowMember, eventLost, keptConnection, crashDoubted, ownClientLate, strangerServed, unnamedCluster, mirrorEarly, mirrorLate, movedAhead, movedUnready}
 )
 
 func (a allowance) kind() string {

@@ -254,7 +254,10 @@ func (w *world) judgeSuccess(report *judge.Report, o *offer, wait wait, promised
 			span = promised
 		}
 		held, wrong := judge.Contradiction(sightings(a.cache.of[o.service], nil), o.addr.String(), wait.weight, span)
-		if cause, outside := w.outsideCause(a, o, wait); wrong && outside {
+		if wrong && w.polledAsStranger(a, o, wait, held.From) {
+			w.story.allow(strangerServed)
+			report.Waive(judge.Awaited, 1)
+		} else if cause, outside := w.outsideCause(a, o, wait); wrong && outside {
 			w.story.allow(cause)
 			report.Waive(judge.Awaited, 1)
 		} else {
@@ -269,6 +272,23 @@ func (w *world) judgeSuccess(report *judge.Report, o *offer, wait wait, promised
 			}
 		}
 	}
+}
+
+// polledAsStranger reports whether a list came from a node that the wait has named as lost, and that did not know the poller.
+// Such a node takes it for a starting application, which needs a list also without a majority.
+func (w *world) polledAsStranger(a *app, o *offer, wait wait, at time.Time) bool {
+	all := a.cache.of[o.service]
+	i := slices.IndexFunc(all, func(d *delivery) bool { return d.held[0].Equal(at) })
+	if i < 0 || !a.sdk.HTTP() || !slices.Contains(wait.result.Lost, nodeID(all[i].node)) {
+		return false
+	}
+	node := all[i].node
+	return slices.ContainsFunc(w.timeline.troublesOf(node), func(t *trouble) bool {
+		known := slices.ContainsFunc(a.polls[o.service.name], func(p seat) bool {
+			return p.node == node && p.Contains(t.From.Add(w.setup.sessionTTL))
+		})
+		return t.isolated && longer(t.Span, settle).Contains(at) && !known
+	})
 }
 
 // outsideCause is why no node could know what a consumer held at the end of a wait.

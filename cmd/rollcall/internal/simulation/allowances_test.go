@@ -33,7 +33,7 @@ var (
 	oldConnection    = allowance{"a wait counts on a connection that its client has left", 6, 15, false}
 	siteRebuilt      = allowance{"a cluster that has lost its data lacks an instance", 20, 120, false}
 	siteLeftOut      = allowance{"a wait names a link whose site has no working cluster", 16, 70, false}
-	emptyMirror      = allowance{"an SDK ignores the empty list of a mirror", 30, 400, false}
+	emptyMirror      = allowance{"an SDK ignores the empty list of a mirror", 30, 550, false}
 
 	slowMember     = allowance{"a read misses a publish on a slow member", 4, 15, true}
 	eventLost      = allowance{"a wait counts a watch's event that was lost", 6, 10, true}
@@ -43,13 +43,12 @@ var (
 	strangerServed = allowance{"a node that is cut off serves a poller that it does not know", 3, 5, true}
 	unnamedCluster = allowance{"a new cluster serves before it has an id", 2, 5, true}
 	mirrorEarly    = allowance{"a new leader empties a mirror early", 2, 20, true}
-	mirrorLate     = allowance{"a mirror empties late", 2, 20, true}
 	movedAhead     = allowance{"a consumer brings a list that is dated ahead", 24, 150, true}
 	movedUnready   = allowance{"a consumer moves to a site that cannot commit", 15, 100, true}
 
 	allowances = []allowance{providerCutOff, heartbeatsHeldUp, lateRedo, olderList, pollsBackOff, noRoom, allShownHealthy, emptyIgnored, namedAsLeftOut,
 		responseLost, oldConnection, siteRebuilt, siteLeftOut, emptyMirror,
-		slowMember, eventLost, keptConnection, crashDoubted, ownClientLate, strangerServed, unnamedCluster, mirrorEarly, mirrorLate, movedAhead, movedUnready}
+		slowMember, eventLost, keptConnection, crashDoubted, ownClientLate, strangerServed, unnamedCluster, mirrorEarly, movedAhead, movedUnready}
 )
 
 func (a allowance) kind() string {

@@ -202,40 +202,22 @@ func (s *site) behindLink(consumers []judge.Consumer) (all []judge.Consumer) {
 // judgeExpiry checks that no served consumer has an instance of a site that has been out of reach for the TTL.
 func (s *site) judgeExpiry(report *judge.Report, consumers []judge.Consumer) {
 	for _, cut := range merged(slices.Concat(s.severed, s.other.lost)) {
-		due := s.emptiedBy(cut.From)
-		if s.keptPastTTL(cut, consumers) {
-			s.story.allow(mirrorLate)
-		}
+		emptied := s.emptiedBy(cut.From)
 		for _, c := range consumers {
-			empty := judge.Span{From: unbroken(c.Served, due, c.Lag), To: cut.To}
+			empty := judge.Span{From: unbroken(c.Served, cut.From.Add(s.mirrorTTL()), c.Lag), To: cut.To}
 			if !empty.From.Before(empty.To) {
 				continue
 			}
 			for _, all := range c.Lists {
 				s.story.count(mirrorEmptied)
 				i := slices.IndexFunc(all, func(seen judge.Sighting) bool {
-					return len(seen.Hosts) > 0 && empty.Contains(seen.From) && (seen.Rewind == judge.Span{} || seen.Rewind.From.After(due))
+					return len(seen.Hosts) > 0 && empty.Contains(seen.From) && (seen.Rewind == judge.Span{} || seen.Rewind.From.After(emptied))
 				})
 				late := all[max(i, 0)]
 				report.Check(judge.Leaves, i < 0, "%s had %v at %s, although %s was out of reach from %v", c.Name, late.Hosts, judge.Clock(late.From), s.other.name, cut)
 			}
 		}
 	}
-}
-
-// keptPastTTL reports whether the end of the TTL took longer than any other change may to reach a consumer.
-func (s *site) keptPastTTL(cut judge.Span, consumers []judge.Consumer) bool {
-	for _, c := range consumers {
-		late := judge.Span{From: unbroken(c.Served, cut.From.Add(s.mirrorTTL()), c.Lag), To: cut.To}
-		for _, all := range c.Lists {
-			if slices.ContainsFunc(all, func(seen judge.Sighting) bool {
-				return len(seen.Hosts) > 0 && late.Contains(seen.From) && seen.Rewind == judge.Span{}
-			}) {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // auditMirror compares what no list shows, such as drained instances. A dead instance may be leaving just now, which has a second to cross.

@@ -22,6 +22,7 @@ import (
 
 const (
 	raceJudged    = "an operator's call races a deregistration"
+	raceOfTwins   = "an edit races the verdict on a deregistration"
 	raceOvertakes = "an operator's call begins before a deregistration's response"
 
 	racedWeight = 7
@@ -39,7 +40,7 @@ type racers struct {
 	host           netip.Addr
 	client         *http.Client
 	provider, twin *sdkmodel.Naming
-	failures       atomic.Int64 // of the SDKs' attempts
+	failures       atomic.Int64 // counts the SDKs' failed attempts and their own repetitions
 	races          []race
 }
 
@@ -79,16 +80,18 @@ func (w *world) startRaces(changes context.Context, seed uint64) *racers {
 	return rs
 }
 
+// startSDK takes Go, because Java can repeat a deregistration that is still under way without telling.
 func (rs *racers) startSDK(r *rand.Rand) *sdkmodel.Naming {
-	o := sdkOptions(r, sdkmodel.Java, rs.host, rs.everyNode())
+	o := sdkOptions(r, sdkmodel.Go, rs.host, rs.everyNode())
 	o.Namespace = raced.namespace
 	o.Observer = rs
 	return sdkmodel.StartNaming(o)
 }
 
-// Listed and Failed make the racers an observer of their SDKs.
-func (*racers) Listed(string, []byte)          {}
-func (rs *racers) Failed(sdkmodel.Step, error) { rs.failures.Add(1) }
+// Listed, Failed and Repeated make the racers an observer of their SDKs.
+func (*racers) Listed(string, []byte)                              {}
+func (rs *racers) Failed(sdkmodel.Step, error)                     { rs.failures.Add(1) }
+func (rs *racers) Repeated(string, []sdkmodel.Instance, time.Time) { rs.failures.Add(1) }
 
 // run keeps a race only if each call succeeded at its first attempt: a repeated call is a later one.
 func (rs *racers) run(ctx context.Context, r *rand.Rand, port int) {
@@ -98,6 +101,7 @@ func (rs *racers) run(ctx context.Context, r *rand.Rand, port int) {
 	via := pick(r, rs.everyNode()...)
 	began := time.Now()
 	failures := rs.failures.Load()
+	seat, _, seated := rs.provider.Settled()
 	for _, step := range []func() error{
 		func() error { return rs.registerTwin(&c) },
 		func() error { return rs.register(ctx, &c, via) },
@@ -115,8 +119,8 @@ func (rs *racers) run(ctx context.Context, r *rand.Rand, port int) {
 	}
 	c.whole = since(began)
 	if !c.byScript {
-		node, from, settled := rs.provider.Settled()
-		if !settled || from.After(began) || rs.failures.Load() != failures {
+		node, _, settled := rs.provider.Settled()
+		if !seated || !settled || node != seat || rs.failures.Load() != failures {
 			return
 		}
 		c.node = rs.setup.first + node
@@ -237,6 +241,9 @@ func (rs *racers) judgeRaces() {
 			continue
 		}
 		rs.story.count(raceJudged)
+		if c.withTwin {
+			rs.story.count(raceOfTwins)
+		}
 		if c.overtakes() {
 			rs.story.count(raceOvertakes)
 		}

@@ -64,7 +64,7 @@ type repertoire struct {
 func singleRepertoire() repertoire {
 	return repertoire{traffic: append(traffics, withFallback), faults: faults, operations: operations, rules: judge.Rules, deadlines: deadlines,
 		events: slices.Concat(appEvents, quietEvents, configEvents, []string{levelRaised, versionSpared, laneChanged, longFault, shareRefused, unknownApplied, unknownAbsent, waitSucceeded, waitMeetsOldList,
-			raceJudged, raceOvertakes})}
+			raceJudged, raceOfTwins, raceOvertakes})}
 }
 
 func (t *tally) rows() (rows []row) {

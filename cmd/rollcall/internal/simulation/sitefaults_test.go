@@ -63,6 +63,9 @@ func newPlot(r *rand.Rand, seed uint64) plot {
 	if restarts {
 		p.setup.faults = append(p.setup.faults, faults[0]) // which kills a node
 	}
+	if p.setup.has(withPersistent) && seed%3 == 0 { // a port closes only in seeds without restores
+		p.setup.operations = slices.DeleteFunc(p.setup.operations, func(o operation) bool { return o.name == restoring })
+	}
 	ttl := link.MinTTL + pick(r, 0, 0, 15*time.Second)
 	p.ttls = [2]time.Duration{ttl, ttl}
 	patient := r.IntN(2)

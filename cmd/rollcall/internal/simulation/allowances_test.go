@@ -44,11 +44,12 @@ var (
 	unnamedCluster = allowance{"a new cluster serves before it has an id", 2, 5, true}
 	mirrorEarly    = allowance{"a new leader empties a mirror early", 2, 20, true}
 	movedAhead     = allowance{"a consumer brings a list that is dated ahead", 24, 150, true}
+	movedAtOnce    = allowance{"Java moves within a second of its last list", 2, 5, true}
 	movedUnready   = allowance{"a consumer moves to a site that cannot commit", 15, 100, true}
 
 	allowances = []allowance{providerCutOff, heartbeatsHeldUp, lateRedo, olderList, pollsBackOff, noRoom, allShownHealthy, emptyIgnored, namedAsLeftOut,
 		responseLost, oldConnection, siteRebuilt, siteLeftOut, emptyMirror,
-		slowMember, eventLost, keptConnection, crashDoubted, ownClientLate, strangerServed, unnamedCluster, mirrorEarly, movedAhead, movedUnready}
+		slowMember, eventLost, keptConnection, crashDoubted, ownClientLate, strangerServed, unnamedCluster, mirrorEarly, movedAhead, movedAtOnce, movedUnready}
 )
 
 func (a allowance) kind() string {

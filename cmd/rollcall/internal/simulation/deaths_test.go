@@ -127,6 +127,9 @@ func (w *world) sessionEnd(a *app, at seat) (due time.Time, exact bool) {
 			continue
 		}
 		if lost := w.leadersTimeout(t.From, ttl); t.down || t.To.After(lost) {
+			if t.down && !t.held && at.From.After(t.From) && due != judge.Never { // it may have connected after the node's restart
+				return latest(lost, due), false
+			}
 			return latest(lost, a.died), true
 		}
 	}

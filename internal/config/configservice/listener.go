@@ -42,16 +42,18 @@ type Watch struct {
 	MD5 string
 }
 
-// watch is a Watch that a listener has registered. Only notified and its counters change, under the service's lock.
+// watch is a Watch that a listener has registered. Only notified, notifiedAt and reminders change, under the service's lock.
 type watch struct {
 	Watch
 	listener *Listener
 	// notified says that the client was sent to read the key, so what it holds is no longer known.
 	notified bool
-	// reminders is how many are still to come, and renewals how often they have started again.
-	reminders, renewals uint8
+	// reminders is how many are still to come.
+	reminders uint8
 	// cost is what the watch has reserved, in bytes.
 	cost uint16
+	// notifiedAt is the tick of the reminders in which notified was last set.
+	notifiedAt uint32
 }
 
 // registered reports whether the watch has neither ended nor been replaced. It needs the service's lock.

@@ -8,19 +8,29 @@ import "time"
 const (
 	reminderTick = time.Second
 	maxReminders = 3
-	// maxRenewals ends them for a key whose listener was removed, of which those SDKs tell no node.
-	maxRenewals = 3
+	// renewalTicks ends them for a key whose listener was removed, of which those SDKs tell no node. By then they have
+	// compared all their keys anyway.
+	renewalTicks = uint32(5 * time.Minute / reminderTick)
 )
 
 // reminders are the notified watches of this tick and of the one before. The service's lock guards them.
-type reminders struct{ fresh, aged []*watch }
+type reminders struct {
+	fresh, aged []*watch
+	tick        uint32
+}
 
 // markNotified notes that a client is being sent to read a key. Call it under the service's lock.
 func (s *Service) markNotified(w *watch) {
+	w.notified = true
+	w.notifiedAt = s.reminders.tick
+	s.startReminders(w)
+}
+
+func (s *Service) startReminders(w *watch) {
 	if w.reminders == 0 {
 		s.reminders.fresh = append(s.reminders.fresh, w)
 	}
-	w.notified, w.reminders = true, maxReminders
+	w.reminders = maxReminders
 }
 
 // dueReminders returns the watches that have waited for a whole tick. They need no read index: each had one.
@@ -28,7 +38,7 @@ func (s *Service) dueReminders() (due []*watch) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	aged := s.reminders.aged
-	s.reminders = reminders{aged: s.reminders.fresh}
+	s.reminders = reminders{aged: s.reminders.fresh, tick: s.reminders.tick + 1}
 	for _, w := range aged {
 		if !w.registered() {
 			continue
@@ -50,9 +60,8 @@ func (l *Listener) renewReminders() {
 	}
 	l.reminded = false
 	for _, w := range l.watches {
-		if w.notified && w.renewals < maxRenewals {
-			w.renewals++
-			l.service.markNotified(w)
+		if w.notified && l.service.reminders.tick-w.notifiedAt < renewalTicks {
+			l.service.startReminders(w)
 		}
 	}
 }

@@ -269,25 +269,27 @@ func TestListener_IsRemindedAFewTimesUnlessItListensAgain(t *testing.T) {
 }
 
 // The Go SDK overlooks notifications for as long as it reads the keys of an earlier change, and then listens only to those.
-func TestListener_IsRemindedAgainAfterALongRound(t *testing.T) {
+func TestListener_IsRemindedAgainAfterEachRoundForFiveMinutes(t *testing.T) {
 	run(t, Options{}, func(t *testing.T, f *follower, s *Service) {
-		busy := make(inbox, 100)
+		busy := make(inbox, 1000)
 		l := s.Gate(nil, nil).Listen(config.Client{}, busy)
-		_, before := l.watch(t.Context(), []Watch{{nameA, ""}})
+		listenTo := func(name Name) {
+			if _, err := l.watch(t.Context(), []Watch{{name, ""}}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		listenTo(nameA)
 		f.publish(t, 1, "1")
-		time.Sleep(time.Minute)
-		overlooked := len(busy)
-		_, after := l.watch(t.Context(), []Watch{{Name{Group: "g", DataID: "other"}, ""}})
-		time.Sleep(time.Hour)
-		if len(busy) != overlooked+maxReminders || before != nil || after != nil {
-			t.Errorf("%d notifications after the round; %v, %v", len(busy)-overlooked, before, after)
-		}
-		for range 2 * maxRenewals {
-			_, after = l.watch(t.Context(), []Watch{{Name{Group: "g", DataID: "other"}, ""}})
-			time.Sleep(5 * time.Minute)
-		}
-		if len(busy) != overlooked+maxRenewals*maxReminders || after != nil {
-			t.Errorf("%d notifications for a listener that was removed; %v", len(busy), after)
+		changed := time.Now()
+		time.Sleep(10 * time.Second)
+		for range 20 {
+			overlooked := len(busy)
+			age := time.Since(changed)
+			listenTo(Name{Group: "g", DataID: "other"})
+			time.Sleep(20 * time.Second)
+			if reminded := len(busy) > overlooked; reminded != (age < 5*time.Minute) {
+				t.Errorf("a listen %v after the change: reminded %t", age, reminded)
+			}
 		}
 	})
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // session is what one connection wants to publish.
@@ -269,6 +270,9 @@ func (s *session) forget(key registry.InstanceKey) {
 	if refilling { // the reconciler runs, and the smaller set follows or replaces the refill
 		w.version++
 		w.refill = w.version
+		if w.withdrawal == nil { // nobody has deregistered, so no drain may end
+			w.withdrawal = &withdrawal{at: time.Now(), call: command.Call{Index: 1}}
+		}
 		return
 	}
 	if len(w.specs) == 0 {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/raftnode/internal/hints"
@@ -15,6 +16,9 @@ import (
 // seconds for each secret if that is less. target, unless empty, is the node (and incarnation) that
 // must answer there. The error of a peer that refuses is a *RefusedError. Close ends all dials.
 func (m *Mux) Dial(ctx context.Context, kind Kind, address string, target Identity) (*Conn, error) {
+	if strings.HasPrefix(address, "unknown-") && !strings.Contains(address, ":") {
+		return nil, fmt.Errorf("dial peer %s: another member has taken its address; start it at a new one, or remove it", address)
+	}
 	if m.opts.Hints.Applies(address) {
 		return m.dialHinted(ctx, kind, address, target)
 	}

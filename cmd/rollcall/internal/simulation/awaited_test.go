@@ -285,7 +285,8 @@ func (w *world) polledAsStranger(a *app, o *offer, wait wait, at time.Time) bool
 	node := all[i].node
 	return slices.ContainsFunc(w.timeline.troublesOf(node), func(t *trouble) bool {
 		known := slices.ContainsFunc(a.polls[o.service.name], func(p seat) bool {
-			return p.node == node && p.Contains(t.From.Add(w.setup.sessionTTL))
+			earlier := p.From.Before(at.Add(-settle)) // a poll may wait 3 s for its connection
+			return p.node == node && earlier && p.To.After(t.From.Add(w.setup.sessionTTL))
 		})
 		return t.isolated && longer(t.Span, settle).Contains(at) && !known
 	})

@@ -178,8 +178,9 @@ func (t *traveller) judge(story *story) {
 		}
 		prompt := judge.Without(s.member(decisive), slices.Concat(s.timeline.distant, s.rebuilt)...)
 		right := slices.Equal(v.told, []string{s.signpost().addr.String()})
+		kept := len(v.told) == 0 || slices.Equal(v.told, []string{s.other.signpost().addr.String()})
 		restored := latest(s.lastRestore(v.To), s.other.lastRestore(v.To))
-		if !right && v.brought > v.From.UnixMilli() && !restored.IsZero() {
+		if kept && v.brought > v.From.UnixMilli() && !restored.IsZero() {
 			if !counted[restored] {
 				story.allow(movedAhead)
 			}
@@ -190,7 +191,7 @@ func (t *traveller) judge(story *story) {
 			story.allow(movedUnready)
 			continue
 		}
-		if age := v.From.Sub(time.UnixMilli(v.brought)); !right && t.sdk == sdkmodel.Java && age >= 0 && age < time.Second {
+		if age := v.From.Sub(time.UnixMilli(v.brought)); kept && t.sdk == sdkmodel.Java && age >= 0 && age < time.Second {
 			story.allow(movedAtOnce)
 			continue
 		}

@@ -198,7 +198,7 @@ func (w *world) powerOff(n *node) (powerOn func()) {
 func toPeers(l memnet.Link, d direction) func(*world, target) func() {
 	return func(w *world, t target) func() {
 		return inOrder(w.network.harm(d.damages(l, nodeHost(t.victim.index), w.everyNode())...),
-			w.begin(trouble{nodes: indexes(t.victim), behind: true, isolated: d&outgoing != 0 && l != congested}))
+			w.begin(trouble{nodes: indexes(t.victim), behind: true, isolated: d&outgoing != 0 && l != congested, congested: l == congested}))
 	}
 }
 

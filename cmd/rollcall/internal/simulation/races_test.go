@@ -271,7 +271,8 @@ func (rs *racers) ordered(c race) bool {
 	}
 	meets := func(s judge.Span) bool { return overlap(s, c.call) }
 	unreached := func(t *trouble) bool {
-		return (t.silent || t.down) && slices.Contains(t.nodes, c.node) && meets(longer(t.Span, settle))
+		away := (t.silent || t.down) && meets(longer(t.Span, settle))
+		return slices.Contains(t.nodes, c.node) && (away || t.congested && meets(t.Span))
 	}
 	return !slices.ContainsFunc(rs.timeline.troubles, unreached) && !slices.ContainsFunc(rs.timeline.outages(), meets) &&
 		(c.gap >= farHeadStart || !slices.ContainsFunc(rs.timeline.distant, meets))

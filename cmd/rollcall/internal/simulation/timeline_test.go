@@ -23,6 +23,8 @@ type trouble struct {
 	behind, silent bool
 	// down is set if their processes end, and isolated if no peer hears of them.
 	down, isolated bool
+	// congested is set if what they send takes most of a second.
+	congested bool
 	// held is set if they do not run at any time of it.
 	held bool
 	// planned is set if they were running, and have stopped cleanly.

@@ -44,10 +44,10 @@ func (r *Request) names(k registry.ServiceKey) bool {
 	return found || r.Named == nil
 }
 
-// mayHaveEmptied reports whether the wait's instances can have been the last in a service's list. A borrower's
-// empty list is no concern of a rule that matches nothing in its sources.
+// mayHaveEmptied reports whether the wait's instances can have been the last in a service's list. An empty
+// list is no concern of a rule that matches nothing in that service or its sources.
 func (r *Request) mayHaveEmptied(k registry.ServiceKey) bool {
-	return r.Selector == nil || r.names(k) || r.Matched[k.FullName()]
+	return r.Selector == nil || r.Matched[k.FullName()]
 }
 
 // GoalFor is NewGoal for one of the Services, which need not exist.

@@ -20,3 +20,19 @@ func TestGoal_OfASelectorDistrustsListsFromBeforeTheHistory(t *testing.T) {
 		}
 	}
 }
+
+// An empty service is removed after a minute, which may fall into a wait that only distrusts its old lists.
+func TestGoal_OfASelectorDoesNotFailWhenAnUnrelatedServiceIsRemoved(t *testing.T) {
+	zone, _ := standing.Parse(standing.Selector{Terms: []string{"metadata.zone=a"}})
+	key := registry.NewServiceKey("", "", "reports")
+	c := consumers.Consumer{
+		Identity: consumers.Identity{Protocol: consumers.GRPC, Service: key, Agent: "Nacos-Go-Client:v2.3.5"},
+		Holds:    consumers.Sighting{List: consumers.List{Revision: 7, Empty: true}, At: 1},
+	}
+	for matched, want := range map[bool]consumers.Reason{false: "", true: consumers.OldList} {
+		r := &Request{Selector: &zone, Revision: 9, Matched: map[string]bool{key.FullName(): matched}}
+		if got := r.GoalFor(key, new(consumers.History)).lacks(&c, time.Time{}); got != want {
+			t.Errorf("matched %t: %q, want %q", matched, got, want)
+		}
+	}
+}

@@ -41,6 +41,7 @@ var (
 	crashDoubted   = allowance{"a wait stalls for a node that has forgotten its consumers", 12, 250, true}
 	ownClientLate  = allowance{"rollcall's client is late during a node's fault", 4, 20, true}
 	strangerServed = allowance{"a node that is cut off serves a poller that it does not know", 3, 5, true}
+	unknownList    = allowance{"a wait counts on a list that its node does not know", 3, 5, true}
 	unnamedCluster = allowance{"a new cluster serves before it has an id", 2, 5, true}
 	mirrorEarly    = allowance{"a new leader empties a mirror early", 2, 20, true}
 	movedAhead     = allowance{"a consumer brings a list that is dated ahead", 24, 150, true}
@@ -49,7 +50,7 @@ var (
 
 	allowances = []allowance{providerCutOff, heartbeatsHeldUp, lateRedo, olderList, pollsBackOff, noRoom, allShownHealthy, emptyIgnored, namedAsLeftOut,
 		responseLost, oldConnection, siteRebuilt, siteLeftOut, emptyMirror,
-		slowMember, eventLost, keptConnection, crashDoubted, ownClientLate, strangerServed, unnamedCluster, mirrorEarly, movedAhead, movedAtOnce, movedUnready}
+		slowMember, eventLost, keptConnection, crashDoubted, ownClientLate, strangerServed, unknownList, unnamedCluster, mirrorEarly, movedAhead, movedAtOnce, movedUnready}
 )
 
 func (a allowance) kind() string {

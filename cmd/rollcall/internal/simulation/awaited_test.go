@@ -44,7 +44,10 @@ func (w *world) judgeWaitsFor(report *judge.Report, o *offer, excuses []judge.Ex
 		}
 		exact, due := w.waitDue(wait, delays), w.waitDue(wait, slices.Concat(delays, feared))
 		w.story.timed(ofWaits, due.Equal(exact) && due.Before(w.fleet.lastWait))
-		if wait.To.After(exact) {
+		if wait.To.After(due) && w.heldByUnknownLists(o, wait, due) {
+			w.story.allow(unknownList)
+			due = wait.To
+		} else if wait.To.After(exact) {
 			w.story.allow(w.oldConnectionOf(o, wait, exact))
 		}
 		result, _ := json.Marshal(wait.result)
@@ -165,28 +168,20 @@ func (w *world) abandoned(a *app, o *offer, wait wait) (spans []judge.Span) {
 		spans = append(spans, longer(s, counted))
 	}
 	for _, other := range w.fleet.apps { // a neighbour's new connection may be taken for its own
+		if other == a || other.host != a.host {
+			continue
+		}
 		for _, r := range other.repeats {
-			if other != a && other.host == a.host {
-				spans = append(spans, after(r.From, settle))
-			}
+			spans = append(spans, after(r.From, settle))
+		}
+		for _, s := range other.seats[1:] { // it repeats no registration while it has no instance
+			spans = append(spans, after(s.From, settle))
 		}
 	}
 	for _, r := range a.repeats { // which follow a reconnect
 		spans = append(spans, during(a.unsubscribed[o.service.name], longer(r.Span, counted))...)
 	}
 	return spans
-}
-
-// oldConnectionOf says whose limit has held a wait up. An SDK cannot name the connection that it has left behind a silent
-// link. rollcall's client and a watch could, and it is the nodes that remember Python's anew.
-func (w *world) oldConnectionOf(o *offer, wait wait, due time.Time) allowance {
-	for _, a := range w.consumersOf(o) {
-		own := a.sdk == ownSDK || a.sdk == watchSDK || a.sdk == sdkmodel.Python && len(w.timeline.cutsOf(a.host)) == 0
-		if own && meets(w.abandoned(a, o, wait), judge.Span{From: due, To: wait.To}) {
-			return keptConnection
-		}
-	}
-	return oldConnection
 }
 
 // endsProcess reports whether a span begins with the end of a node's process, which ends its connections.
@@ -272,24 +267,6 @@ func (w *world) judgeSuccess(report *judge.Report, o *offer, wait wait, promised
 			}
 		}
 	}
-}
-
-// polledAsStranger reports whether a list came from a node that the wait has named as lost, and that did not know the poller.
-// Such a node takes it for a starting application, which needs a list also without a majority.
-func (w *world) polledAsStranger(a *app, o *offer, wait wait, at time.Time) bool {
-	all := a.cache.of[o.service]
-	i := slices.IndexFunc(all, func(d *delivery) bool { return d.held[0].Equal(at) })
-	if i < 0 || !a.sdk.HTTP() || !slices.Contains(wait.result.Lost, nodeID(all[i].node)) {
-		return false
-	}
-	node := all[i].node
-	return slices.ContainsFunc(w.timeline.troublesOf(node), func(t *trouble) bool {
-		known := slices.ContainsFunc(a.polls[o.service.name], func(p seat) bool {
-			earlier := p.From.Before(at.Add(-settle)) // a poll may wait 3 s for its connection
-			return p.node == node && earlier && p.To.After(t.From.Add(w.setup.sessionTTL))
-		})
-		return t.isolated && longer(t.Span, settle).Contains(at) && !known
-	})
 }
 
 // outsideCause is why no node could know what a consumer held at the end of a wait.

@@ -18,6 +18,8 @@ const (
 	afterTrouble, afterReconnect = 10 * time.Second, 20 * time.Second
 	// The real Java SDK also closes a connection that it has just made, which a node cannot tell from its exit.
 	afterJavaReconnect = 3 * time.Second
+	// After a repair, a node has no word from its leader until a call on the broken link has timed out.
+	backInTouch = 2 * time.Second
 	// scans covers the leader's rounds and a commit.
 	scans = 3 * time.Second
 )
@@ -142,6 +144,7 @@ func (w *world) keepsSession(a *app, at seat, end judge.Span) (may, known bool) 
 		if overlap(longer(t.Span, settle), end) {
 			may, known = true, known || t.down || t.isolated
 		}
+		may = may || t.behind && overlap(longer(t.Span, settle+backInTouch), end)
 	}
 	moved := judge.Span{From: at.To.Add(-settle), To: end.To}
 	if a.sdk == sdkmodel.Python { // which does not move when it is asked to

@@ -38,7 +38,7 @@ func Merge(reports []Consumer, e Evidence) (merged []Consumer) {
 }
 
 // lastRead is a poller with the list that it took last. Java 1.x and Node.js discard the response to a poll if a
-// push has come since the poll before.
+// push has come since the poll before. A push that only repeats their list does not have that effect, so an older response counts.
 func lastRead(reports []Consumer, lapsed []int64, forgotten int64) Consumer {
 	c := slices.MaxFunc(reports, func(a, b Consumer) int { return cmp.Compare(a.Holds.At, b.Holds.At) })
 	for _, other := range reports {
@@ -58,7 +58,8 @@ func lastRead(reports []Consumer, lapsed []int64, forgotten int64) Consumer {
 	if c.Requests[0] == 0 {
 		c.Heard = 0
 	}
-	if c.Pushed.At > c.Polled {
+	mayHaveGoneBack := c.Holds.At > c.Pushed.At && c.Holds.Revision < c.Pushed.Revision
+	if c.Pushed.At > c.Polled && !mayHaveGoneBack {
 		c.Holds = c.Pushed
 	}
 	return c

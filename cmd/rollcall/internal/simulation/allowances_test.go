@@ -24,7 +24,7 @@ var (
 	heartbeatsHeldUp = allowance{"Java 1.4 waits for a lost response", 3, 5, false}
 	lateRedo         = allowance{"an SDK repeats an outdated registration", 10, 40, false}
 	olderList        = allowance{"an SDK takes an older list", 15, 120, false}
-	pollsBackOff     = allowance{"Java 1.4 pauses its polls", 10, 30, false}
+	pollsBackOff     = allowance{"Java 1.4 pauses its polls", 6, 20, false}
 	noRoom           = allowance{"other clients have filled a node's memory", 6, 20, false}
 	allShownHealthy  = allowance{"a v1 list shows dead instances as healthy", 3, 5, false}
 	emptyIgnored     = allowance{"an SDK ignores an empty list", 30, 650, false}

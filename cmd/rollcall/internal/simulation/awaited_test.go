@@ -257,6 +257,9 @@ func (w *world) judgeSuccess(report *judge.Report, o *offer, wait wait, promised
 			report.Waive(judge.Awaited, 1)
 		} else {
 			check(a.name, held, wrong)
+			if wrong {
+				w.story.tell("%s had %v, and polled %v", a.name, a.cache.of[o.service], a.polls[o.service.name])
+			}
 		}
 	}
 	for _, r := range w.readers.all {

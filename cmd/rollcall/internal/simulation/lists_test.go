@@ -86,6 +86,10 @@ type delivery struct {
 	protected bool
 }
 
+func (d *delivery) String() string {
+	return fmt.Sprintf("%v at %s from %s (pushed: %t)", d.addresses(), judge.Clock(d.held[0]), nodeID(d.node), d.pushed)
+}
+
 func (d *delivery) span() judge.Span { return judge.Span{From: d.held[0], To: d.held[len(d.held)-1]} }
 
 // lists records what one consumer holds. It is safe for concurrent use until it is closed.

@@ -156,9 +156,11 @@ func (w *world) judgeSeats(report *judge.Report) {
 				limit += pollBackOff
 			}
 		}
+		paused := false // one outage makes all of a client's polls back off
 		for _, name := range a.consumes {
 			away := judge.Without(owed, w.served(a, name)...)
-			if a.sdk.HTTP() && unbroken(away, a.began, returnTime(a.sdk)) != judge.Never {
+			if !paused && a.sdk.HTTP() && unbroken(away, a.began, returnTime(a.sdk)) != judge.Never {
+				paused = true
 				w.story.allow(pollsBackOff)
 			}
 			at := unbroken(away, a.began, limit)

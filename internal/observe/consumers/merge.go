@@ -58,9 +58,12 @@ func lastRead(reports []Consumer, lapsed []int64, forgotten int64) Consumer {
 	if c.Requests[0] == 0 {
 		c.Heard = 0
 	}
-	mayHaveGoneBack := c.Holds.At > c.Pushed.At && c.Holds.Revision < c.Pushed.Revision
-	if c.Pushed.At > c.Polled && !mayHaveGoneBack {
+	switch {
+	case c.Pushed.At <= c.Polled:
+	case c.Pushed.At >= c.Holds.At || c.Pushed.Revision <= c.Holds.Revision:
 		c.Holds = c.Pushed
+	case c.Holds.Revision == 0: // that node lacked the service, which is either the older state or the newer
+		c.Holds.List = List{}
 	}
 	return c
 }

@@ -19,3 +19,10 @@ func TestMerge_APollAfterAPushCountsWithTheOlderList(t *testing.T) {
 		}
 	}
 }
+
+func TestMerge_AResponseThatMayBeDiscardedDoesNotConfirmARemovedService(t *testing.T) {
+	c := Consumer{Identity: Identity{Protocol: UDP}, Polled: 17, Pushed: Sighting{List{Revision: 9}, 26}, Holds: Sighting{ListOf(nil), 27}}
+	if merged := Merge([]Consumer{c}, Evidence{})[0]; merged.Confirms(ListOf(nil)) {
+		t.Errorf("the poller counts with %+v", merged.Holds)
+	}
+}

@@ -46,12 +46,15 @@ func (w *world) polledAsStranger(a *app, o *offer, wait wait, at time.Time) bool
 // heldByUnknownLists reports whether only consumers of other services or clusters held a wait at its deadline, after
 // a node had restarted or missed changes. Such a node cannot rule out that an old list of theirs has the instance.
 func (w *world) heldByUnknownLists(o *offer, wait wait, due time.Time) bool {
-	concerned := func(c apiv1.Subscriber) bool {
-		return c.Service == o.service.name && (c.Clusters == "" || c.Clusters == o.cluster)
-	}
 	_, said, _ := strings.Cut(wait.saidBy(due), " ")
 	var result apiv1.Rollout
 	err := json.Unmarshal([]byte(said), &result)
+	concerned := func(c apiv1.Subscriber) bool {
+		if c.Service != o.service.name {
+			return result.Service != "" // only a wait for a whole namespace has to guess its services
+		}
+		return c.Clusters == "" || slices.Contains(strings.Split(c.Clusters, ","), o.cluster)
+	}
 	held := err == nil && len(result.Behind) > 0 && len(result.Incomplete) == 0 && !slices.ContainsFunc(result.Behind, concerned)
 	return held && slices.ContainsFunc(w.timeline.troubles, func(t *trouble) bool { return (t.down || t.behind) && t.From.Before(due) })
 }

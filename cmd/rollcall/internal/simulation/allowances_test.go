@@ -33,6 +33,7 @@ var (
 	oldConnection    = allowance{"a wait counts on a connection that its client has left", 6, 15, false}
 	overlooked       = allowance{"Go overlooks a repeated notification", 3, 5, false}
 	earlyHeartbeat   = allowance{"Java 1.4 sends heartbeats before it has registered", 3, 5, false}
+	hiddenHang       = allowance{"an outage hides a fault of a disk", 3, 20, false}
 	siteRebuilt      = allowance{"a cluster that has lost its data lacks an instance", 20, 120, false}
 	siteLeftOut      = allowance{"a wait names a link whose site has no working cluster", 16, 70, false}
 	emptyMirror      = allowance{"an SDK ignores the empty list of a mirror", 30, 550, false}
@@ -45,14 +46,17 @@ var (
 	strangerServed = allowance{"a node that is cut off serves a poller that it does not know", 3, 5, true}
 	unknownList    = allowance{"a wait counts on a list that its node does not know", 3, 5, true}
 	unnamedCluster = allowance{"a new cluster serves before it has an id", 2, 5, true}
+	slowStart      = allowance{"a node needs over 5 s to start behind slow links", 2, 5, true}
+	resetAsExit    = allowance{"a short wait takes a reset for an exit", 3, 5, true}
 	mirrorEarly    = allowance{"a new leader empties a mirror early", 2, 20, true}
 	movedAhead     = allowance{"a consumer brings a list that is dated ahead", 24, 150, true}
 	movedAtOnce    = allowance{"Java moves within a second of its last list", 2, 5, true}
 	movedUnready   = allowance{"a consumer moves to a site that cannot commit", 15, 100, true}
 
 	allowances = []allowance{providerCutOff, heartbeatsHeldUp, lateRedo, olderList, pollsBackOff, noRoom, allShownHealthy, emptyIgnored, namedAsLeftOut,
-		responseLost, oldConnection, overlooked, earlyHeartbeat, siteRebuilt, siteLeftOut, emptyMirror,
-		slowMember, eventLost, keptConnection, crashDoubted, ownClientLate, strangerServed, unknownList, unnamedCluster, mirrorEarly, movedAhead, movedAtOnce, movedUnready}
+		responseLost, oldConnection, overlooked, earlyHeartbeat, hiddenHang, siteRebuilt, siteLeftOut, emptyMirror,
+		slowMember, eventLost, keptConnection, crashDoubted, ownClientLate, strangerServed, unknownList, unnamedCluster, slowStart, resetAsExit,
+		mirrorEarly, movedAhead, movedAtOnce, movedUnready}
 )
 
 func (a allowance) kind() string {
@@ -79,9 +83,31 @@ func (w *world) judgeAllowances() {
 	if slices.ContainsFunc(w.readers.probes, func(p judge.Probe) bool { return p.Cluster == "" }) {
 		w.story.allow(unnamedCluster)
 	}
+	w.countLateRecoveries()
 	for _, a := range allowances {
 		if times := w.story.occurred[a.name]; times > a.inOne {
 			w.t.Errorf("the %s %q applied %d times, and may %d times in a seed", a.kind(), a.name, times, a.inOne)
+		}
+	}
+}
+
+// countLateRecoveries counts the troubles after which the cluster, or a node, gets longer than settle.
+func (w *world) countLateRecoveries() {
+	outages := merged(w.timeline.outages())
+	for _, t := range w.timeline.troubles {
+		if len(t.noticedLate(outages)) > 0 {
+			w.story.allow(hiddenHang)
+		}
+		needs := w.timeline.catchUp(t)
+		if needs == settle {
+			continue
+		}
+		extra := during(w.timeline.working(), after(t.To.Add(settle), needs-settle))
+		refused := func(r *reader) bool {
+			return slices.Contains(t.nodes, r.node) && slices.ContainsFunc(r.refused, func(s judge.Span) bool { return within(extra, s) })
+		}
+		if slices.ContainsFunc(w.readers.all, refused) {
+			w.story.allow(slowStart)
 		}
 	}
 }

@@ -281,7 +281,7 @@ func (w *wait) tooShortFor(sdk sdkmodel.SDK) bool {
 	return w.weight != 0 && w.timeout <= reconnect
 }
 
-// outsideCause is why no node could know what a consumer held at the end of a wait.
+// outsideCause is why no node knew what a consumer held at the end of a wait.
 func (w *world) outsideCause(a *app, o *offer, wait wait) (cause allowance, found bool) {
 	var cuts []judge.Span
 	for _, node := range w.everyNode() {
@@ -302,7 +302,7 @@ func (w *world) outsideCause(a *app, o *offer, wait wait) (cause allowance, foun
 		return slices.ContainsFunc(wait.result.LeftOut, func(c apiv1.Subscriber) bool { return isOn(c, a.host) && slices.Contains(as, c.LeftOutAs) })
 	}
 	if named("closed") && wait.tooShortFor(a.sdk) && meets(cuts, after(wait.To, 0)) {
-		return namedAsLeftOut, true
+		return resetAsExit, true
 	}
 	if named("silent") && wait.ignoresSilent && awayFor(silentOverGRPC*2/3-time.Second) || // its last request may be one interval before the fault
 		named("closed", "not_resubscribed") && awayFor(time.Second) && meets(cuts, unheard) {

@@ -1,11 +1,13 @@
 package simulation
 
 import (
+	"net/netip"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
+	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
 )
 
 // This file tests, without a cluster, what the judge concludes from stories that few seeds tell.
@@ -90,6 +92,55 @@ func TestWorking_AnOutageHidesAHangingDisk(t *testing.T) {
 		}}
 		if got := inAll(l.working(), time.Unix(21, 0), 0); !got.Equal(time.Unix(c.resume, 0)) {
 			t.Errorf("%s: a majority works from second %d, want %d", name, got.Unix(), c.resume)
+		}
+	}
+}
+
+// pollerWorld has three sound nodes, and a client of Java 1.4 that has got these lists of orders.
+func pollerWorld(got []*delivery, polls ...seat) (*world, *app) {
+	l := &timeline{began: time.Unix(0, 0), voters: []voters{{time.Unix(0, 0), 3}}, far: map[netip.Addr][]judge.Span{}}
+	a := &app{sdk: sdkmodel.Java1, polls: map[string][]seat{"orders": polls}}
+	a.began = l.began
+	a.consumes = []string{"orders"}
+	a.lists = &lists{of: map[service][]*delivery{a.service("orders"): got}}
+	return &world{setup: setup{size: 3}, timeline: l, story: &story{occurred: map[string]int{}}, fleet: &fleet{apps: []*app{a}}}, a
+}
+
+func listAt(second, stamp int64, addrs ...string) *delivery {
+	d := &delivery{list: list{stamp: stamp, usable: map[string]judge.Values{}}, held: []time.Time{time.Unix(second, 0)}}
+	for _, addr := range addrs {
+		d.usable[addr] = judge.Values{}
+	}
+	return d
+}
+
+func TestPushedOverUDP_AnOlderListSuspendsTheDeadlineOnlyOnASlowLink(t *testing.T) {
+	w, a := pollerWorld([]*delivery{listAt(38, 2), listAt(39, 1), listAt(46, 2)}, seat{seconds(36, 125), 0})
+	if served := w.pushedOverUDP(a, "orders"); !within(served, seconds(40, 45)) {
+		t.Errorf("on a quick link it was served only in %v", served)
+	}
+	w.timeline.far[a.host] = []judge.Span{seconds(32, 43)}
+	served := w.pushedOverUDP(a, "orders")
+	if meets(served, seconds(40, 45)) || !within(served, seconds(46, 100)) {
+		t.Errorf("on a slow link it was served in %v", served)
+	}
+}
+
+func TestJudgeSeats_APollEndsASearchAlsoIfItsResponseIsDiscarded(t *testing.T) {
+	for name, c := range map[string]struct {
+		discarded  []seat
+		violations int
+	}{
+		"it polls every minute": {discarded: []seat{{seconds(60, 149), 1}}},
+		"it reaches no node":    {violations: 1},
+	} {
+		w, a := pollerWorld([]*delivery{listAt(1, 1), listAt(120, 1)}, append(c.discarded, seat{seconds(120, 209), 0})...)
+		a.badPolls = map[string][]judge.Span{"orders": {seconds(2, 3)}}
+		w.ended = time.Unix(130, 0)
+		var report judge.Report
+		w.judgeSeats(&report)
+		if len(report.Violations) != c.violations {
+			t.Errorf("%s: %v", name, report.Violations)
 		}
 	}
 }

@@ -166,10 +166,29 @@ func (w *world) judgeSeats(report *judge.Report) {
 				paused = true
 				w.story.allow(pollsBackOff)
 			}
-			at := unbroken(away, a.began, limit)
+			at := unbroken(judge.Without(away, w.soundPolls(a, name)...), a.began, limit)
+			if at != judge.Never && a.sdk.HTTP() {
+				w.story.tell("%s had %v, polled %v, and failed to in %v", a.name, a.lists.of[a.service(name)], a.polls[name], a.badPolls[name])
+			}
 			report.Check(judge.Available, at == judge.Never, "no sound node served %s with %s for %v before %s; its seats: %v", a.name, name, limit, judge.Clock(at), a.seats)
 		}
 	}
+}
+
+// soundPolls are the moments at which a sound node responded to a poll. Each ends a search, also if Java 1.4 discards the
+// response, as it does with the first after a push.
+func (w *world) soundPolls(a *app, name string) (moments []judge.Span) {
+	sound := map[int][]judge.Span{}
+	for _, poll := range a.polls[name] {
+		if _, known := sound[poll.node]; !known {
+			sound[poll.node] = w.member(poll.node)
+		}
+		moment := after(poll.From, 0)
+		if within(sound[poll.node], moment) {
+			moments = append(moments, moment)
+		}
+	}
+	return moments
 }
 
 func (w *world) lifetime(a *app) judge.Span {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 )
 
@@ -17,6 +18,9 @@ const Topic = "past-index"
 
 // askFor bounds the wait for a member that does not respond.
 const askFor = 600 * time.Millisecond
+
+// askAgain is the pause between questions. Just after a network fault they fail at once, until each member is redialed.
+const askAgain = 25 * time.Millisecond
 
 // Answer responds to a question of Topic. The time that this took to arrive can only raise the index.
 func (h *History) Answer(_ context.Context, question []byte) ([]byte, error) {
@@ -34,14 +38,23 @@ type AskPeers func(ctx context.Context, topic string, question []byte) map[strin
 func (h *History) Find(ctx context.Context, moment time.Time, self raft.ServerID, members []raft.Server, ask AskPeers) (index uint64, found bool) {
 	ctx, cancel := context.WithTimeout(ctx, askFor)
 	defer cancel()
-	answers := ask(ctx, Topic, strconv.AppendInt(nil, int64(time.Since(moment)), 10))
-	var ends []uint64
-	voters := 0
-	for _, m := range members {
-		if m.Suffrage != raft.Voter {
-			continue
+	voters := slices.DeleteFunc(slices.Clone(members), func(m raft.Server) bool { return m.Suffrage != raft.Voter })
+	majority := len(voters)/2 + 1
+	for {
+		answers := ask(ctx, Topic, strconv.AppendInt(nil, int64(time.Since(moment)), 10))
+		ends := h.ends(moment, self, voters, answers)
+		if len(ends) >= majority {
+			return ends[majority-1], true
 		}
-		voters++
+		if len(answers) >= len(members)-1 || !clock.Sleep(ctx, askAgain) {
+			return 0, false
+		}
+	}
+}
+
+// ends are those of the logs of the voters that remember the moment, in order.
+func (h *History) ends(moment time.Time, self raft.ServerID, voters []raft.Server, answers map[string][]byte) (ends []uint64) {
+	for _, m := range voters {
 		end, _ := strconv.ParseUint(string(answers[member.NodeOf(m.ID)]), 10, 64) // 0 without an answer
 		if m.ID == self {
 			end = h.Before(time.Since(moment))
@@ -50,9 +63,6 @@ func (h *History) Find(ctx context.Context, moment time.Time, self raft.ServerID
 			ends = append(ends, end)
 		}
 	}
-	if len(ends) <= voters/2 {
-		return 0, false
-	}
 	slices.Sort(ends)
-	return ends[voters/2], true
+	return ends
 }

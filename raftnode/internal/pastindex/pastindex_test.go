@@ -2,6 +2,7 @@ package pastindex
 
 import (
 	"context"
+	"strconv"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -51,5 +52,29 @@ func TestFind_TakesTheLongestLogOfTheShortestMajority(t *testing.T) {
 		if got != want || found != (want != 0) {
 			t.Errorf("%q: %d, %t; want %d", answers, got, found, want)
 		}
+	}
+}
+
+func TestFind_WaitsForMembersWhoseConnectionsAreBeingRedialed(t *testing.T) {
+	for back, want := range map[time.Duration]uint64{400 * time.Millisecond: 20, time.Second: 0} {
+		synctest.Test(t, func(t *testing.T) {
+			var h History
+			h.Watch(raft.NewInmemStore(), 10)
+			members := []raft.Server{{ID: member.ServerID("n1", "a")}, {ID: member.ServerID("n2", "a")}, {ID: member.ServerID("n3", "a")}}
+			time.Sleep(time.Second)
+			began := time.Now()
+			got, _ := h.Find(t.Context(), began, members[0].ID, members, func(_ context.Context, _ string, age []byte) map[string][]byte {
+				if string(age) != strconv.FormatInt(int64(time.Since(began)), 10) {
+					t.Errorf("after %v the question has the age %s", time.Since(began), age)
+				}
+				if time.Since(began) < back {
+					return nil
+				}
+				return map[string][]byte{"n2": []byte("20")}
+			})
+			if got != want || time.Since(began) > askFor {
+				t.Errorf("with a member that is back after %v: %d after %v, want %d", back, got, time.Since(began), want)
+			}
+		})
 	}
 }

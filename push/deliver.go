@@ -55,7 +55,7 @@ func gone(k registry.ServiceKey, stamp int64) *registry.Service {
 }
 
 // targets groups the subscribers of a service that need its present state, and returns how long
-// it is until those that have just queried may get it too.
+// it is until those that have just queried or had a push may get it too.
 func (p *Pusher) targets(key registry.ServiceKey, service *registry.Service) (groups map[view][]*subscriber, othersIn time.Duration) {
 	deleted, enabled := p.opts.State.DeletedStamp(), p.opts.State.Switches().PushEnabled
 	if !enabled {
@@ -73,7 +73,8 @@ func (p *Pusher) targets(key registry.ServiceKey, service *registry.Service) (gr
 		if !sub.wants(service, deleted) {
 			continue
 		}
-		if wait := sub.headStart(service, now); wait > 0 {
+		wait := max(sub.headStart(service, now), sub.keepOrder(service, now))
+		if wait > 0 {
 			othersIn = max(othersIn, wait)
 			continue
 		}
@@ -169,6 +170,9 @@ func (p *Pusher) acknowledged(b []byte, from netip.AddrPort) {
 			p.opts.Consumers.Acknowledged(consumers.Subscribed(sub.Subscriber), w.list)
 			sub.waits, sub.acked, sub.lost = waiting{}, true, false
 			p.named.Heard(from.Addr())
+			if w.blocks {
+				p.schedule.Resume(sub.Service)
+			}
 			return
 		}
 	}

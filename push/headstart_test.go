@@ -1,6 +1,8 @@
 package push
 
 import (
+	"encoding/json"
+	"fmt"
 	"net/netip"
 	"testing"
 	"testing/synctest"
@@ -56,4 +58,40 @@ func TestPusher_HeadStartEndsWithRun(t *testing.T) {
 		w.put(orders, "10.0.0.1", 1)
 		synctest.Wait()
 	})
+}
+
+func TestPusher_APushCannotOvertakeTheLastOne(t *testing.T) {
+	for ackAfter, want := range map[time.Duration]time.Duration{0: 30 * time.Millisecond, 60 * time.Millisecond: 60 * time.Millisecond, time.Second: responseHeadStart} {
+		memnet.Test(t, func(t *testing.T) {
+			w, orders := newWorld(t, nil), key("orders")
+			conn, err := sockets.ListenPacket("udp", "127.0.0.1:900")
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer conn.Close()
+			receive := func() (acknowledge func()) {
+				packet := make([]byte, 65536)
+				size, from, err := conn.ReadFrom(packet)
+				var push struct{ LastRefTime int64 }
+				if err != nil || json.Unmarshal(packet[:size], &push) != nil {
+					t.Fatalf("%v: %s", err, packet[:size])
+				}
+				return func() { _, _ = conn.WriteTo(fmt.Appendf(nil, `{"type":"push-ack","lastRefTime":"%d"}`, push.LastRefTime), from) }
+			}
+			w.pusher.Subscribe(notify.Subscriber{Service: orders, Addr: netip.MustParseAddrPort("127.0.0.1:900")}, nil)
+			w.put(orders, "10.0.0.1", 1)
+			receive()()
+			time.Sleep(5 * time.Second)
+
+			w.put(orders, "10.0.0.1", 2)
+			defer time.AfterFunc(ackAfter, receive()).Stop()
+			sent := time.Now()
+			time.Sleep(30 * time.Millisecond)
+			w.put(orders, "10.0.0.1", 3)
+			receive()
+			if gap := time.Since(sent); gap < want || gap > want+20*time.Millisecond {
+				t.Errorf("with an acknowledgement after %v, the next push came after %v, want %v", ackAfter, gap, want)
+			}
+		})
+	}
 }

@@ -19,6 +19,7 @@ const sweepInterval = time.Second
 
 // responseHeadStart is how long a push waits after a query whose response it outdates. Java 1.x keeps
 // whichever list it handles last, so a push that overtakes the response would be lost until the next poll.
+// For the same reason it waits as long after an older push, or until that is acknowledged.
 const responseHeadStart = 100 * time.Millisecond
 
 type addrKey = netip.AddrPort
@@ -60,6 +61,7 @@ type waiting struct {
 	stamp   int64
 	list    consumers.List
 	at      time.Time
+	blocks  bool // a newer list waits for it
 	overdue bool // to be sent again
 	retried bool // was sent again
 	// sends is how often it was handed to the network.
@@ -195,6 +197,17 @@ func (sub *subscriber) headStart(service *registry.Service, now time.Time) time.
 		return 0
 	}
 	return responseHeadStart - now.Sub(sub.queried)
+}
+
+// keepOrder is how much longer a push of the service must wait for the last one. A client that has never
+// acknowledged one is not waited for. It needs mu.
+func (sub *subscriber) keepOrder(service *registry.Service, now time.Time) time.Duration {
+	if stamp, _ := stampOf(service); !sub.acked || sub.waits.at.IsZero() || stamp == sub.told {
+		return 0
+	}
+	wait := responseHeadStart - now.Sub(sub.waits.at)
+	sub.waits.blocks = wait > 0
+	return wait
 }
 
 // stampOf is the change stamp of a service and whether it is empty.

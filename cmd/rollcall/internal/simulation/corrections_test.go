@@ -1,7 +1,6 @@
 package simulation
 
 import (
-	"net/netip"
 	"slices"
 	"testing"
 	"time"
@@ -98,7 +97,7 @@ func TestWorking_AnOutageHidesAHangingDisk(t *testing.T) {
 
 // pollerWorld has three sound nodes, and a client of Java 1.4 that has got these lists of orders.
 func pollerWorld(got []*delivery, polls ...seat) (*world, *app) {
-	l := &timeline{began: time.Unix(0, 0), voters: []voters{{time.Unix(0, 0), 3}}, far: map[netip.Addr][]judge.Span{}}
+	l := &timeline{began: time.Unix(0, 0), voters: []voters{{time.Unix(0, 0), 3}}}
 	a := &app{sdk: sdkmodel.Java1, polls: map[string][]seat{"orders": polls}}
 	a.began = l.began
 	a.consumes = []string{"orders"}
@@ -106,24 +105,8 @@ func pollerWorld(got []*delivery, polls ...seat) (*world, *app) {
 	return &world{setup: setup{size: 3}, timeline: l, story: &story{occurred: map[string]int{}}, fleet: &fleet{apps: []*app{a}}}, a
 }
 
-func listAt(second, stamp int64, addrs ...string) *delivery {
-	d := &delivery{list: list{stamp: stamp, usable: map[string]judge.Values{}}, held: []time.Time{time.Unix(second, 0)}}
-	for _, addr := range addrs {
-		d.usable[addr] = judge.Values{}
-	}
-	return d
-}
-
-func TestPushedOverUDP_AnOlderListSuspendsTheDeadlineOnlyOnASlowLink(t *testing.T) {
-	w, a := pollerWorld([]*delivery{listAt(38, 2), listAt(39, 1), listAt(46, 2)}, seat{seconds(36, 125), 0})
-	if served := w.pushedOverUDP(a, "orders"); !within(served, seconds(40, 45)) {
-		t.Errorf("on a quick link it was served only in %v", served)
-	}
-	w.timeline.far[a.host] = []judge.Span{seconds(32, 43)}
-	served := w.pushedOverUDP(a, "orders")
-	if meets(served, seconds(40, 45)) || !within(served, seconds(46, 100)) {
-		t.Errorf("on a slow link it was served in %v", served)
-	}
+func listAt(second int64) *delivery {
+	return &delivery{held: []time.Time{time.Unix(second, 0)}}
 }
 
 func TestJudgeSeats_APollEndsASearchAlsoIfItsResponseIsDiscarded(t *testing.T) {
@@ -134,7 +117,7 @@ func TestJudgeSeats_APollEndsASearchAlsoIfItsResponseIsDiscarded(t *testing.T) {
 		"it polls every minute": {discarded: []seat{{seconds(60, 149), 1}}},
 		"it reaches no node":    {violations: 1},
 	} {
-		w, a := pollerWorld([]*delivery{listAt(1, 1), listAt(120, 1)}, append(c.discarded, seat{seconds(120, 209), 0})...)
+		w, a := pollerWorld([]*delivery{listAt(1), listAt(120)}, append(c.discarded, seat{seconds(120, 209), 0})...)
 		a.badPolls = map[string][]judge.Span{"orders": {seconds(2, 3)}}
 		w.ended = time.Unix(130, 0)
 		var report judge.Report

@@ -73,9 +73,6 @@ func (w *world) pushedOverUDP(a *app, name string) (spans []judge.Span) {
 		at := d.held[0]
 		if newest = max(newest, d.stamp); d.stamp < newest {
 			spans = during(spans, judge.Span{To: at})
-			if meets(w.timeline.far[a.host], after(at, 0)) { // the acknowledgements may have changed places too, so no node knows
-				continue
-			}
 		}
 		lease := after(at, 0)
 		for _, poll := range a.polls[name] {

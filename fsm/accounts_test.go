@@ -27,6 +27,7 @@ func genAccountsCommand(t *rapid.T) command.Command {
 	permission := account.Permission{Role: binding.Role, Resource: rapid.SampledFrom([]string{"*:*:*", "dev:*:*", ""}).Draw(t, "resource"), Action: "r"}
 	switch rapid.IntRange(0, 13).Draw(t, "about accounts") {
 	case 0:
+		user.Name = "admin" // no Person has this name, as nobody can sign in before the accounts are set up
 		return command.AuthInit{Key: testAuthKey, Admin: user}
 	case 1:
 		return command.UserCreate{User: user}
@@ -47,7 +48,7 @@ func genAccountsCommand(t *rapid.T) command.Command {
 	case 9:
 		return command.AdminSet{User: user.Name, Admin: rapid.Bool().Draw(t, "admin")}
 	case 11:
-		p := testPerson(user.Name, rapid.SampledFrom([]string{account.IssuerLDAP, "https://id"}).Draw(t, "issuer"), "1")
+		p := testPerson(strings.ReplaceAll(user.Name, "admin", "carol"), rapid.SampledFrom([]string{account.IssuerLDAP, "https://id"}).Draw(t, "issuer"), "1")
 		p.Roles = rapid.SampledFrom([][]string{nil, {"dev"}, {account.RoleAdmin, "ops"}}).Draw(t, "roles of groups")
 		return command.PersonSet{Person: p, Role: rapid.SampledFrom([]string{"", binding.Role}).Draw(t, "bound")}
 	case 12:

@@ -25,7 +25,7 @@ func contents(tb testing.TB, f *FSM) string {
 	fmt.Fprintf(&b, "switches %+v\nnamespaces %+v known %q\n", f.state.Switches, f.state.Records(), f.state.Reg.Namespaces())
 	fmt.Fprintf(&b, "quotas %+v\n", f.state.Quotas)
 	fmt.Fprintf(&b, "fallbacks %s\n", asJSON(tb, f.state.Fallbacks.All()))
-	fmt.Fprintf(&b, "links %+v %+v\n", f.state.Mirrors, f.state.Loans)
+	fmt.Fprintf(&b, "links %+v %+v %+v\n", f.state.Mirrors, f.state.Loans, f.state.Keeps)
 	for _, r := range f.state.StandingDrains {
 		fmt.Fprintf(&b, "standing drain %s\n", asJSON(tb, r))
 	}

@@ -62,6 +62,13 @@ func (i Inspector) Loans() mirror.Loans {
 	return i.r.state.Loans
 }
 
+// Keeps are the deadlines before which mirrors are not emptied for their age.
+func (i Inspector) Keeps() mirror.Keeps {
+	i.r.mu.RLock()
+	defer i.r.mu.RUnlock()
+	return i.r.state.Keeps
+}
+
 // OverrideDue tells whether an override or a standing drain ends at or before now, in milliseconds since 1970.
 func (i Inspector) OverrideDue(now int64) bool {
 	i.r.mu.RLock()

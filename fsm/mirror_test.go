@@ -45,14 +45,17 @@ func richLinks(t testing.TB) *node {
 
 func genLinkCommand(t *rapid.T, s *script) command.Command {
 	key := genServiceKey(t)
-	switch rapid.IntRange(0, 7).Draw(t, "link command") {
+	switch rapid.IntRange(0, 9).Draw(t, "link command") {
 	case 0:
 		return lent(rapid.Uint64Range(0, 3).Draw(t, "renewed"), rapid.Bool().Draw(t, "forget"))
 	case 1:
 		return mirror.Update{Term: s.term, Drop: key.Namespace}
+	case 2, 3:
+		return mirror.Keep{Namespace: key.Namespace, Until: rapid.Int64Range(-1, 3).Draw(t, "until") << 28}
 	}
 	c := mirrored(s.term, key.Namespace, rapid.SliceOfN(rapid.SampledFrom([]string{"10.0.0.1", "10.0.0.2", "-10.0.0.1", "-10.0.0.2", "no ip"}), 0, 3).Draw(t, "ips")...)
 	c.Services[0].Key, c.Mirrors[0].Stale, c.Bulk = key, rapid.Bool().Draw(t, "stale"), rapid.Bool().Draw(t, "bulk")
+	c.Mirrors[0].Index = rapid.Uint64Range(0, 3).Draw(t, "index")
 	return c
 }
 

@@ -64,6 +64,7 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 	command.KindFallback:       on(fallbackSet),
 	command.KindMirror:         on(mirrorUpdate),
 	command.KindLend:           on(lend),
+	command.KindKeep:           on(keep),
 
 	command.KindSessionPublish:     on(instances.SessionPublish),
 	command.KindSessionClose:       on(instances.SessionClose),

@@ -30,6 +30,7 @@ func mirrorUpdate(t *txn.Tx, c mirror.Update) command.Result {
 		}
 	}
 	t.SetMirrors(next)
+	t.State.SetKeeps(t.State.Keeps.Within(next))
 	skipped := 0
 	for i := range c.Services {
 		m, _ := next.Get(c.Services[i].Key.Namespace)
@@ -90,6 +91,30 @@ func lend(t *txn.Tx, c mirror.Lend) command.Result {
 	}
 	t.State.SetLoans(next)
 	return t.Done(false)
+}
+
+// keep refuses a mirror whose Index is 0. A leader commits that before it empties one, so a keep is either in time or refused.
+func keep(t *txn.Tx, c mirror.Keep) command.Result {
+	k, err := c.Checked()
+	if err != nil {
+		return t.Refuse(err)
+	}
+	m, found := t.State.Mirrors.Get(k.Namespace)
+	if !found {
+		return t.Refuse(registry.ErrInvalid.Because("namespace " + k.Namespace + " is no mirror: rollcall status lists those of this cluster"))
+	}
+	next := mirror.Without(t.State.Keeps, k)
+	if k.Until > 0 {
+		if m.Index == 0 || m.Cluster == "" {
+			return t.Refuse(registry.ErrInvalid.Because("mirror " + k.Namespace + " has been emptied or has no whole copy yet, " +
+				"so it cannot be kept: it fills again when its source can be read"))
+		}
+		k.Until = min(k.Until, t.Now+mirror.MaxKeep.Milliseconds())
+		next = mirror.With(next, k)
+	}
+	changed := !slices.Equal(next, t.State.Keeps)
+	t.State.SetKeeps(next)
+	return t.Done(changed)
 }
 
 // checkMirror refuses what would make a mirror differ from its source, apart from drains.

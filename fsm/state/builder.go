@@ -125,6 +125,8 @@ func (b *builder) record(text string) error {
 		return linkRecord(&b.state.Mirrors, *r.Mirror)
 	case codec.RecordLoan:
 		return linkRecord(&b.state.Loans, *r.Loan)
+	case codec.RecordKeep:
+		return linkRecord(&b.state.Keeps, *r.Keep)
 	case codec.RecordQuota:
 		return b.quota(r.Quota)
 	case codec.RecordConfigVersion:

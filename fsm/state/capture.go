@@ -45,6 +45,7 @@ type Capture struct {
 	fallbacks  fallback.Rules
 	mirrors    mirror.Mirrors
 	loans      mirror.Loans
+	keeps      mirror.Keeps
 	digest     registry.Digest
 }
 
@@ -78,6 +79,7 @@ func (s *State) Capture() *Capture {
 		fallbacks:  s.Fallbacks,
 		mirrors:    s.Mirrors,
 		loans:      s.Loans,
+		keeps:      s.Keeps,
 		digest:     s.Sum.Digest(),
 	}
 }
@@ -142,6 +144,9 @@ func (s *Capture) Write(to io.Writer) error {
 	}
 	for i := range s.loans {
 		w.Record(codec.AppendLoan(w.Scratch(), &s.loans[i]))
+	}
+	for i := range s.keeps {
+		w.Record(codec.AppendKeep(w.Scratch(), &s.keeps[i]))
 	}
 	return w.Finish(s.digest)
 }

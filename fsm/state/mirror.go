@@ -22,6 +22,12 @@ func (s *State) SetLoans(next mirror.Loans) {
 	s.Loans = next
 }
 
+// SetKeeps replaces the records, with the digest.
+func (s *State) SetKeeps(next mirror.Keeps) {
+	rehash(&s.Sum, s.Keeps, next, codec.AppendKeep)
+	s.Keeps = next
+}
+
 func rehash[R comparable](sum *Sum, before, after []R, record func([]byte, *R) []byte) {
 	for i := range max(len(before), len(after)) {
 		was, is := i < len(before), i < len(after)
@@ -37,7 +43,7 @@ func rehash[R comparable](sum *Sum, before, after []R, record func([]byte, *R) [
 	}
 }
 
-// linkRecord adds a mirror or a loan of a snapshot to those before it.
+// linkRecord adds a mirror, a loan or a keep of a snapshot to those before it.
 func linkRecord[L ~[]R, R interface {
 	Compare(R) int
 	Checked() (R, error)
@@ -93,6 +99,7 @@ func (s *State) adoptLinks(live *State) {
 	}
 	s.SetMirrors(live.Mirrors)
 	s.SetLoans(live.Loans)
+	s.SetKeeps(live.Keeps)
 }
 
 // countService puts a service with its instances into the digest and the ledger, or takes it out.

@@ -46,9 +46,10 @@ type State struct {
 	StandingDrains standing.Rules
 	// Fallbacks are immutable; see SetFallbacks.
 	Fallbacks fallback.Rules
-	// Mirrors and Loans are immutable; see SetMirrors and SetLoans.
+	// Mirrors, Loans and Keeps are immutable; see SetMirrors, SetLoans and SetKeeps.
 	Mirrors mirror.Mirrors
 	Loans   mirror.Loans
+	Keeps   mirror.Keeps
 	// Empty holds the services without instances that were not made by hand; it follows
 	// from Reg.
 	Empty map[registry.ServiceKey]struct{}

@@ -32,6 +32,7 @@ var entryFiles = map[uint32]string{
 	command.LevelStandingDrains: "entry-v1-level18.hex",
 	command.LevelFallbacks:      "entry-v1-level19.hex",
 	command.LevelCalls:          "entry-v1-level21.hex",
+	command.LevelKeptMirrors:    "entry-v1-level22.hex",
 }
 
 // sampleEntry is an entry of the samples of one level, of all with level 0.

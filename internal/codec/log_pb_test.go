@@ -167,6 +167,7 @@ type Command struct {
 	//	*Command_Fallback
 	//	*Command_Mirror
 	//	*Command_Lend
+	//	*Command_Keep
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -770,6 +771,15 @@ func (x *Command) GetLend() *Lend {
 	return nil
 }
 
+func (x *Command) GetKeep() *Keep {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_Keep); ok {
+			return x.Keep
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -1014,6 +1024,10 @@ type Command_Lend struct {
 	Lend *Lend `protobuf:"bytes,63,opt,name=lend,proto3,oneof"`
 }
 
+type Command_Keep struct {
+	Keep *Keep `protobuf:"bytes,64,opt,name=keep,proto3,oneof"`
+}
+
 func (*Command_Register) isCommand_Kind() {}
 
 func (*Command_Deregister) isCommand_Kind() {}
@@ -1133,6 +1147,8 @@ func (*Command_Fallback) isCommand_Kind() {}
 func (*Command_Mirror) isCommand_Kind() {}
 
 func (*Command_Lend) isCommand_Kind() {}
+
+func (*Command_Keep) isCommand_Kind() {}
 
 type MembersSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -6601,6 +6617,58 @@ func (x *Loan) GetFirstReader() string {
 	return ""
 }
 
+type Keep struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Until         int64                  `protobuf:"varint,2,opt,name=until,proto3" json:"until,omitempty"` // 0 in a command removes the record
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Keep) Reset() {
+	*x = Keep{}
+	mi := &file_log_proto_msgTypes[78]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Keep) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Keep) ProtoMessage() {}
+
+func (x *Keep) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[78]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Keep.ProtoReflect.Descriptor instead.
+func (*Keep) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{78}
+}
+
+func (x *Keep) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *Keep) GetUntil() int64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
 var File_log_proto protoreflect.FileDescriptor
 
 const file_log_proto_rawDesc = "" +
@@ -6611,7 +6679,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xea\x1f\n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\x97 \n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -6689,7 +6757,8 @@ const file_log_proto_rawDesc = "" +
 	"\x0estanding_drain\x18< \x01(\v2\x1e.rollcall.log.v1.StandingDrainH\x00R\rstandingDrain\x127\n" +
 	"\bfallback\x18= \x01(\v2\x19.rollcall.log.v1.FallbackH\x00R\bfallback\x127\n" +
 	"\x06mirror\x18> \x01(\v2\x1d.rollcall.log.v1.MirrorUpdateH\x00R\x06mirror\x12+\n" +
-	"\x04lend\x18? \x01(\v2\x15.rollcall.log.v1.LendH\x00R\x04lendB\x06\n" +
+	"\x04lend\x18? \x01(\v2\x15.rollcall.log.v1.LendH\x00R\x04lend\x12+\n" +
+	"\x04keep\x18@ \x01(\v2\x15.rollcall.log.v1.KeepH\x00R\x04keepB\x06\n" +
 	"\x04kind\"E\n" +
 	"\n" +
 	"MembersSet\x127\n" +
@@ -7155,7 +7224,10 @@ const file_log_proto_rawDesc = "" +
 	"durationMs\x12\x18\n" +
 	"\arenewed\x18\x04 \x01(\x04R\arenewed\x12\x18\n" +
 	"\aexpired\x18\x05 \x01(\bR\aexpired\x12!\n" +
-	"\ffirst_reader\x18\x06 \x01(\tR\vfirstReaderb\x06proto3"
+	"\ffirst_reader\x18\x06 \x01(\tR\vfirstReader\":\n" +
+	"\x04Keep\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
+	"\x05until\x18\x02 \x01(\x03R\x05untilb\x06proto3"
 
 var (
 	file_log_proto_rawDescOnce sync.Once
@@ -7169,7 +7241,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 78)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 79)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -7249,6 +7321,7 @@ var file_log_proto_goTypes = []any{
 	(*Mirror)(nil),             // 75: rollcall.log.v1.Mirror
 	(*Lend)(nil),               // 76: rollcall.log.v1.Lend
 	(*Loan)(nil),               // 77: rollcall.log.v1.Loan
+	(*Keep)(nil),               // 78: rollcall.log.v1.Keep
 }
 var file_log_proto_depIdxs = []int32{
 	1,   // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
@@ -7312,53 +7385,54 @@ var file_log_proto_depIdxs = []int32{
 	71,  // 58: rollcall.log.v1.Command.fallback:type_name -> rollcall.log.v1.Fallback
 	73,  // 59: rollcall.log.v1.Command.mirror:type_name -> rollcall.log.v1.MirrorUpdate
 	76,  // 60: rollcall.log.v1.Command.lend:type_name -> rollcall.log.v1.Lend
-	3,   // 61: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
-	4,   // 62: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	5,   // 63: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	1,   // 64: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
-	8,   // 65: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
-	8,   // 66: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
-	4,   // 67: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	10,  // 68: rollcall.log.v1.Override.drain:type_name -> rollcall.log.v1.Drain
-	4,   // 69: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	14,  // 70: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	15,  // 71: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	17,  // 72: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	4,   // 73: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	19,  // 74: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	21,  // 75: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	23,  // 76: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	4,   // 77: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	4,   // 78: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	27,  // 79: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	42,  // 80: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	5,   // 81: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	44,  // 82: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
-	47,  // 83: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
-	48,  // 84: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	14,  // 85: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
-	59,  // 86: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
-	57,  // 87: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
-	8,   // 88: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
-	14,  // 89: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
-	61,  // 90: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
-	14,  // 91: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
-	64,  // 92: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
-	43,  // 93: rollcall.log.v1.PublishBatch.publishes:type_name -> rollcall.log.v1.SessionPublish
-	8,   // 94: rollcall.log.v1.ServiceMinimum.min_instances:type_name -> rollcall.log.v1.Number
-	1,   // 95: rollcall.log.v1.Attempt.command:type_name -> rollcall.log.v1.Command
-	14,  // 96: rollcall.log.v1.StandingDrain.terms:type_name -> rollcall.log.v1.Text
-	72,  // 97: rollcall.log.v1.Fallback.sources:type_name -> rollcall.log.v1.Scope
-	75,  // 98: rollcall.log.v1.MirrorUpdate.mirrors:type_name -> rollcall.log.v1.Mirror
-	74,  // 99: rollcall.log.v1.MirrorUpdate.services:type_name -> rollcall.log.v1.MirrorChange
-	5,   // 100: rollcall.log.v1.MirrorChange.put:type_name -> rollcall.log.v1.Spec
-	44,  // 101: rollcall.log.v1.MirrorChange.remove:type_name -> rollcall.log.v1.Address
-	77,  // 102: rollcall.log.v1.Lend.loans:type_name -> rollcall.log.v1.Loan
-	103, // [103:103] is the sub-list for method output_type
-	103, // [103:103] is the sub-list for method input_type
-	103, // [103:103] is the sub-list for extension type_name
-	103, // [103:103] is the sub-list for extension extendee
-	0,   // [0:103] is the sub-list for field type_name
+	78,  // 61: rollcall.log.v1.Command.keep:type_name -> rollcall.log.v1.Keep
+	3,   // 62: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
+	4,   // 63: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	5,   // 64: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,   // 65: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	8,   // 66: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	8,   // 67: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	4,   // 68: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	10,  // 69: rollcall.log.v1.Override.drain:type_name -> rollcall.log.v1.Drain
+	4,   // 70: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	14,  // 71: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	15,  // 72: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	17,  // 73: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,   // 74: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	19,  // 75: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	21,  // 76: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	23,  // 77: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,   // 78: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,   // 79: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	27,  // 80: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	42,  // 81: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,   // 82: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	44,  // 83: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
+	47,  // 84: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
+	48,  // 85: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	14,  // 86: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
+	59,  // 87: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
+	57,  // 88: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
+	8,   // 89: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
+	14,  // 90: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
+	61,  // 91: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
+	14,  // 92: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
+	64,  // 93: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
+	43,  // 94: rollcall.log.v1.PublishBatch.publishes:type_name -> rollcall.log.v1.SessionPublish
+	8,   // 95: rollcall.log.v1.ServiceMinimum.min_instances:type_name -> rollcall.log.v1.Number
+	1,   // 96: rollcall.log.v1.Attempt.command:type_name -> rollcall.log.v1.Command
+	14,  // 97: rollcall.log.v1.StandingDrain.terms:type_name -> rollcall.log.v1.Text
+	72,  // 98: rollcall.log.v1.Fallback.sources:type_name -> rollcall.log.v1.Scope
+	75,  // 99: rollcall.log.v1.MirrorUpdate.mirrors:type_name -> rollcall.log.v1.Mirror
+	74,  // 100: rollcall.log.v1.MirrorUpdate.services:type_name -> rollcall.log.v1.MirrorChange
+	5,   // 101: rollcall.log.v1.MirrorChange.put:type_name -> rollcall.log.v1.Spec
+	44,  // 102: rollcall.log.v1.MirrorChange.remove:type_name -> rollcall.log.v1.Address
+	77,  // 103: rollcall.log.v1.Lend.loans:type_name -> rollcall.log.v1.Loan
+	104, // [104:104] is the sub-list for method output_type
+	104, // [104:104] is the sub-list for method input_type
+	104, // [104:104] is the sub-list for extension type_name
+	104, // [104:104] is the sub-list for extension extendee
+	0,   // [0:104] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -7427,6 +7501,7 @@ func file_log_proto_init() {
 		(*Command_Fallback)(nil),
 		(*Command_Mirror)(nil),
 		(*Command_Lend)(nil),
+		(*Command_Keep)(nil),
 	}
 	file_log_proto_msgTypes[9].OneofWrappers = []any{}
 	file_log_proto_msgTypes[16].OneofWrappers = []any{}
@@ -7436,7 +7511,7 @@ func file_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   78,
+			NumMessages:   79,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -76,6 +76,8 @@ const (
 	// RecordMirror marks a namespace that a link writes, and RecordLoan one that is lent to a link.
 	RecordMirror RecordKind = 37
 	RecordLoan   RecordKind = 38
+	// RecordKeep keeps a mirror beyond its TTL.
+	RecordKeep RecordKind = 39
 )
 
 // Globals are the single values of the replicated state.
@@ -144,6 +146,7 @@ type Record struct {
 	Fallback  *fallback.Rule
 	Mirror    *mirror.Mirror
 	Loan      *mirror.Loan
+	Keep      *mirror.Keep
 }
 
 // AppendGlobals appends a globals record to b.
@@ -337,6 +340,8 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Mirror = new(value.ReadMirror(d))
 	case RecordLoan:
 		r.Loan = new(value.ReadLoan(d))
+	case RecordKeep:
+		r.Keep = new(value.ReadKeep(d))
 	case RecordQuota:
 		r.Quota = value.ReadQuota(d)
 	case RecordConfigVersion:

@@ -152,6 +152,7 @@ var records = map[string]struct {
 	"fallback":      {codec.AppendFallback(nil, &sampleFallback), codec.Record{Kind: codec.RecordFallback, Fallback: &sampleFallback}},
 	"borrower":      {codec.AppendService(nil, sampleBorrower()), codec.Record{Kind: codec.RecordService, Service: sampleBorrower()}},
 	"mirror":        {codec.AppendMirror(nil, &sampleMirror), codec.Record{Kind: codec.RecordMirror, Mirror: &sampleMirror}},
+	"keep":          {codec.AppendKeep(nil, &sampleKeep), codec.Record{Kind: codec.RecordKeep, Keep: &sampleKeep}},
 	"loan":          {codec.AppendLoan(nil, &sampleLoan), codec.Record{Kind: codec.RecordLoan, Loan: &sampleLoan}},
 	"switch event":  {codec.AppendOutbox(nil, &sampleSwitch), codec.Record{Kind: codec.RecordWebhookEvent, Outbox: &sampleSwitch}},
 	"gap":           {codec.AppendOutbox(nil, &sampleGap), codec.Record{Kind: codec.RecordGap, Outbox: &sampleGap}},
@@ -197,6 +198,7 @@ var sampleChunk = codec.StagedChunk{RestoreChunk: command.RestoreChunk{ID: "r1",
 
 var (
 	sampleFallback = fallback.Rule{Scope: fallback.Scope{Namespace: "laptop", Group: "g"}, Sources: []fallback.Scope{{Namespace: "dev"}, {Namespace: "public", Group: "shared"}}}
+	sampleKeep     = mirror.Keep{Namespace: "west", Until: 1_800_000_000_123}
 	sampleLoan     = mirror.Loan{Link: "sites", Namespace: "public", DurationMs: 9, Renewed: 8, Expired: true, FirstReader: "id"}
 	sampleMirror   = mirror.Mirror{
 		Namespace: "west", Link: "sites", Source: "public", Cluster: "id", Index: 7, Contact: 6, TTLMs: 5, Stale: true, HoldUntil: 4,
@@ -337,6 +339,8 @@ func FuzzDecodeRecord(f *testing.F) {
 			again = codec.AppendFallback(nil, r.Fallback)
 		case codec.RecordMirror:
 			again = codec.AppendMirror(nil, r.Mirror)
+		case codec.RecordKeep:
+			again = codec.AppendKeep(nil, r.Keep)
 		case codec.RecordLoan:
 			again = codec.AppendLoan(nil, r.Loan)
 		case codec.RecordStandingDrain:

@@ -45,3 +45,12 @@ func AppendLoan(b []byte, r *mirror.Loan) []byte {
 	e.End(mark)
 	return e.Buf
 }
+
+// AppendKeep appends the record that keeps a mirror.
+func AppendKeep(b []byte, r *mirror.Keep) []byte {
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordKeep))
+	value.WriteKeep(e, *r)
+	e.End(mark)
+	return e.Buf
+}

@@ -62,6 +62,7 @@ var samples = map[string]command.Command{
 	"attempt":        command.Attempt{ID: 1<<63 | 6, Term: 7, Command: command.IfRevision(command.Deregister{Key: registry.InstanceKey{Service: sampleService}}, 3)},
 	"standing-drain": standing.Change{Rule: sampleRule, End: true},
 	"fallback":       sampleFallback,
+	"keep":           sampleKeep,
 	"lend":           mirror.Lend{Loans: []mirror.Loan{sampleLoan}, Forget: true},
 	"mirror": mirror.Update{Term: 3, Mirrors: []mirror.Mirror{sampleMirror}, Bulk: true, Drop: "north", Services: []mirror.Change{{
 		Key: registry.NewServiceKey("west", "g", "pay"), Remove: []registry.Address{{Cluster: "c", IP: "10.2.0.2", Port: 81}},

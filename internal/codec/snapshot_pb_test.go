@@ -192,6 +192,7 @@ type Record struct {
 	//	*Record_Fallback
 	//	*Record_Mirror
 	//	*Record_Loan
+	//	*Record_Keep
 	Kind          isRecord_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -558,6 +559,15 @@ func (x *Record) GetLoan() *Loan {
 	return nil
 }
 
+func (x *Record) GetKeep() *Keep {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_Keep); ok {
+			return x.Keep
+		}
+	}
+	return nil
+}
+
 type isRecord_Kind interface {
 	isRecord_Kind()
 }
@@ -706,6 +716,10 @@ type Record_Loan struct {
 	Loan *Loan `protobuf:"bytes,38,opt,name=loan,proto3,oneof"`
 }
 
+type Record_Keep struct {
+	Keep *Keep `protobuf:"bytes,39,opt,name=keep,proto3,oneof"`
+}
+
 func (*Record_Globals) isRecord_Kind() {}
 
 func (*Record_Switches) isRecord_Kind() {}
@@ -777,6 +791,8 @@ func (*Record_Fallback) isRecord_Kind() {}
 func (*Record_Mirror) isRecord_Kind() {}
 
 func (*Record_Loan) isRecord_Kind() {}
+
+func (*Record_Keep) isRecord_Kind() {}
 
 type Globals struct {
 	state        protoimpl.MessageState `protogen:"open.v1"`
@@ -3379,7 +3395,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\atime_ms\x18\x05 \x01(\x03R\x06timeMs\";\n" +
 	"\aTrailer\x12\x18\n" +
 	"\arecords\x18\x01 \x01(\x04R\arecords\x12\x16\n" +
-	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xff\x10\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xac\x11\n" +
 	"\x06Record\x129\n" +
 	"\aglobals\x18\x01 \x01(\v2\x1d.rollcall.snapshot.v1.GlobalsH\x00R\aglobals\x12:\n" +
 	"\bswitches\x18\x02 \x01(\v2\x1c.rollcall.log.v1.MetadataSetH\x00R\bswitches\x12@\n" +
@@ -3420,7 +3436,8 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x0estanding_drain\x18# \x01(\v2\".rollcall.snapshot.v1.StandingRuleH\x00R\rstandingDrain\x127\n" +
 	"\bfallback\x18$ \x01(\v2\x19.rollcall.log.v1.FallbackH\x00R\bfallback\x121\n" +
 	"\x06mirror\x18% \x01(\v2\x17.rollcall.log.v1.MirrorH\x00R\x06mirror\x12+\n" +
-	"\x04loan\x18& \x01(\v2\x15.rollcall.log.v1.LoanH\x00R\x04loanB\x06\n" +
+	"\x04loan\x18& \x01(\v2\x15.rollcall.log.v1.LoanH\x00R\x04loan\x12+\n" +
+	"\x04keep\x18' \x01(\v2\x15.rollcall.log.v1.KeepH\x00R\x04keepB\x06\n" +
 	"\x04kind\"\xb4\x02\n" +
 	"\aGlobals\x12\x1d\n" +
 	"\n" +
@@ -3754,13 +3771,14 @@ var file_snapshot_proto_goTypes = []any{
 	(*Fallback)(nil),        // 37: rollcall.log.v1.Fallback
 	(*Mirror)(nil),          // 38: rollcall.log.v1.Mirror
 	(*Loan)(nil),            // 39: rollcall.log.v1.Loan
-	(*Pair)(nil),            // 40: rollcall.log.v1.Pair
-	(*Cluster)(nil),         // 41: rollcall.log.v1.Cluster
-	(*Number)(nil),          // 42: rollcall.log.v1.Number
-	(*Spec)(nil),            // 43: rollcall.log.v1.Spec
-	(*LeaseRef)(nil),        // 44: rollcall.log.v1.LeaseRef
-	(*Address)(nil),         // 45: rollcall.log.v1.Address
-	(*WebhookProgress)(nil), // 46: rollcall.log.v1.WebhookProgress
+	(*Keep)(nil),            // 40: rollcall.log.v1.Keep
+	(*Pair)(nil),            // 41: rollcall.log.v1.Pair
+	(*Cluster)(nil),         // 42: rollcall.log.v1.Cluster
+	(*Number)(nil),          // 43: rollcall.log.v1.Number
+	(*Spec)(nil),            // 44: rollcall.log.v1.Spec
+	(*LeaseRef)(nil),        // 45: rollcall.log.v1.LeaseRef
+	(*Address)(nil),         // 46: rollcall.log.v1.Address
+	(*WebhookProgress)(nil), // 47: rollcall.log.v1.WebhookProgress
 }
 var file_snapshot_proto_depIdxs = []int32{
 	3,  // 0: rollcall.snapshot.v1.Record.globals:type_name -> rollcall.snapshot.v1.Globals
@@ -3799,27 +3817,28 @@ var file_snapshot_proto_depIdxs = []int32{
 	37, // 33: rollcall.snapshot.v1.Record.fallback:type_name -> rollcall.log.v1.Fallback
 	38, // 34: rollcall.snapshot.v1.Record.mirror:type_name -> rollcall.log.v1.Mirror
 	39, // 35: rollcall.snapshot.v1.Record.loan:type_name -> rollcall.log.v1.Loan
-	40, // 36: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
-	41, // 37: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
-	42, // 38: rollcall.snapshot.v1.Service.min_instances:type_name -> rollcall.log.v1.Number
-	43, // 39: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
-	44, // 40: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
-	45, // 41: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
-	12, // 42: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
-	43, // 43: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
-	15, // 44: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
-	27, // 45: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
-	40, // 46: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
-	40, // 47: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
-	27, // 48: rollcall.snapshot.v1.OutboxHead.lost_members:type_name -> rollcall.log.v1.Text
-	27, // 49: rollcall.snapshot.v1.Webhook.namespaces:type_name -> rollcall.log.v1.Text
-	46, // 50: rollcall.snapshot.v1.Webhook.progress:type_name -> rollcall.log.v1.WebhookProgress
-	27, // 51: rollcall.snapshot.v1.StandingRule.terms:type_name -> rollcall.log.v1.Text
-	52, // [52:52] is the sub-list for method output_type
-	52, // [52:52] is the sub-list for method input_type
-	52, // [52:52] is the sub-list for extension type_name
-	52, // [52:52] is the sub-list for extension extendee
-	0,  // [0:52] is the sub-list for field type_name
+	40, // 36: rollcall.snapshot.v1.Record.keep:type_name -> rollcall.log.v1.Keep
+	41, // 37: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
+	42, // 38: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
+	43, // 39: rollcall.snapshot.v1.Service.min_instances:type_name -> rollcall.log.v1.Number
+	44, // 40: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
+	45, // 41: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
+	46, // 42: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
+	12, // 43: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
+	44, // 44: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
+	15, // 45: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
+	27, // 46: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
+	41, // 47: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
+	41, // 48: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
+	27, // 49: rollcall.snapshot.v1.OutboxHead.lost_members:type_name -> rollcall.log.v1.Text
+	27, // 50: rollcall.snapshot.v1.Webhook.namespaces:type_name -> rollcall.log.v1.Text
+	47, // 51: rollcall.snapshot.v1.Webhook.progress:type_name -> rollcall.log.v1.WebhookProgress
+	27, // 52: rollcall.snapshot.v1.StandingRule.terms:type_name -> rollcall.log.v1.Text
+	53, // [53:53] is the sub-list for method output_type
+	53, // [53:53] is the sub-list for method input_type
+	53, // [53:53] is the sub-list for extension type_name
+	53, // [53:53] is the sub-list for extension extendee
+	0,  // [0:53] is the sub-list for field type_name
 }
 
 func init() { file_snapshot_proto_init() }
@@ -3865,6 +3884,7 @@ func file_snapshot_proto_init() {
 		(*Record_Fallback)(nil),
 		(*Record_Mirror)(nil),
 		(*Record_Loan)(nil),
+		(*Record_Keep)(nil),
 	}
 	file_snapshot_proto_msgTypes[16].OneofWrappers = []any{}
 	type x struct{}

@@ -89,8 +89,11 @@ const (
 	KindMirror Kind = 62
 	KindLend   Kind = 63
 
+	// KindKeep keeps a mirror beyond its TTL. Its type is not part of this package.
+	KindKeep Kind = 64
+
 	// KindEnd is above all kinds.
-	KindEnd Kind = 64
+	KindEnd Kind = 65
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -174,10 +177,15 @@ const LevelEndedClaims = 20
 // LevelCalls is the feature level from which a deregistration ends only the operators' values that are older than its Call.
 const LevelCalls = 21
 
+// LevelKeptMirrors is the feature level from which an operator can keep a mirror beyond its TTL.
+const LevelKeptMirrors = 22
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {
 	switch {
+	case k > KindLend:
+		return LevelKeptMirrors
 	case k > KindStandingDrain:
 		return LevelFallbacks
 	case k > KindAttempt:

@@ -94,6 +94,7 @@ var bodies = [command.KindEnd]Body{
 	command.KindFallback:      row("fallback", 1, value.WriteFallback, value.ReadFallback),
 	command.KindMirror:        row("mirror", 1, value.WriteMirrorUpdate, value.ReadMirrorUpdate),
 	command.KindLend:          row("lend", 1, value.WriteLend, value.ReadLend),
+	command.KindKeep:          row("keep", 1, value.WriteKeep, value.ReadKeep),
 }
 
 // Of is a kind's row, nil for a kind that this build does not know.

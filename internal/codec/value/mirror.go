@@ -88,6 +88,15 @@ func ReadLend(d *wire.Decoder) mirror.Lend {
 	return mirror.Lend{Loans: readEach(d, 1, "Loan", ReadLoan), Forget: d.Bool(2)}
 }
 
+// WriteKeep writes the fields of that command and record.
+func WriteKeep(e *wire.Encoder, k mirror.Keep) {
+	e.Str(1, k.Namespace)
+	e.Int(2, k.Until)
+}
+
+// ReadKeep is the inverse of WriteKeep.
+func ReadKeep(d *wire.Decoder) mirror.Keep { return mirror.Keep{Namespace: d.Str(1), Until: d.Int(2)} }
+
 func writeEach[T any](e *wire.Encoder, num protowire.Number, items []T, write func(*wire.Encoder, *T)) {
 	for i := range items {
 		mark := e.Begin(num)

@@ -18,6 +18,8 @@ func (g *Gate) Upkeep(c command.Command) (upkeep bool) {
 		return true
 	case mirror.Lend: // without which no removal crosses a link
 		return true
+	case mirror.Keep: // without which a mirror is emptied
+		return true
 	case command.SessionPublish:
 		if len(opened.Specs) == 0 {
 			return true

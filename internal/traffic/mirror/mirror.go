@@ -119,6 +119,7 @@ func (ms Mirrors) Stale() (namespaces []string) {
 type Reader interface {
 	Mirrors() Mirrors
 	Loans() Loans
+	Keeps() Keeps
 }
 
 // Update is the command by which a leader writes to mirrors. Without any content it is a barrier.

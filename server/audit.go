@@ -28,7 +28,7 @@ func (n *Node) openAudit() (err error) {
 		return err
 	}
 	n.recorder = &audit.Recorder{Log: n.audit, Next: n.quotas, State: n.state, Override: n.state.Inspector().Override, Quotas: n.state.Quotas,
-		Standing: n.state.Inspector(), Fallbacks: n.state.Inspector()}
+		Standing: n.state.Inspector(), Fallbacks: n.state.Inspector(), Links: n.state.Inspector()}
 	return nil
 }
 

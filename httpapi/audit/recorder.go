@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/note"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -61,6 +62,8 @@ type Recorder struct {
 	Standing standing.Source
 	// Fallbacks may be nil likewise.
 	Fallbacks fallback.Reader
+	// Links may be nil likewise.
+	Links mirror.Reader
 }
 
 // Propose commits a command of an HTTP request, and records it if the policy of the context's

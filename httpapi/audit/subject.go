@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/limits/quotaedit"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -75,6 +76,8 @@ func (w *Recorder) adminSubjectOf(c command.Command) subject {
 		return w.namespace("namespace.update", c.Namespace.ID)
 	case command.NamespaceDelete:
 		return w.namespace("namespace.delete", c.ID)
+	case mirror.Keep:
+		return w.keep(c.Namespace)
 	case config.HoldChange:
 		return subject{"config.hold.release", "cluster", noValue} // no request sets it
 	case command.QuotaSet:
@@ -217,6 +220,18 @@ func (w *Recorder) fallback(c fallback.Rule) subject {
 		}
 		if r := w.Fallbacks.Fallbacks().Get(c.Scope); r != nil {
 			return apiv1.FallbackSpec{Sources: r.Names()}
+		}
+		return nil
+	}}
+}
+
+func (w *Recorder) keep(id string) subject {
+	return subject{"namespace.keep", id, func() any {
+		if w.Links == nil {
+			return nil
+		}
+		if until := w.Links.Keeps().Until(id); until != 0 {
+			return apiv1.Terms{Until: apiv1.Time(until)}
 		}
 		return nil
 	}}

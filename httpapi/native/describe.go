@@ -71,6 +71,9 @@ func (a *API) describe(ctx *rest.Call, all ...placed) []apiv1.Instance {
 func (a *API) mirrorsByNamespace() map[string]explain.Mirror {
 	all := map[string]explain.Mirror{}
 	for _, m := range a.mirrors() {
+		if m.State == apiv1.MirrorStale {
+			m.State = m.Condition()
+		}
 		all[m.Namespace] = explain.Mirror{Link: m.Link, State: m.State, AgeMs: m.AgeMs}
 	}
 	return all

@@ -39,6 +39,7 @@ func (h links) endpoints() []rest.Endpoint {
 		rest.JSON(rest.Get("/links", "listLinks", "Show what this cluster mirrors and lends", request.Shared), h.list),
 		rest.JSON(rest.Get("/links/check", "checkLinks", "Have every member try its links", anyTime),
 			func(c *rest.Call, _ *struct{}) (apiv1.LinkFindings, error) { return h.Links.Check(c), nil }),
+		rest.JSON(rest.Put("/mirror/keep", "keepMirror", "Keep a mirror beyond its TTL", request.AdminWrite), h.keep),
 		rest.JSON(rest.Get("/link", "getLinkEnd", "For a linked cluster: show this side of the link", request.Shared), h.end),
 		rest.RefusableArray(rest.Get("/link/changes", "getLinkChanges", "For a linked cluster: read what its mirror lacks", request.Shared), h.changes),
 		rest.JSON(rest.Post("/link/wait", "waitAcrossLink", "For a linked cluster: wait for the consumers of a mirror", request.Shared), h.wait),

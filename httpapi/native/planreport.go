@@ -74,7 +74,7 @@ func (r *planReport) needsConsumers(k registry.ServiceKey) bool {
 		return source.Namespace == r.only
 	}
 	outcome := r.Outcome(k)
-	return r.detail || r.named[k] || outcome.Worse || outcome.Turns && outcome.Before != planner.Outage || outcome.Switches
+	return r.detail || r.named[k] || outcome.Worse || outcome.Turns && outcome.Before != planner.Outage || outcome.Switches || r.takesUnhealthy(k)
 }
 
 // findAudience takes sorted and distinct services, and says why consumers may be missing.
@@ -103,7 +103,7 @@ func (r *planReport) judgement(keys []registry.ServiceKey) apiv1.Judgement {
 				out.Unjudged = []string{unreadable}
 			}
 		case asked || outcome.Before != planner.Outage || outcome.After != planner.Outage:
-			out.Verdicts = append(out.Verdicts, r.verdictOf(k, outcome, len(r.audience[k])))
+			out.Verdicts = append(out.Verdicts, r.verdictOf(k, outcome, r.audience[k]))
 			out.Verdicts = append(out.Verdicts, r.filterVerdicts(k)...)
 		}
 	}
@@ -111,11 +111,12 @@ func (r *planReport) judgement(keys []registry.ServiceKey) apiv1.Judgement {
 }
 
 func (r *planReport) filterVerdicts(k registry.ServiceKey) (verdicts []apiv1.ServiceVerdict) {
-	askers := map[string]int{}
+	askers := map[string][]*consumers.Consumer{}
 	for _, one := range r.audience[k] {
 		clusters := slices.Compact(slices.Sorted(slices.Values(registry.SplitClusters(one.Clusters))))
 		if len(clusters) > 0 {
-			askers[strings.Join(clusters, ",")]++
+			filter := strings.Join(clusters, ",")
+			askers[filter] = append(askers[filter], one)
 		}
 	}
 	for _, filter := range slices.Sorted(maps.Keys(askers)) {
@@ -127,12 +128,15 @@ func (r *planReport) filterVerdicts(k registry.ServiceKey) (verdicts []apiv1.Ser
 	return verdicts
 }
 
-func (r *planReport) verdictOf(k registry.ServiceKey, o planner.Outcome, consumers int) apiv1.ServiceVerdict {
+func (r *planReport) verdictOf(k registry.ServiceKey, o planner.Outcome, audience []*consumers.Consumer) apiv1.ServiceVerdict {
+	if o.Before == planner.Outage && o.After == planner.Outage {
+		o.Worse = r.strands(k, audience)
+	}
 	present, _ := r.Before(k).Source()
 	return apiv1.ServiceVerdict{
 		ServiceKey: view.ServiceKey(k), Verdict: r.verdictName(o.Verdict, o.Source), Worse: o.Worse, Step: o.Step,
 		Before: r.verdictName(o.Before, present), After: r.verdictName(o.After, r.Source(k)), Serving: o.Serving, MinInstances: o.Minimum,
-		Source: fallback.SourceName(k, o.Source), LosesLast: o.LosesLast, Consumers: consumers,
+		Source: fallback.SourceName(k, o.Source), LosesLast: o.LosesLast, Consumers: len(audience),
 	}
 }
 

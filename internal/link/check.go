@@ -84,7 +84,7 @@ func (l *Link) mismatch(other *apiv1.LinkEnd, ownCluster string) string {
 	case !other.Configured:
 		return "it has no link called " + l.Name + ": add the link there too, under the same name"
 	case other.Hidden > 0:
-		return fmt.Sprintf("the token may not read %d of the link's namespaces: it needs r for all that the other cluster lends and mirrors to", other.Hidden)
+		return l.unreadable(other)
 	}
 	for _, m := range l.Mirror {
 		if !slices.Contains(other.Lends, m.From) {
@@ -92,6 +92,23 @@ func (l *Link) mismatch(other *apiv1.LinkEnd, ownCluster string) string {
 		}
 	}
 	return ""
+}
+
+// unreadable names what it can from these settings, because the other cluster tells no name that the token may not read.
+func (l *Link) unreadable(other *apiv1.LinkEnd) string {
+	for _, m := range l.Mirror {
+		if !slices.Contains(other.Lends, m.From) {
+			return "it lends no namespace " + m.From + " that the token may read: check the spelling in mirror here and in lend there, and that the token has r for it"
+		}
+	}
+	for _, id := range l.Lend {
+		if !slices.Contains(other.Mirrors, id) {
+			return "it has no mirror of namespace " + id + " that the token may read: check the spelling in lend here and in mirror there, " +
+				"and that the token has r for the namespace under to there"
+		}
+	}
+	return fmt.Sprintf("the token may not read %d of the namespaces in its mirror and lend, which the settings here lack: "+
+		"rollcall doctor in that cluster names them", other.Hidden)
 }
 
 // lendingMismatch is about the other direction, and keeps no node from reading.

@@ -20,19 +20,21 @@ func TestCheck_NamesTheMistake(t *testing.T) {
 		body, token string
 		tls         bool
 	}{
-		"":                            {status: 200, body: fitting, token: "\ufeffsecret\r\n"},
-		Itself:                        {status: 200, body: but(`"b"`, `"a"`)},
-		"finish the upgrade":          {status: 200, body: but("true", "false")},
-		"no link called l":            {status: 200, body: but(`"configured":true,`, "")},
-		"may not read 1":              {status: 200, body: but("0", "1")},
-		"does not lend":               {status: 200, body: but("public", "prod")},
-		"not lent here":               {status: 200, body: but(`"mirrors":[`, `"mirrors":["prod",`)},
-		"release without links":       {status: 404, body: refused},
-		"it has accounts":             {status: 401, body: refused},
-		"refuses the token":           {status: 401, body: refused, token: "secret"},
-		"must hold only the secret":   {token: "token: secret"},
-		"not from rollcall":           {status: 302},
-		"certificate is not accepted": {tls: true},
+		"":                              {status: 200, body: fitting, token: "\ufeffsecret\r\n"},
+		Itself:                          {status: 200, body: but(`"b"`, `"a"`)},
+		"finish the upgrade":            {status: 200, body: but("true", "false")},
+		"no link called l":              {status: 200, body: but(`"configured":true,`, "")},
+		"may not read 1":                {status: 200, body: but("0", "1")},
+		"lends no namespace public":     {status: 200, body: `{"ready":true,"configured":true,"mirrors":["public"],"hidden":1}`},
+		"no mirror of namespace public": {status: 200, body: `{"ready":true,"configured":true,"lends":["public"],"hidden":1}`},
+		"does not lend":                 {status: 200, body: but("public", "prod")},
+		"not lent here":                 {status: 200, body: but(`"mirrors":[`, `"mirrors":["prod",`)},
+		"release without links":         {status: 404, body: refused},
+		"it has accounts":               {status: 401, body: refused},
+		"refuses the token":             {status: 401, body: refused, token: "secret"},
+		"must hold only the secret":     {token: "token: secret"},
+		"not from rollcall":             {status: 302},
+		"certificate is not accepted":   {tls: true},
 	} {
 		other := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if got := r.Header.Get("Authorization"); c.token != "" && got != "Bearer secret" {

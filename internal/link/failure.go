@@ -92,7 +92,8 @@ func lacksMirror(e apiv1.Error) bool {
 	return e.Field == "link" || strings.Contains(e.Message, "has no links yet") || strings.Contains(e.Message, "has 0 mirrors there")
 }
 
-func refusal(response *http.Response, hasToken bool) *Failure {
+// refusal takes the namespace that the request has named, or "".
+func refusal(response *http.Response, hasToken bool, namespace string) *Failure {
 	var refused apiv1.ErrorResponse
 	body, _ := io.ReadAll(io.LimitReader(response.Body, 4096)) // the status is enough
 	native := json.Unmarshal(body, &refused) == nil && refused.Error.Code != ""
@@ -111,6 +112,8 @@ func refusal(response *http.Response, hasToken bool) *Failure {
 		f.Problem = "it has accounts: create an API token there, and name its file in token-file"
 	case status == http.StatusUnauthorized:
 		f.Problem = "it refuses the token in token-file as wrong, expired or revoked: create an API token in that cluster"
+	case status == http.StatusForbidden && namespace != "":
+		f.Problem = "the token may not read namespace " + namespace + ": check the spelling in mirror, or give the link a token with r for all of it"
 	default:
 		f.NoMirror = lacksMirror(refused.Error)
 	}

@@ -167,7 +167,7 @@ func (c call) send(ctx context.Context, over *http.Transport, target string, bod
 	}
 	if response.StatusCode != http.StatusOK || response.Header.Get(nodeHeader) == "" {
 		defer response.Body.Close()
-		return nil, refusal(response, token != "")
+		return nil, refusal(response, token != "", request.URL.Query().Get("namespace"))
 	}
 	return response.Body, nil
 }

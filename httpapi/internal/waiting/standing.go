@@ -62,7 +62,7 @@ func (d *StandingDrain) aim(w *Wait) string {
 	if !d.Ended {
 		r.Selector = d.Selector
 	}
-	return "No instance matches the selector."
+	return apiv1.MatchesNothing
 }
 
 func (d *StandingDrain) across(w *Wait) *apiv1.LinkWait {

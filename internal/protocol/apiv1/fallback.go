@@ -47,6 +47,9 @@ type FallbackPlan struct {
 	Incomplete []string `json:"incomplete,omitempty" doc:"Why there may be more consumers."`
 }
 
+// MatchesNothing is the warning of a wait whose standing drain concerns no service.
+const MatchesNothing = "No instance matches the selector."
+
 // BorrowedEscapes ends the failure of a wait whose standing drain is in force, but matches borrowed instances.
 const BorrowedEscapes = "; a standing drain holds only a namespace's own instances, so drain these at their source"
 

@@ -27,8 +27,28 @@ type Mirror struct {
 	Instances int64     `json:"instances"`
 	Contact   time.Time `json:"contact,omitzero" doc:"When it was last recorded as equal to its source. An idle link records that about every 15 s."`
 	AgeMs     int64     `json:"ageMs" doc:"The time since contact; 0 without one."`
-	TTLMs     int64     `json:"ttlMs" doc:"The age at which it is emptied."`
+	TTLMs     int64     `json:"ttlMs" doc:"The age at which it is emptied, unless it is kept."`
+	KeptUntil time.Time `json:"keptUntil,omitzero" doc:"An administrator keeps it until then, whatever its age."`
 	Problem   string    `json:"problem,omitempty" doc:"Why it is not live."`
+}
+
+// Condition is the state for people, with the end of a keep.
+func (m *Mirror) Condition() string {
+	if m.KeptUntil.IsZero() {
+		return m.State
+	}
+	return m.State + ", kept until " + m.KeptUntil.UTC().Format(time.RFC3339)
+}
+
+// MirrorKeep asks that a mirror is not emptied for its age.
+type MirrorKeep struct {
+	For Duration `json:"for" doc:"From now: 1m to 168h. It replaces an earlier deadline, and 0s removes that."`
+}
+
+// KeptMirror is the result of a MirrorKeep.
+type KeptMirror struct {
+	Result
+	KeptUntil time.Time `json:"keptUntil,omitzero"`
 }
 
 // Loan is a namespace that another cluster may mirror.

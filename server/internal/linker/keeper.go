@@ -155,20 +155,35 @@ func (k *keeper) retire(ctx context.Context) error {
 	return nil
 }
 
-// age marks a mirror whose source cannot be read as stale, and after its TTL empties it.
+// age marks a mirror whose source cannot be read as stale, and after its TTL empties it, unless it is kept.
 func (k *keeper) age(ctx context.Context, problem string) error {
 	const reportEvery = time.Minute // each server fails in its own words
 	switch age, r := time.Since(k.contact), &k.record; {
-	case age >= millis(r.TTLMs) && r.Cluster != "":
-		k.log.Error("the mirror is emptied, because its source cannot be read", "problem", problem)
-		r.Problem = problem
-		return k.empty(ctx)
+	case age >= millis(r.TTLMs) && r.Cluster != "" && k.keptFor(k.namespace) == 0:
+		return k.expire(ctx, problem)
 	case age < staleAfter, r.Stale && r.Problem != "" && (r.Problem == problem || time.Since(k.reported) < reportEvery):
 		return nil
 	}
 	k.log.Warn("the mirror is stale", "problem", problem)
 	k.record.Stale, k.record.Problem, k.reported = true, problem, time.Now()
 	return k.save(ctx)
+}
+
+// expire first commits an Index of 0, from which on Apply refuses to keep the mirror. A keep that came before that still counts.
+func (k *keeper) expire(ctx context.Context, problem string) error {
+	index := k.record.Index
+	k.record.Index = 0
+	k.record.Stale = true
+	k.record.Problem = problem
+	if err := k.save(ctx); err != nil {
+		return err
+	}
+	if k.keptFor(k.namespace) > 0 {
+		k.record.Index = index
+		return k.save(ctx)
+	}
+	k.log.Error("the mirror is emptied, because its source cannot be read", "problem", problem)
+	return k.empty(ctx)
 }
 
 // empty clears Cluster last, so that another leader finishes the work.

@@ -28,6 +28,7 @@ func (k *keeper) pull(ctx, reading context.Context, p *link.Peer) error {
 	if k.record.Cluster == "" {
 		left = millis(k.record.TTLMs)
 	}
+	left = max(left, min(k.keptFor(k.namespace), millis(k.record.TTLMs))) // or a large copy could never revive a kept mirror
 	reading, cancel := context.WithTimeout(reading, max(left, 2*link.Hold, staleAfter-asked.Sub(k.started)))
 	defer cancel()
 	changes, err := p.Changes(reading, k.record.Source, k.opts.State.ClusterID(), k.position)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -48,6 +49,11 @@ func (l *Linker) obstacle(namespace string) string {
 	return ""
 }
 
+// keptFor is how much longer an operator keeps a mirror, or 0.
+func (l *Linker) keptFor(namespace string) time.Duration {
+	return millis(max(l.opts.Records.Keeps().Until(namespace)-l.opts.Now().UnixMilli(), 0))
+}
+
 func (l *Linker) describe(m mirror.Mirror) apiv1.Mirror {
 	out := apiv1.Mirror{Namespace: m.Namespace, Link: m.Link, Source: m.Source, Contact: apiv1.Time(m.Contact), TTLMs: m.TTLMs, Problem: m.Problem}
 	if m.Cluster != "" {
@@ -55,6 +61,9 @@ func (l *Linker) describe(m mirror.Mirror) apiv1.Mirror {
 	}
 	if m.Contact != 0 {
 		out.AgeMs = max(l.opts.Now().UnixMilli()-m.Contact, 0)
+	}
+	if l.keptFor(m.Namespace) > 0 {
+		out.KeptUntil = apiv1.Time(l.opts.Records.Keeps().Until(m.Namespace))
 	}
 	switch {
 	case m.Contact == 0:

@@ -2,7 +2,10 @@ package api
 
 import (
 	"context"
+	"fmt"
+	"net/http"
 	"slices"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
@@ -25,6 +28,16 @@ func MirrorsAmong(namespaces []apiv1.Namespace) Mirrors {
 func (c *Client) Mirrors(ctx context.Context) (Mirrors, error) {
 	namespaces, err := List[apiv1.Namespace](ctx, c, Path("namespaces"), nil)
 	return MirrorsAmong(namespaces), err
+}
+
+// KeepMirror keeps a mirror beyond its TTL for some time, or with 0 no longer.
+func (c *Client) KeepMirror(ctx context.Context, id string, span time.Duration, reason string) (kept apiv1.KeptMirror, err error) {
+	r := Request{Method: http.MethodPut, Path: Path("mirror", "keep"), Query: Query("namespace", id, "reason", reason), Body: apiv1.MirrorKeep{For: apiv1.Duration(span)}}
+	err = c.Do(ctx, r, &kept)
+	if IsNotFound(err) {
+		return kept, fmt.Errorf("nothing was changed, because %s runs 1.2.0 or earlier, which cannot keep a mirror: upgrade all members", c.Host())
+	}
+	return kept, c.explainOlder(err, "kept mirrors")
 }
 
 // OwnInstances lists the instances of some namespaces, or of all, without those of mirrors.

@@ -19,7 +19,7 @@ func mirrorOf(n apiv1.Namespace) string {
 	if n.Mirror == nil {
 		return ""
 	}
-	return fmt.Sprintf("%s by link %s (%s)", n.Mirror.Source, n.Mirror.Link, n.Mirror.State)
+	return fmt.Sprintf("%s by link %s (%s)", n.Mirror.Source, n.Mirror.Link, n.Mirror.Condition())
 }
 
 // mirrorsAmong makes no request for the default namespace, which cannot be a mirror.

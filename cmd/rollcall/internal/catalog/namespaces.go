@@ -61,6 +61,9 @@ func fallbacksOf(n apiv1.Namespace) string {
 	return strings.Join(rules, "; ")
 }
 
+// fallbackFlags have no meaning without --fallback.
+var fallbackFlags = []string{"group", "dry-run", plans.GuardFlag, "wait", "wait-timeout", "ignore"}
+
 func newNamespaceSet() *cobra.Command {
 	cmd := cli.AddReason(&cobra.Command{
 		Use:     "set ID",
@@ -70,11 +73,15 @@ func newNamespaceSet() *cobra.Command {
 
 With --fallback, the consumers of a service that has no serving instance here get those of the
 first source that has some. A source is NAMESPACE or, with --group, also NAMESPACE/GROUP. This
-discloses the source's addresses and sends traffic there, so the command shows its plan and asks.`,
+discloses the source's addresses and sends traffic there, so the command shows its plan and asks.
+
+With --keep-for, a mirror of another cluster is not emptied after the link's ttl. Use it while that
+cluster is down but its providers run. It cannot bring back a mirror that has been emptied.`,
 		Example: `  rollcall namespaces set prod --name Production --description "Customer traffic"
   rollcall namespaces set dev-feature --fallback dev,shared
   rollcall namespaces set public -g GATEWAY --fallback public/SHOP --dry-run
-  rollcall namespaces set dev-feature --fallback none --wait`,
+  rollcall namespaces set dev-feature --fallback none --wait
+  rollcall namespaces set west --keep-for 4h --reason "west has no majority"`,
 		ValidArgsFunction: cli.Positional(cli.CompleteNamespaces()),
 	})
 	f := cmd.Flags()
@@ -82,16 +89,20 @@ discloses the source's addresses and sends traffic there, so the command shows i
 	f.String("description", "", "free `text`")
 	f.StringArray("fallback", nil, "borrow services from these `sources`, in this order: with commas or repeated; none removes the fallback")
 	group := f.StringP("group", "g", "", "the fallback is for the group with this `name`, in place of the namespace's")
+	f.Duration(keepFlag, 0, "keep this mirror's instances for so long, even if its source cannot be read: 1m to 7d; 0 ends that")
 	f.Bool("dry-run", false, "change nothing; show what --fallback would do")
 	cli.CompleteFlag(cmd, "fallback", cli.CompleteNamespaces())
 	cli.AddYes(cmd)
 	plans.AddGuard(cmd)
 	addWait(cmd)
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
+		if f.Changed(keepFlag) {
+			return keepMirror(ctx, s, args[0])
+		}
 		if f.Changed("fallback") {
 			return awaiting(setFallback)(ctx, s, apiv1.InstanceKey{ServiceKey: apiv1.ServiceKey{Namespace: args[0], Group: *group}})
 		}
-		for _, name := range []string{"group", "dry-run", plans.GuardFlag, "wait", "wait-timeout", "ignore"} {
+		for _, name := range fallbackFlags {
 			if f.Changed(name) {
 				return cli.Usagef("--%s needs --fallback", name)
 			}

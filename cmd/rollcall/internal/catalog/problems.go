@@ -122,7 +122,7 @@ func printProblems(s *cli.Session, namespace string, found apiv1.Problems, value
 }
 
 func mirrorCause(m apiv1.Mirror) string {
-	text := fmt.Sprintf("%s, on link %s", m.State, m.Link)
+	text := fmt.Sprintf("%s, on link %s", m.Condition(), m.Link)
 	if m.Problem != "" {
 		text += ": " + m.Problem
 	}

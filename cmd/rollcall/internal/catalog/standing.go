@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
@@ -211,7 +212,22 @@ func (d standingDrain) await(ctx context.Context, plan *plans.Plan, results []st
 	if err == nil {
 		err = d.verify(ctx, results)
 	}
+	dropUnmatched(rollouts)
 	return w.finish(ctx, rollouts, err)
+}
+
+// dropUnmatched removes the warnings of namespaces in which the selector matches nothing, if it matches in another. With -A that is
+// ordinary: a site's network has no instance in the mirror of the other site.
+func dropUnmatched(rollouts []apiv1.Rollout) {
+	matched := func(r apiv1.Rollout) bool { return !slices.Contains(r.Warnings, apiv1.MatchesNothing) }
+	if !slices.ContainsFunc(rollouts, matched) {
+		return
+	}
+	for i, r := range rollouts {
+		if !matched(r) { // the other cluster of a link repeats the warning
+			rollouts[i].Warnings = slices.DeleteFunc(r.Warnings, func(text string) bool { return strings.HasSuffix(text, apiv1.MatchesNothing) })
+		}
+	}
 }
 
 // verify fails the wait of a namespace whose rule has changed while the command waited, for that namespace or another.

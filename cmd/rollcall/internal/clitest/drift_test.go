@@ -68,3 +68,16 @@ func TestConfigs_AChangeInALentNamespaceNamesTheOtherSite(t *testing.T) {
 		s.says("configs clone -n lab --to-namespace public -y", 0, note)
 	})
 }
+
+func TestConfigsDiff_FailsForAGroupThatNeitherSideHas(t *testing.T) {
+	inTwoSites(t, func(t *testing.T, s twoSites) {
+		s.write("one", "a: 1\n")
+		s.Must("configs set SHOP/a.yaml -f one")
+		s.Must("configs set SHOP/a.yaml -f one --context west")
+		s.Must("configs set OTHER/a.yaml -f one -n lab")
+		for _, other := range []string{"--to-context west", "--to-context west -A", "--to-namespace lab"} {
+			s.says("configs diff -g SHPO "+other, cli.ExitNotFound, "neither side has a configuration in group SHPO")
+		}
+		s.says("configs diff -g SHOP --to-context west -A", 0, "No differences")
+	})
+}

@@ -2,6 +2,8 @@ package clitest_test
 
 import (
 	"fmt"
+	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -87,5 +89,26 @@ func TestLinksFile_ADamagedFileChangesNothingAndDoctorSaysSo(t *testing.T) {
 		}
 		s.editLinks("1m")
 		s.says("doctor", 0, "links +- +ok")
+	})
+}
+
+func TestLinksFile_DoctorSaysHowToCorrectAMistypedNamespace(t *testing.T) {
+	withLinksFiles(t, "1m", func(t *testing.T, s twoSites) {
+		s.editLinks("1m", "prod")
+		right, err := os.ReadFile("east.yaml")
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.write("east.yaml", strings.Replace(string(right), "from: prod", "from: prdo", 1))
+		time.Sleep(10 * time.Second)
+		s.says("doctor", 1, "does not lend namespace prdo(?s:.*)to correct or remove a mistyped one, edit the file and restart")
+		s.neverSays("doctor", "namespaces set prdo")
+
+		s.write("east.yaml", string(right))
+		s.says("doctor", 1, "no longer mirrors prdo(?s:.*)undo the change, or .* restart")
+		s.east.Stop()
+		s.east.Start()
+		time.Sleep(10 * time.Second)
+		s.says("status", 0, "west-prod +l +prod +live +1 ")
 	})
 }

@@ -378,3 +378,57 @@ func TestOlderNode_StillAsksAndFailsTheGuard(t *testing.T) {
 		s.hasDisabled("-n public", 1)
 	})
 }
+
+func TestEvacuation_ReportsAnUnmatchedSelectorOnlyIfNoNamespaceMatches(t *testing.T) {
+	withFailover(t, func(t *testing.T, s twoSites) {
+		for _, line := range []string{"drain" + guarded, "undrain"} {
+			r := s.Exec(line + " -A --inside 127.1.0.0/16 --wait")
+			if r.Code != 0 || strings.Contains(r.Stderr, "No instance matches") {
+				t.Errorf("%s: %+v", line, r)
+			}
+		}
+		s.Must("drain -A --inside 127.9.0.0/16 --yes")
+		s.says("drain -A --inside 127.9.0.0/16 --yes --wait", 0, "namespace public, namespace west: No instance matches the selector")
+	})
+}
+
+func TestApply_ARefusedDryRunPromisesNothing(t *testing.T) {
+	withTwoNetworks(t, func(t *testing.T, s twoSites) {
+		s.write("m", manifestHeader+"standingDrains: [{namespace: prod, select: [all]}]")
+		s.says("apply -f m --dry-run", 0, "Would apply 1 change")
+		s.says("apply -f m --dry-run --require-serving", cli.ExitFailure, "Would refuse 1 change")
+		s.neverSays("apply -f m --dry-run --require-serving", "Would apply")
+	})
+}
+
+// wantHosts asks as a v1 consumer does, and counts the instances that it would call.
+func (s twoSites) wantHosts(query string, want int) {
+	s.T.Helper()
+	a, err := s.east.Call(http.MethodGet, "/nacos/v1/ns/instance/list?healthyOnly=true&serviceName="+query, "", "User-Agent: Nacos-Java-Client:v1.4.6")
+	if err != nil || strings.Count(a.Body, `"healthy":true`) != want {
+		s.T.Errorf("%s: want %d instances, got %+v, %v", query, want, a, err)
+	}
+}
+
+func TestRequireServing_KeepsTheUnhealthyInstancesThatConsumersStillGet(t *testing.T) {
+	inTwoSites(t, func(t *testing.T, s twoSites) {
+		for _, instance := range []string{"db 127.1.0.7:1", "db 127.1.0.8:1", "unused 127.1.0.9:1", "pay 127.1.0.9:1 --cluster B"} {
+			s.Must("register --persistent " + instance)
+		}
+		time.Sleep(time.Minute) // their probes fail
+		s.says("instances db", 0, "(?s)unhealthy.*unhealthy")
+		s.wantHosts("db", 2)
+		s.wantHosts("pay&clusters=B", 1)
+		s.says("drain unused 127.1.0.9"+guarded, 0, "Drained")
+		s.says("drain db 127.1.0.7"+guarded, 0, "Drained")
+
+		const refused = "protect threshold(?s:.*)nothing was changed"
+		for _, line := range []string{"drain db 127.1.0.8 -y", "deregister db 127.1.0.8", "drain --inside 127.1.0.8/32", "drain pay 127.1.0.9 --cluster B"} {
+			s.says(line+" --require-serving", cli.ExitFailure, refused)
+		}
+		s.wantHosts("db", 1)
+		s.wantHosts("pay&clusters=B", 1)
+		s.says("drain db 127.1.0.8", 0, "protect threshold")
+		s.wantHosts("db", 0)
+	})
+}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/admin"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/backups"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/catalog"
@@ -29,7 +30,7 @@ import (
 const withoutBeats = " -m preserved.heart.beat.timeout=600000 -m preserved.ip.delete.timeout=900000"
 
 func commands() []*cobra.Command {
-	return slices.Concat(catalog.Commands(), diagnose.Commands(), manifest.Commands(), []*cobra.Command{configs.Command(), backups.Command()})
+	return slices.Concat(admin.Commands(), catalog.Commands(), diagnose.Commands(), manifest.Commands(), []*cobra.Command{configs.Command(), backups.Command()})
 }
 
 // twoSites has pay in both sites and tax in west.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/link"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -132,5 +133,21 @@ func TestRestore_NamesTheTokensThatItDeletesBeforeItAsks(t *testing.T) {
 		s.neverSays(restore, "token over")
 		s.neverSays(restore, "token link")
 		s.neverSays(restore+" --keep-accounts", "renewed")
+	})
+}
+
+func TestLinks_ATokenThatLacksANamespaceNamesIt(t *testing.T) {
+	mistyped := func(o *server.Options) {
+		l := &o.Links.Links[0]
+		l.Lend = append(l.Lend, "prod")
+		if l.TokenFile == "west" {
+			l.Mirror = append(l.Mirror, link.Mirror{From: "prdo", To: "west-prod"})
+		}
+	}
+	withAccounts(t, mistyped, func(t *testing.T, s twoSites) {
+		s.write("west", s.Must("tokens create narrow public,east r --ttl 365d --context west"))
+		time.Sleep(time.Minute)
+		s.says("doctor", 1, "lends no namespace prdo that the token may read")
+		s.says("status", 0, "west-prod .* the token may not read namespace prdo")
 	})
 }

@@ -82,12 +82,17 @@ func compareAllNamespaces(ctx context.Context, from, to place) ([]difference, er
 	slices.Sort(ids)
 	ids = slices.Compact(ids)
 	differences := []difference{}
+	found := 0
 	for _, id := range ids {
 		both, err := readBoth(ctx, from.in(id), to.in(id), apiv1.ConfigKey{})
 		if err != nil {
 			return nil, err
 		}
 		differences = append(differences, compare(both[0], both[1])...)
+		found += len(both[0]) + len(both[1])
+	}
+	if found == 0 && from.cluster.group != "" {
+		return nil, errNoGroup(from.cluster.group)
 	}
 	from.cluster.Note("Compared %s: %s.", output.Count(len(ids), "namespace"), cli.SomeOf(ids, len(ids), ", "))
 	return differences, nil

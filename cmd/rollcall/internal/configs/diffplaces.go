@@ -76,6 +76,8 @@ func comparePlaces(ctx context.Context, from, to place, only apiv1.ConfigKey) ([
 		return nil, cli.Exitf(cli.ExitNotFound, "%s exists in neither namespace", name(only))
 	case from.missing(ctx) && to.missing(ctx):
 		return nil, errNoNamespace(from, to)
+	case from.cluster.group != "":
+		return nil, errNoGroup(from.cluster.group)
 	}
 	return compare(both[0], both[1]), nil
 }
@@ -86,4 +88,9 @@ func errNoNamespace(from, to place) error {
 		return cli.Exitf(cli.ExitNotFound, "neither cluster has namespace %s, %s", from.namespace, outcome)
 	}
 	return cli.Exitf(cli.ExitNotFound, "neither namespace %s nor %s exists, %s", from.namespace, to.namespace, outcome)
+}
+
+func errNoGroup(group string) error {
+	return cli.Exitf(cli.ExitNotFound, "neither side has a configuration in group %s that you may read, so nothing was compared: "+
+		"check -g, which is case-sensitive; rollcall configs lists the groups", group)
 }

@@ -14,8 +14,9 @@ import (
 
 const (
 	linksCheck   = "links"
-	changeAdvice = "a new token or certificate file works at once, as do added namespaces and a new ttl in links-file; " +
-		"other changes need a restart, after rollcall serve --check"
+	changeAdvice = "a new token or certificate file works at once, as does a namespace that you add to links-file; " +
+		"to correct or remove a mistyped one, edit the file and restart the members one at a time, as for all other settings"
+	fileAdvice = "undo the change, or once the file is right, restart the members one at a time"
 )
 
 // readLinks returns nil for a cluster without links, and for a node that is too old or not ready to tell.
@@ -36,7 +37,7 @@ func renderLinks(t *output.Text, all *apiv1.Links) {
 			if !m.Contact.IsZero() {
 				age = (time.Duration(m.AgeMs) * time.Millisecond).Round(time.Second)
 			}
-			t.Row(m.Namespace, m.Link, m.Source, m.State, m.Instances, age, time.Duration(m.TTLMs)*time.Millisecond, m.Problem)
+			t.Row(m.Namespace, m.Link, m.Source, m.Condition(), m.Instances, age, time.Duration(m.TTLMs)*time.Millisecond, m.Problem)
 		}
 		t.Line("")
 	}
@@ -79,6 +80,7 @@ func mergeLinkFindings(tried apiv1.LinkFindings) (findings []finding) {
 		next := finding{linksCheck, f.Node, failed, "link " + f.Link + ": " + f.Problem, changeAdvice}
 		if f.Link == "" { // about the links file
 			next.Detail = f.Problem
+			next.Advice = fileAdvice
 		}
 		if f.Unreachable {
 			next.Advice = "check the other site, the network to it, and servers in the settings"
@@ -113,8 +115,12 @@ func judgeLinks(state *apiv1.Links) (findings []finding) {
 		case apiv1.MirrorHolding, apiv1.MirrorIncomplete:
 			result = warned
 		}
-		detail := fmt.Sprintf("link %s: mirror %s is %s: %s", m.Link, m.Namespace, m.State, m.Problem)
-		findings = append(findings, finding{linksCheck, "", result, strings.TrimSuffix(detail, ": "), ""})
+		detail := fmt.Sprintf("link %s: mirror %s is %s: %s", m.Link, m.Namespace, m.Condition(), m.Problem)
+		advice := ""
+		if m.State == apiv1.MirrorStale && m.KeptUntil.IsZero() {
+			advice = "it is emptied after its ttl; if its providers still run, keep it with rollcall namespaces set " + m.Namespace + " --keep-for 4h"
+		}
+		findings = append(findings, finding{linksCheck, "", result, strings.TrimSuffix(detail, ": "), advice})
 	}
 	for _, l := range state.Loans {
 		if l.Expired {
@@ -143,7 +149,7 @@ func unusedMirrors(ctx context.Context, c *api.Client, mirrors []apiv1.Mirror) (
 		}
 	}
 	for _, m := range mirrors {
-		if !used[m.Namespace] {
+		if !used[m.Namespace] && m.State != apiv1.MirrorConnecting { // its source may be mistyped
 			findings = append(findings, finding{linksCheck, "", warned, "no fallback uses mirror " + m.Namespace + ", so no consumer fails over to it",
 				fmt.Sprintf("add it to a fallback, as in rollcall namespaces set %s --fallback %s", m.Source, m.Namespace)})
 		}

@@ -221,8 +221,13 @@ It also asks if any step would take the last serving instance of a service. In a
 		}
 		if *dryRun {
 			judged.Note(plans.MostNamed)
-			err := result{Changes: changes}.print(s, "Would apply "+total+" (dry run).")
-			return errors.Join(err, judged.Refusal())
+			refusal := judged.Refusal()
+			verb := "apply"
+			if refusal != nil {
+				verb = "refuse"
+			}
+			err := result{Changes: changes}.print(s, "Would "+verb+" "+total+" (dry run).")
+			return errors.Join(err, refusal)
 		}
 		judged.Note(cli.MaxNamed)
 		if err := judged.Refusal(); err != nil {

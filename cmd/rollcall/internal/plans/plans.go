@@ -97,10 +97,10 @@ func lastInstances(services []apiv1.ServicePlan) (verdicts []apiv1.ServiceVerdic
 	return verdicts
 }
 
-// NeedsConsent reports whether a service loses its last serving instance, own or borrowed. Minimums and cluster filters only warn.
+// NeedsConsent reports whether a service loses its last serving instance, own or borrowed. Minimums, cluster filters and unhealthy instances only warn.
 func (p *Plan) NeedsConsent() bool {
 	return slices.ContainsFunc(p.judged.Verdicts, func(v apiv1.ServiceVerdict) bool {
-		return v.LosesLast || v.Worse && v.Verdict == apiv1.VerdictOutage && v.Clusters == ""
+		return v.LosesLast || v.Worse && v.Verdict == apiv1.VerdictOutage && v.Clusters == "" && v.Before != apiv1.VerdictOutage
 	})
 }
 

@@ -63,6 +63,9 @@ func upTo(limit int, lines []string, what string) []string {
 
 // cause follows a warning. It names the step, and says if the harm does not last.
 func (p *Plan) cause(v apiv1.ServiceVerdict) (text string) {
+	if v.Before == apiv1.VerdictOutage {
+		return " This takes the last unhealthy instances, which the protect threshold still hands out as healthy."
+	}
 	if len(p.Steps) > 1 && p.Verdicts != nil && v.Step < len(p.Steps) {
 		text = " The step is: " + p.Steps[v.Step] + "."
 	}

@@ -10,13 +10,17 @@ type Mirror = Schemas['Mirror'];
 export const mirrorTone = ({ state }: Mirror): Tone =>
   state === 'live' ? 'good' : state === 'stale' || state === 'expired' ? 'bad' : 'warn';
 
-const troubleOf = ({ namespace, link, state, contact, ageMs, ttlMs }: Mirror) =>
+/** The age at which a stale mirror is emptied. */
+const lifeOf = ({ contact, keptUntil, ttlMs }: Mirror) =>
+  contact && keptUntil ? Math.max(ttlMs, Date.parse(keptUntil) - Date.parse(contact)) : ttlMs;
+
+const troubleOf = ({ namespace, link, state, contact, ageMs }: Mirror, lifeMs: number) =>
   [
     t('Mirror {namespace} of link {link} is {state}.', { namespace, link, state: t(state) }),
     contact && t('Last contact: {time} ago.', { time: formatDuration(ageMs) }),
     state === 'stale' &&
-      ageMs < ttlMs &&
-      t('Its instances may be gone, and it is emptied in {time}.', { time: formatDuration(ttlMs - ageMs) }),
+      ageMs < lifeMs &&
+      t('Its instances may be gone, and it is emptied in {time}.', { time: formatDuration(lifeMs - ageMs) }),
   ]
     .filter(Boolean)
     .join(' ');
@@ -27,7 +31,7 @@ export function MirrorNotices({ ailing = [], shown }: { ailing?: Mirror[]; shown
     <>
       {ailing.map((mirror) => (
         <Notice key={mirror.namespace} tone={mirrorTone(mirror)}>
-          <UserText text={troubleOf(mirror)} max={600} />
+          <UserText text={troubleOf(mirror, lifeOf(mirror))} max={600} />
           {mirror.problem && (
             <div>
               {t('Cause')}: <UserText text={sentence(mirror.problem)} max={600} />

@@ -155,10 +155,10 @@ function valueOf(instance: Schemas['Instance'], field: 'weight' | 'enabled') {
 }
 
 function mirrorOf(detail: string) {
-  const [, namespace, link, state = '', age] =
-    /^mirror (\S+) comes from link (\S+), and is (\w+)(?:.* (\S+) ago)?/.exec(detail) ?? [];
+  const [, namespace, link, state = '', kept, age] =
+    /^mirror (\S+) comes from link (\S+), and is (\w+)(?:, kept until (\S+Z))?(?:.* (\S+) ago)?/.exec(detail) ?? [];
   return link
-    ? `镜像 ${namespace} 来自链路 ${link}，${fields(state)}${age ? `；最近同步于 ${duration(age)}前` : ''}`
+    ? `镜像 ${namespace} 来自链路 ${link}，${fields(state)}${kept ? `，保留至 ${kept}` : ''}${age ? `；最近同步于 ${duration(age)}前` : ''}`
     : detail;
 }
 

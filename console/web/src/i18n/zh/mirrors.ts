@@ -3,6 +3,7 @@ export default {
   Mirrors: '镜像',
   Link: '链路',
   'Last contact': '最近同步',
+  'Kept until': '保留至',
   Cause: '原因',
   'Mirror {namespace} of link {link} is {state}.': '链路 {link} 的镜像 {namespace} {state}。',
   'Last contact: {time} ago.': '最近同步于 {time}前。',

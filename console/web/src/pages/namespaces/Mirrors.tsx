@@ -4,7 +4,7 @@ import type { Schemas } from '../../api/client';
 import { useApi } from '../../api/queries';
 import { link } from '../../app/location';
 import { t } from '../../i18n';
-import { formatCount } from '../../i18n/format';
+import { formatCount, formatTime } from '../../i18n/format';
 import { sentence } from '../../i18n/sentences';
 import { DataTable, type Column } from '../../ui/DataTable';
 import { Panel } from '../../ui/layout';
@@ -26,6 +26,7 @@ const columns: Column<Schemas['Mirror']>[] = [
   { title: 'Source', width: 110, cell: ({ source }) => <UserText text={source} /> },
   { title: 'Status', width: 110, cell: (mirror) => <Status tone={mirrorTone(mirror)}>{t(mirror.state)}</Status> },
   { title: 'Last contact', width: 110, cell: ({ contact }) => <Ago time={contact} /> },
+  { title: 'Kept until', width: 110, cell: ({ keptUntil }) => (keptUntil ? formatTime(keptUntil) : '–') },
   { title: 'Instances', width: 90, cell: ({ instances }) => formatCount(instances) },
   { title: 'Cause', cell: ({ problem = '–' }) => <UserText text={sentence(problem)} max={600} /> },
 ];

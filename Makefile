@@ -130,6 +130,9 @@ oversized-test: ## a list that is too large for the SDKs
 endpoint-test: ## Java clients with only an endpoint, while all nodes are replaced
 	test/compat/run endpoint
 
+sites-test: ## two linked sites under Java consumers: evacuations, and a kept mirror; FLAGS='-rounds 30'
+	test/compat/run sites $(FLAGS)
+
 unserved-test: ## Java 3.2's errors for features that are not served
 	test/compat/run unserved
 

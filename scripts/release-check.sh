@@ -31,6 +31,7 @@ computing=(
 waiting_sdks=(
   "directory-test"
   "endpoint-test"
+  "sites-test"
   "unserved-test"
   "oversized-test"
   "proxy-test"

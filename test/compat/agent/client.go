@@ -23,6 +23,11 @@ func (a *Agent) OpenAs(ctx context.Context, name, servers string, as Account) (*
 	return a.open(ctx, Request{Client: name, Servers: servers, User: as.User, Password: as.Password})
 }
 
+// OpenIn is OpenAs for any namespace.
+func (a *Agent) OpenIn(ctx context.Context, name, servers, namespace string, as Account) (*Client, error) {
+	return a.open(ctx, Request{Client: name, Servers: servers, Namespace: namespace, User: as.User, Password: as.Password})
+}
+
 // notConnected is how the gRPC SDKs refuse a call that they have not sent.
 var notConnected = regexp.MustCompile(`(?i)client not connected`)
 

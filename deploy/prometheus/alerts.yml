@@ -159,7 +159,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "a mirror of the link {{ $labels.link }} has had no update for {{ $value | humanizeDuration }}"
+          summary: "a mirror of the link {{ $labels.link }} has had no update for {{ $value | humanizeDuration }}; rollcall namespaces set MIRROR --keep-for 4h keeps it beyond its ttl"
           runbook: deploy/prometheus/README.md#rollcallmirrorstale
       - alert: RollcallMirrorIncomplete
         # A first copy, and the hold after a source was rebuilt, end sooner.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/backup/archive"
+	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -44,18 +45,31 @@ func (s *Service) restoreThroughLog(ctx context.Context, from io.Reader, o Resto
 	if err != nil {
 		return Result{}, err
 	}
-	if _, err := file.Load(); err != nil { // Apply would refuse it too, but hold up all writes for that
-		return Result{}, registry.ErrInvalid.Because("the backup holds no valid state: " + err.Error())
+	saved, _, err := state.Read(file.Snapshot())
+	if err != nil { // Apply would refuse it too, but hold up all writes for that
+		return Result{}, registry.ErrInvalid.Because(fmt.Sprintf("the backup holds no valid state: %v: %v", archive.ErrDamaged, err))
+	}
+	snapshot := file.Snapshot()
+	stateBytes := file.Manifest.StateBytes
+	if result.KeptLive {
+		s.keepFailovers(saved, &result)
+	}
+	if result.LeftOut > 0 {
+		stateBytes, err = overwrite(upload, saved)
+		if err != nil {
+			return Result{}, fmt.Errorf("nothing was restored: %w", err)
+		}
+		snapshot = io.NewSectionReader(upload, 0, stateBytes)
 	}
 
 	id, log := rand.Text(), s.opts.Log
-	log.Info("restore: writing the backup to the log", "bytes", file.Manifest.StateBytes)
-	if err := s.stage(ctx, id, file.Snapshot()); err != nil {
+	log.Info("restore: writing the backup to the log", "bytes", stateBytes)
+	if err := s.stage(ctx, id, snapshot); err != nil {
 		return Result{}, err
 	}
 	logReplacement(log, "restore: switching", result)
 	switched, err := s.commit(ctx, confirmTimeout, command.RestoreSwitch{
-		ID: id, Size: uint64(file.Manifest.StateBytes), KeepAccounts: result.KeptAccounts, KeepLive: result.KeptLive,
+		ID: id, Size: uint64(stateBytes), KeepAccounts: result.KeptAccounts, KeepLive: result.KeptLive,
 	})
 	if errors.Is(err, registry.ErrUncertain) {
 		return Result{}, registry.ErrUncertain.Because("the restore is not confirmed: either all members will hold the backup or none")

@@ -25,7 +25,7 @@ func (n *Node) newReach() *reach.Reach {
 	o := reach.Options{
 		Node: n.raft, State: n.state, Changes: n.watches, Memory: n.consumers, ComeBack: n.opts.comeBack(), CutOff: n.cutOff,
 		Incarnation: n.raft.Status().Incarnation, Restarted: n.raft.HadState(),
-		Standing: n.state.Inspector(), Fallbacks: n.state.Inspector(),
+		Standing: n.state.Inspector(), Fallbacks: n.state.Inspector(), Mirrors: n.state.Inspector(),
 		Timeline: n.inspector(), Now: n.opts.wallClock, Leads: func() bool { leader, _, _ := n.raft.Leader(); return leader == n.raft.ID() },
 	}
 	if n.grpc != nil {

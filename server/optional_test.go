@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/anycluster"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/server/internal/linker"
 )
@@ -31,3 +32,10 @@ var (
 var _ interface {
 	Unreachable(context.Context, []string) []string
 } = (*linker.Linker)(nil)
+
+// For the restores of package backup.
+var _ interface {
+	fallback.Finder
+	fallback.Reader
+	IsMirror(string) bool
+} = backupState{}

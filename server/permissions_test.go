@@ -31,7 +31,7 @@ var aboutNoGroup = regexp.MustCompile(strings.Join([]string{
 var mayDoNothing = regexp.MustCompile(`/login$|/auth(/users?)?/admin$|/cs/|/checksum$|/link/wait$|/plan$|/configs/secrets$`)
 
 // successTells are the routes whose responses hold none of the secrets, so that a success counts as one.
-var successTells = regexp.MustCompile(`/(rt/service|checksum|instance/beat|backup|subscribers/wait|(standing-drain|fallback|link)/wait|link/changes|links/check|application)$|/ns/client(/list|/(publish|subscribe)/list|/service/.*)?$`)
+var successTells = regexp.MustCompile(`/(rt/service|checksum|instance/beat|backup|subscribers/wait|(standing-drain|fallback|link)/wait|link/changes|(links|failover)/check|application)$|/ns/client(/list|/(publish|subscribe)/list|/service/.*)?$`)
 
 type walk struct {
 	*twogroups.World

@@ -42,12 +42,13 @@ func TestViews_DeriveNothingFromHiddenServices(t *testing.T) {
 		}
 	}
 	for target, derived := range map[string][]string{
-		"/problems":                      {`"near_miss"`, `"denied"`, `"job"`, "report.yaml"},
-		"/graph?group=MINE&service=base": {`"name":"middle"`, `"name":"web"`},
-		"/applications":                  {`"name":"middle"`},
-		"/services?q=midle":              {`"suggestion"`},
-		"/applications?q=midle":          {`"suggestion"`},
-		"/subscribers?group=MINE":        {`"application":"middle"`},
+		"/problems": {`"near_miss"`, `"denied"`, `"job"`, "report.yaml", `"no_failover"`},
+		"/explain?group=MINE&service=" + twogroups.Stranded: {`"failover"`},
+		"/graph?group=MINE&service=base":                    {`"name":"middle"`, `"name":"web"`},
+		"/applications":                                     {`"name":"middle"`},
+		"/services?q=midle":                                 {`"suggestion"`},
+		"/applications?q=midle":                             {`"suggestion"`},
+		"/subscribers?group=MINE":                           {`"application":"middle"`},
 	} {
 		for user, shown := range map[string]bool{twogroups.Auditor: true, twogroups.Reader: false} {
 			a := must(w.Call(http.MethodGet, "/api/v1"+target, "", "Authorization: Bearer "+w.Token(user)))

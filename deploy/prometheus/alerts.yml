@@ -50,6 +50,16 @@ groups:
         annotations:
           summary: "{{ if $labels.group }}{{ or $labels.exported_service $labels.service }} is{{ else }}{{ $value }} services are{{ end }} {{ $labels.kind }}{{ with or $labels.exported_namespace $labels.namespace }} in namespace {{ . }}{{ end }}"
           runbook: deploy/prometheus/README.md#rollcallserviceproblems
+      - alert: RollcallFailoverLost
+        # The delay lets a drain in the mirror pass, and the setting up of a link.
+        expr: |
+          max without (instance, pod, kind) (
+            rollcall_service_problems{kind="no_failover"} or max_over_time(rollcall_service_problems{kind="no_failover"}[30s]))
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} services{{ with or $labels.exported_namespace $labels.namespace }} in namespace {{ . }}{{ end }} would not fail over to the other site"
+          runbook: deploy/prometheus/README.md#rollcallfailoverlost
       - alert: RollcallConsumersBehind
         expr: sum without (protocol) (rollcall_consumers_behind) > 0
         for: 1m

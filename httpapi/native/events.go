@@ -93,6 +93,7 @@ func (h events) explain(c *rest.Call, q *question) (apiv1.Explanation, error) {
 			return apiv1.NearMiss{InstanceKey: view.InstanceKey(m.Key), Differs: m.Differs}
 		}),
 	}
+	h.addFailover(c, &out, asked)
 	if answer.Override != nil {
 		out.Override = new(view.Override(answer.Override))
 	}

@@ -23,11 +23,6 @@ const maxSwitches, maxKeepers = 1000, 20
 // unreadable says why a verdict is unknown. It is the same whatever the verdict would be.
 const unreadable = "the change affects services that you may not read"
 
-var verdictNames = [...]string{
-	planner.Serves: apiv1.VerdictServes, planner.Failover: apiv1.VerdictFailover, planner.BelowMinimum: apiv1.VerdictBelowMinimum,
-	planner.StaleFailover: apiv1.VerdictStaleFailover, planner.Outage: apiv1.VerdictOutage,
-}
-
 // planReport adds the consumers to a forecast, and leaves out what the caller may not read.
 type planReport struct {
 	*API

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/rollcall-io/rollcall/internal/observe/problems"
 	"github.com/rollcall-io/rollcall/internal/traffic/planner"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -49,5 +50,5 @@ func (r *planReport) verdictName(v planner.Verdict, source registry.ServiceKey) 
 	if v == planner.Failover && slices.Contains(r.unreachable, source.Namespace) {
 		v = planner.StaleFailover
 	}
-	return verdictNames[v]
+	return problems.VerdictName(v)
 }

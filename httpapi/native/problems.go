@@ -78,7 +78,8 @@ type troubles struct{ *API }
 
 func (h troubles) endpoints() []rest.Endpoint {
 	return rest.Tagged("problems",
-		rest.JSON(rest.Get("/problems", "listProblems", "List the services that are down, misdirected, degraded or behind, and the mirrors that are not live", request.Shared), h.list),
+		rest.JSON(rest.Get("/problems", "listProblems", "List the services that are down, misdirected, degraded or behind, or would not fail over, and the mirrors that are not live", request.Shared), h.list),
+		rest.JSON(rest.Get("/failover/check", "checkFailover", "Name what would not fail over to a linked site, by cause", request.AdminReads), h.checkFailover),
 		rest.JSON(rest.Get("/weak-spots", "listWeakSpots", "List single instances, services on one host or in one zone, and old SDKs", request.Shared), h.weakSpots),
 	)
 }
@@ -86,7 +87,7 @@ func (h troubles) endpoints() []rest.Endpoint {
 type problemQuery struct {
 	Scope
 	rest.Paging
-	Kind string `query:"kind" enum:"down,misdirected,degraded,behind,mirror"`
+	Kind string `query:"kind" enum:"down,misdirected,degraded,behind,no_failover,mirror"`
 }
 
 func (h troubles) list(c *rest.Call, q *problemQuery) (apiv1.Problems, error) {

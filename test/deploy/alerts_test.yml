@@ -42,6 +42,20 @@ tests:
             exp_annotations: {summary: tax is down in namespace prod, runbook: "deploy/prometheus/README.md#rollcallservicedown"}
           - exp_labels: {severity: critical, namespace: dev}
             exp_annotations: {summary: 7 services are down in namespace dev, runbook: "deploy/prometheus/README.md#rollcallservicedown"}
+  - name: a lost failover alerts after 15 minutes, through a change of leader, and a brief one does not
+    interval: 15s
+    input_series:
+      - {series: 'rollcall_service_problems{instance="first",kind="no_failover",namespace="prod"}', values: 7x30 stale}
+      - {series: 'rollcall_service_problems{instance="second",kind="no_failover",namespace="prod"}', values: _x32 7x40}
+      - {series: 'rollcall_service_problems{instance="first",kind="no_failover",namespace="dev"}', values: 1x20 stale}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertstate="firing"})', eval_time: 14m, exp_samples: []}
+    alert_rule_test:
+      - alertname: RollcallFailoverLost
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: prod}
+            exp_annotations: {summary: 7 services in namespace prod would not fail over to the other site, runbook: "deploy/prometheus/README.md#rollcallfailoverlost"}
   - name: a webhook is stuck while events wait and none is delivered, or while no leader has it
     interval: 1m
     input_series:

@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/link"
+	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -91,7 +92,20 @@ func Start(t *testing.T) *World {
 		grpcclient.Config{Group: Theirs, DataID: Secret + "-kept"}.Holding(content))
 	w.client.PublishConfig(grpcclient.Config{Group: Mine, DataID: w.Full.DataID}, "mine: 1", nil)
 	w.put("/service?group=MINE&service="+w.Full.Service, "{}")
+	w.loseFailover()
 	return w
+}
+
+// Stranded is a service of Mine with a consumer. It serves in a secret mirror, which no fallback names.
+const Stranded = "stranded"
+
+func (w *World) loseFailover() {
+	spec := registry.Spec{Address: registry.Address{Cluster: registry.DefaultCluster, IP: secretIP, Port: 80}, Healthy: true, Enabled: true, Weight: 1}
+	w.commit(mirror.Update{
+		Term:     w.Node.Raft().Status().Term,
+		Services: []mirror.Change{{Key: registry.NewServiceKey(Secret+"-mirror", Mine, Stranded), Put: []registry.Spec{spec}}},
+	})
+	w.Dial(Owner).OK("SubscribeServiceRequest", grpcclient.Object{"groupName": Mine, "serviceName": Stranded, "subscribe": true})
 }
 
 // occupy has the client register in a service of Theirs and subscribe to it.

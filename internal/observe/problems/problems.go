@@ -1,4 +1,4 @@
-// Package problems says which services are down, misdirected, degraded or behind. It is pure, and the one place with those rules.
+// Package problems says which services are down, misdirected, degraded or behind, or would not fail over. It is pure, and the one place with those rules.
 // docs/problems.md describes them.
 package problems
 
@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/internal/traffic/planner"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
@@ -45,6 +46,8 @@ type Facts struct {
 	Clients        *topology.Report
 	StandingDrains standing.Rules
 	Fallbacks      fallback.Rules
+	// Sites reads the whole state, whatever View shows.
+	Sites planner.Sites
 }
 
 type key struct {
@@ -108,6 +111,7 @@ func Find(facts Facts) *Set {
 			delete(f.found, key{apiv1.ProblemDegraded, k, causeFailed, ""})
 		}
 	}
+	f.findLostFailovers()
 	set := &Set{byService: map[registry.ServiceKey][]*problem{}}
 	for group := range f.opaqueUsers {
 		set.Needs = slices.AppendSeq(set.Needs, maps.Keys(f.misses.dubboIn(group).opaque))
@@ -267,6 +271,9 @@ func (p *problem) finish() {
 	})
 	p.Applications = all[:min(len(all), maxApplications)]
 	p.MoreApplications, p.Summary = len(all)-len(p.Applications), summary(&p.Problem)
+	if p.Kind == apiv1.ProblemDown && p.Failover != nil {
+		p.Summary += "; it does not fail over: " + obstacle(p.Failover)
+	}
 	if p.BorrowedFrom != "" {
 		p.Summary += "; its list is borrowed from " + p.BorrowedFrom
 	}
@@ -291,10 +298,10 @@ func (s *Set) Of(k registry.ServiceKey) string {
 	return ""
 }
 
-// For is the kind of the most severe problem that an application has with a service, or "".
+// For is the kind of the most severe problem that an application has with a service now, or "".
 func (s *Set) For(k registry.ServiceKey, app string) string {
 	for _, p := range s.byService[k] {
-		if p.apps[app] > 0 {
+		if p.apps[app] > 0 && p.Kind != apiv1.ProblemNoFailover {
 			return p.Kind
 		}
 	}

@@ -29,7 +29,7 @@ func NewScreen(f Facts, more []registry.ServiceKey) *Screen {
 	return s
 }
 
-// Ailing lists the services that may be down or degraded, with old outages last. A service can be there twice.
+// Ailing lists the services that may be down or degraded, with old outages after the others, and then those that would not fail over. A service can be there twice.
 func (f Facts) Ailing() []registry.ServiceKey {
 	services := slices.AppendSeq(slices.Collect(maps.Keys(f.degraded())), maps.Keys(f.loops()))
 	services = slices.AppendSeq(services, maps.Keys(f.heldServices()))
@@ -41,7 +41,7 @@ func (f Facts) Ailing() []registry.ServiceKey {
 			services = append(services, o.Service)
 		}
 	}
-	return services
+	return append(services, f.Sites.Losses(false)...)
 }
 
 // Selects reports whether a subscription asks for a service that is down or degraded, or gets nothing and has a near miss.

@@ -19,6 +19,9 @@ func Count(problems []apiv1.Problem, previous map[Series]int) map[Series]int {
 	var old, added []Series
 	for _, p := range problems {
 		s := Series{p.Kind, label(p.Namespace), label(p.Group), label(p.Service)}
+		if p.Kind == apiv1.ProblemNoFailover { // one cause takes many, and a name would tell that a mirror has the service
+			s = Series{Kind: s.Kind, Namespace: s.Namespace}
+		}
 		if previous[s] > 0 {
 			old = append(old, s)
 		} else {
@@ -30,7 +33,7 @@ func Count(problems []apiv1.Problem, previous map[Series]int) map[Series]int {
 		rest := Series{Kind: s.Kind, Namespace: s.Namespace}
 		switch {
 		case counts[s] > 0:
-		case namedAs[s.Kind] < maxNamed && namedIn[rest] < maxNamedInNamespace:
+		case s != rest && namedAs[s.Kind] < maxNamed && namedIn[rest] < maxNamedInNamespace:
 			named++
 			namedAs[s.Kind]++
 			namedIn[rest]++

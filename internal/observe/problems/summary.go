@@ -27,6 +27,8 @@ var outageTexts = map[string]string{
 // summary says what is wrong, without the service, the time and the consumers.
 func summary(p *apiv1.Problem) string {
 	switch {
+	case p.Kind == apiv1.ProblemNoFailover:
+		return p.Failover.Summary
 	case p.Kind == apiv1.ProblemDown && p.NearMiss != nil:
 		return outageText(p) + "; it has instances in " + where(p.NearMiss)
 	case p.Kind == apiv1.ProblemDown:

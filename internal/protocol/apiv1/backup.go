@@ -34,6 +34,9 @@ type RestoreResult struct {
 	KeptLive      bool             `json:"keptLive" doc:"The cluster kept its ephemeral instances and Dubbo's mappings. False for an exact restore."`
 	MemoryUnknown []string         `json:"memoryUnknown,omitempty" doc:"Members that did not tell their memory, so the backup may not fit there."`
 	Revived       *RevivedAccounts `json:"revived,omitempty" doc:"Absent when the restore gave nobody more access."`
+
+	LeftOut      int          `json:"leftOut,omitempty" doc:"Ephemeral instances of the backup that were left out, because the fallback of their service serves."`
+	LeftOutAmong []ServiceKey `json:"leftOutAmong,omitempty" doc:"Their services."`
 }
 
 // RestoreOptions say what a restore may replace.

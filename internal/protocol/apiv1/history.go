@@ -43,6 +43,7 @@ type Explanation struct {
 	Instance   *Instance  `json:"instance,omitempty"`
 	Override   *Override  `json:"override,omitempty"`
 	Events     []Event    `json:"events"`
+	Failover   *Failover  `json:"failover,omitempty" doc:"What the consumer would get without the service's own instances. Absent in a mirror, and where there is neither a fallback nor a mirror."`
 	Consumers  []Holding  `json:"consumers,omitempty" doc:"Those at the address in the parameter consumer, up to 20."`
 	Incomplete []string   `json:"incomplete,omitempty" doc:"Why consumers may be missing."`
 }

@@ -8,6 +8,7 @@ const (
 	ProblemMisdirected = "misdirected"
 	ProblemDegraded    = "degraded"
 	ProblemBehind      = "behind"
+	ProblemNoFailover  = "no_failover"
 )
 
 // ProblemMirror selects only Problems.Mirrors. No Problem has this kind.
@@ -15,14 +16,14 @@ const ProblemMirror = "mirror"
 
 // ProblemKinds lists the kinds, the most severe first.
 func ProblemKinds() []string {
-	return []string{ProblemDown, ProblemMisdirected, ProblemDegraded, ProblemBehind}
+	return []string{ProblemDown, ProblemMisdirected, ProblemDegraded, ProblemBehind, ProblemNoFailover}
 }
 
 // Problem is a service whose consumers are not served as they should be.
 type Problem struct {
-	Kind string `json:"kind" enum:"down,misdirected,degraded,behind"`
+	Kind string `json:"kind" enum:"down,misdirected,degraded,behind,no_failover"`
 	ServiceKey
-	Cause    string    `json:"cause" doc:"down: unhealthy, expired, disconnected, deregistered, disabled, standing_drain, source_down, mirror_empty, borrowing_ended, restored or below_minimum. misdirected: near_miss, denied or refused. degraded: failed or below_minimum. behind: as a subscriber's reason."`
+	Cause    string    `json:"cause" doc:"down: unhealthy, expired, disconnected, deregistered, disabled, standing_drain, source_down, mirror_empty, borrowing_ended, restored or below_minimum. misdirected: near_miss, denied or refused. degraded: failed or below_minimum. behind: as a subscriber's reason. no_failover: as in failover."`
 	Since    time.Time `json:"since,omitzero" doc:"Absent if it is not known."`
 	Clusters string    `json:"clusters,omitempty" doc:"The clusters that misdirected consumers ask for."`
 	NearMiss *NearMiss `json:"nearMiss,omitempty" doc:"Where a service of that name, or of a similar one, has instances. It has no address."`
@@ -37,6 +38,8 @@ type Problem struct {
 
 	StandingDrain string `json:"standingDrain,omitempty" doc:"The names and reasons of the standing drains without which the service would not be down."`
 	BorrowedFrom  string `json:"borrowedFrom,omitempty" doc:"The source whose instances the consumers get now."`
+
+	Failover *Failover `json:"failover,omitempty" doc:"Why it would not fail over to the other site, or while it is down, why it does not."`
 
 	Consumers        int              `json:"consumers" doc:"The clients that are affected."`
 	Applications     []ApplicationRef `json:"applications" doc:"Their applications, those with the most clients first; at most 20."`

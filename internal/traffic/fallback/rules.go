@@ -110,6 +110,17 @@ func Changed(s Scope, before, after Rules) outbox.Event {
 // Lends bounds the borrowers of any one service in a namespace.
 func (rs Rules) Lends(namespace string) int { return len(rs.byLender[namespace]) }
 
+// BorrowingNamespaces are those with a rule that names a source in a namespace. They are sorted.
+func (rs Rules) BorrowingNamespaces(lender string) (ids []string) {
+	for _, e := range rs.byLender[lender] {
+		ids = append(ids, e.rule.Namespace)
+	}
+	return slices.Compact(ids)
+}
+
+// MayBorrow reports whether any rule could apply to a service.
+func MayBorrow(k registry.ServiceKey) bool { return !reserved(k.Group()) }
+
 // For is the rule that applies to a service, or nil. That of its group replaces that of its namespace.
 func (rs Rules) For(k registry.ServiceKey) *Rule {
 	if len(rs.all) == 0 {

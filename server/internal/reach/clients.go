@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/problems"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/internal/traffic/planner"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -58,6 +59,7 @@ func (r *Reach) AnswerClients(text []byte) ([]byte, error) {
 func (r *Reach) facts(view *topology.View, clients *topology.Report) problems.Facts {
 	f := problems.Facts{Now: r.opts.Now(), View: view, Timeline: r.opts.Timeline, Failures: r.opts.State.Failures(), Clients: clients, Fallbacks: r.fallbacks()}
 	f.StandingDrains = r.opts.Standing.StandingDrains()
+	f.Sites = planner.NewSites(planner.State{Catalog: r.opts.State, Drains: f.StandingDrains, Fallbacks: f.Fallbacks}, r.opts.Mirrors.Mirrors())
 	r.opts.State.ReadOutbox(func(o *outbox.Outbox) { f.Outages, f.Gaps = o.Outages(), o.Gaps() })
 	switches := fallback.SwitchesSince(f.Timeline, 0)
 	// A source lends only its own instances, so their outages count even while it borrows.

@@ -23,7 +23,7 @@ var (
 	problemsDesc = prometheus.NewDesc("rollcall_problems",
 		"Problems of services in the whole cluster, as rollcall problems lists them. The leader counts them every 5 s while it is scraped; other nodes report 0.", []string{"kind"}, nil)
 	serviceProblemsDesc = prometheus.NewDesc("rollcall_service_problems",
-		"The problems of rollcall_problems by service, only while they last. Beyond 50 services of one kind in a namespace, or 1,000 of one kind in all, group and service are empty.",
+		"The problems of rollcall_problems by service, only while they last. Beyond 50 services of one kind in a namespace, or 1,000 of one kind in all, and for no_failover, group and service are empty.",
 		[]string{"kind", "namespace", "group", "service"}, nil)
 	bytesDesc = prometheus.NewDesc("rollcall_consumers_remembered_bytes",
 		"Memory of the pollers and disconnected consumers that this node remembers.", nil, nil)

@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
@@ -72,6 +73,7 @@ type Options struct {
 	Changes   Changes
 	Standing  standing.Source
 	Fallbacks fallback.Reader
+	Mirrors   mirror.Reader
 	Memory    *consumers.Memory
 	// Now is the wall clock, and Leads reports whether this node is the leader.
 	Now   func() time.Time

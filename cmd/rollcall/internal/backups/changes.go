@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -37,6 +38,14 @@ func fallbackRow(f outline.FallbackChange) (verb, what string) {
 		return "remove", what + " to " + from
 	}
 	return "change", what + " from " + from + " to " + to
+}
+
+func someServices(keys []apiv1.ServiceKey) string {
+	names := make([]string, len(keys))
+	for i, k := range keys {
+		names[i] = registry.NewServiceKey(k.Namespace, k.Group, k.Service).String()
+	}
+	return cli.SomeOf(names, len(names), ", ")
 }
 
 // listChanges names each thing that would be lost or changed, and counts what would only be added.
@@ -86,6 +95,9 @@ func listChanges(c outline.Changes) string {
 				what += ": its drain has ended since the backup"
 			}
 			t.Row("not restore", what)
+		}
+		for _, k := range c.FailedOver {
+			t.Row("not restore", "the ephemeral instances of "+k.String()+": its fallback serves")
 		}
 		rules("not restore", c.Standing.Skipped)
 		configs("not restore", c.SkippedMappings)

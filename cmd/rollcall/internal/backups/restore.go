@@ -38,7 +38,8 @@ func restoreCommand() *cobra.Command {
 		Use: "restore FILE", Short: "Restore a backup, and keep the instances of running clients",
 		Long: `Replace configurations, persistent instances, overrides, settings and accounts by those of a backup.
 The cluster keeps its id and members, the ephemeral instances of running clients with their overrides,
-and Dubbo's mappings. The backup's ephemeral instances go only to services without a healthy instance.
+and Dubbo's mappings. The backup's ephemeral instances go only to services without a healthy instance
+whose fallback does not serve.
 From feature level 17 on, no drain ends and no ended one comes back, except that a deleted persistent
 instance returns with its edit, also one that disables it.
 --exact replaces all of these too, as every restore does below feature level 9: it ends the drains
@@ -156,6 +157,9 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 	}
 	if result.KeptLive {
 		s.Note("the cluster kept the instances of running clients and Dubbo's mappings")
+	}
+	if result.LeftOut > 0 {
+		s.Note("left out %s of services whose fallback serves: %s", output.Count(result.LeftOut, "ephemeral instance"), someServices(result.LeftOutAmong))
 	}
 	if len(result.MemoryUnknown) > 0 {
 		s.Note("the memory of %s is unknown, so the backup may not fit there: check with `rollcall members`", strings.Join(result.MemoryUnknown, ", "))

@@ -23,13 +23,13 @@ func newProblems() *cobra.Command {
 		GroupID: cli.GroupInspect,
 		Short:   "List the services whose consumers are not served; exits 7 if there are any",
 		Long: `List the services that are down, misdirected, degraded or behind, with the applications that
-wait for them, and the mirrors of other clusters that are not live.
+wait for them, those that would not fail over to a linked site, and the mirrors that are not live.
 It covers all namespaces unless -n is given. The exit code is 7 if there
 is a problem, and 1 if there is none but some cannot be seen, as when a member does not respond.`,
 		Example: "  rollcall problems\n  rollcall problems -n prod --kind down\n  rollcall problems --weak-spots",
 	}
 	f := cmd.Flags()
-	f.String("kind", "", "only this `kind`: down, misdirected, degraded, behind or mirror; or a kind of weak spot")
+	f.String("kind", "", "only this `kind`: down, misdirected, degraded, behind, no_failover or mirror; or a kind of weak spot")
 	weak := f.Bool("weak-spots", false, "list instead single instances, services on one host or in one zone, and old SDKs; exits 0")
 	cli.CompleteFlag(cmd, "kind", cli.Words(append(apiv1.ProblemKinds(), apiv1.ProblemMirror)...))
 	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
@@ -115,10 +115,31 @@ func printProblems(s *cli.Session, namespace string, found apiv1.Problems, value
 		for _, m := range found.Mirrors {
 			t.Row(apiv1.ProblemMirror, m.Namespace, "", output.Age(m.Contact), "", mirrorCause(m))
 		}
-		for _, p := range found.Items {
-			t.Row(p.Kind, p.Namespace, spell.Service(p.ServiceKey), output.Age(p.Since), waiting(p), p.Summary)
+		rows := apiv1.ByCause(found.Items)
+		if kind, _ := s.Cmd.Flags().GetString("kind"); kind == apiv1.ProblemNoFailover {
+			rows = slices.Collect(slices.Chunk(found.Items, 1))
+		}
+		for _, alike := range rows {
+			p, services := joined(alike)
+			t.Row(p.Kind, p.Namespace, services, output.Age(p.Since), waiting(p), p.Summary)
 		}
 	})
+}
+
+// joined makes one row of problems that have the same cause.
+func joined(alike []apiv1.Problem) (all apiv1.Problem, services string) {
+	all = alike[0]
+	all.Applications = nil
+	var names []string
+	for _, p := range alike {
+		names = append(names, spell.Service(p.ServiceKey))
+		for _, a := range p.Applications {
+			if !slices.ContainsFunc(all.Applications, func(known apiv1.ApplicationRef) bool { return known.Name == a.Name }) {
+				all.Applications = append(all.Applications, a)
+			}
+		}
+	}
+	return all, cli.SomeOf(names, len(names), ", ")
 }
 
 func mirrorCause(m apiv1.Mirror) string {

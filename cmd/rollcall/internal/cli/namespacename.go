@@ -22,6 +22,12 @@ func (s *Session) NoteNamespaceNames(ctx context.Context, ids ...string) error {
 	if err != nil && api.Status(err) == 0 {
 		return err
 	}
+	s.NoteNamesAmong(all, ids)
+	return nil
+}
+
+// NoteNamesAmong is NoteNamespaceNames for a caller who has the namespaces.
+func (s *Session) NoteNamesAmong(all []apiv1.Namespace, ids []string) {
 	for _, id := range ids {
 		if slices.ContainsFunc(all, func(n apiv1.Namespace) bool { return n.ID == id && n.Manual }) {
 			continue
@@ -32,5 +38,4 @@ func (s *Session) NoteNamespaceNames(ctx context.Context, ids ...string) error {
 			}
 		}
 	}
-	return nil
 }

@@ -123,6 +123,8 @@ func (l list) verdict() string {
 type witness struct {
 	t    *testing.T
 	node *cluster.Member
+	// other is the linked site, if there is one.
+	other *cluster.Member
 
 	mu    sync.Mutex
 	plan  apiv1.DrainPlan

@@ -3,6 +3,7 @@ package diagnose
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
@@ -15,6 +16,9 @@ const servicesCheck, namedProblems = "services", 10
 func checkServices(ctx context.Context, c *api.Client) (findings []finding) {
 	var found apiv1.Problems
 	err := c.Do(ctx, api.Request{Path: api.Path("problems"), Query: api.Query("limit", fmt.Sprint(namedProblems)), Local: true}, &found)
+	// checkFailover reports these, by cause. They come last in the list.
+	found.Items = slices.DeleteFunc(found.Items, func(p apiv1.Problem) bool { return p.Kind == apiv1.ProblemNoFailover })
+	found.Total -= found.Counts[apiv1.ProblemNoFailover]
 	switch {
 	case api.IsNotFound(err): // an earlier release
 		return nil

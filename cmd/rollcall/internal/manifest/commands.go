@@ -91,7 +91,7 @@ func (r result) print(s *cli.Session, summary string) error {
 	})
 }
 
-// planned makes cmd read a file, compare it with the cluster and pass the changes to run. doubted says that they may go to the wrong namespace.
+// planned makes cmd read a file, compare it with the cluster and pass the changes to run. doubted says that they may name the wrong namespace.
 func planned(cmd *cobra.Command, run func(ctx context.Context, s *cli.Session, changes []change, doubted bool) error) *cobra.Command {
 	scope := addScope(cmd)
 	file := cmd.Flags().StringP("file", "f", "", "the manifest, YAML or JSON; - reads standard input")
@@ -142,6 +142,11 @@ func planned(cmd *cobra.Command, run func(ctx context.Context, s *cli.Session, c
 		doubted := *scope == "" && len(want.emptyNamespaces) > 0 && slices.ContainsFunc(changes, inDefaultNamespace)
 		if doubted {
 			s.Note("%s: line %d: namespace is empty, which means %s. Name it, or leave the key out.", *file, want.emptyNamespaces[0], registry.DefaultNamespace)
+		}
+		want.noteDisplayNames(s, l, *scope)
+		for _, warning := range want.replacedMirrors(l) {
+			s.Note("%s", warning)
+			doubted = true
 		}
 		return run(ctx, s, changes, doubted)
 	})
@@ -206,8 +211,9 @@ The changes are made one by one: after a failure, run apply again. --prune lists
 would delete and asks first; it never deletes ephemeral instances, administrators, or people
 who sign in through LDAP or OpenID Connect.
 
-It also asks if any step would take the last serving instance of a service. In a script,
---yes --require-serving allows a failover but no outage.`,
+It also asks if any step would take the last serving instance of a service, or if a fallback
+would lose a live mirror to a namespace that does not exist. In a script, --yes --require-serving
+allows a failover but no outage.`,
 		Example: "  rollcall apply -f registry.yaml --dry-run\n  rollcall apply -f prod.yaml -n prod --prune --yes",
 	})
 	cli.AddYes(cmd)

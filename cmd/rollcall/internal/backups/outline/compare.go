@@ -37,6 +37,8 @@ type Changes struct {
 
 	// SkippedOverrides are those of the backup that would be left out, for a running instance or a drain.
 	SkippedOverrides []SkippedOverride
+	// FailedOver are services that borrow now, and would go on doing so in place of getting the backup's ephemeral instances.
+	FailedOver []registry.ServiceKey
 	// SkippedMappings would stay although the backup has them otherwise.
 	SkippedMappings []config.Key
 	// EndsHold says that listeners would lose the configurations that the backup lacks, and KeepsHold
@@ -61,7 +63,7 @@ func (c *Changes) None() bool {
 
 // Skips reports whether the backup has something that the restore would leave out and an operator may want.
 func (c *Changes) Skips() bool {
-	return len(c.SkippedOverrides)+len(c.SkippedMappings)+len(c.Standing.Skipped) > 0
+	return len(c.SkippedOverrides)+len(c.SkippedMappings)+len(c.Standing.Skipped)+len(c.FailedOver) > 0
 }
 
 type comparison struct {
@@ -91,10 +93,11 @@ func Compare(live, backup *Outline, r Restore) Changes {
 	c.other("namespaces, quotas or switches", live.settings != backup.settings)
 	c.other("settings of services", c.services())
 	c.other("persistent instances", c.persistent())
+	c.fallbacks()
+	c.failedOver()
 	c.other("ephemeral instances", c.neverAdded())
 	c.other("overrides", c.overrides())
 	c.standingDrains()
-	c.fallbacks()
 	c.Refusal = c.fitsMirrors()
 	if r.Exact {
 		c.replacedDrains()
@@ -201,11 +204,17 @@ func (c *comparison) neverAdded() bool {
 		if c.sameOrigin && c.drainPins(k) && (c.backup.overrides[k].drains || c.backup.edits[k].drains) {
 			continue // it would return without its drain
 		}
-		if present := c.live.services[k.Service]; !c.kept(k) && (present == nil || !present.healthy) && (c.foreign || !connection) {
+		if c.lacks(k, connection) && !c.keepsBorrowing(k.Service) {
 			return true
 		}
 	}
 	return false
+}
+
+// lacks reports whether the rules of Apply would add an ephemeral instance of the backup.
+func (c *comparison) lacks(k registry.InstanceKey, connection bool) bool {
+	present := c.live.services[k.Service]
+	return !c.kept(k) && (present == nil || !present.healthy) && (c.foreign || !connection)
 }
 
 func (c *comparison) overrides() (differ bool) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
@@ -31,4 +32,26 @@ func (c *comparison) fallbacks() {
 			c.Fallbacks = append(c.Fallbacks, FallbackChange{scope, from, to})
 		}
 	}
+}
+
+// keepsBorrowing reports whether a service borrows from a live source that the restore leaves alone. The node decides,
+// and also leaves out the instances of a service that only the backup's fallback lets borrow.
+func (c *comparison) keepsBorrowing(k registry.ServiceKey) bool {
+	source, borrows := c.live.sources[k]
+	if !borrows || c.Exact || c.live.stale[source.Namespace] || c.live.globals.Level < command.LevelCalls { // below it, the node may be of 1.2.0
+		return false
+	}
+	lender := c.live.services[source]
+	stays := c.live.mirrors[source.Namespace] != "" || lender != nil && len(lender.inUse) > 0
+	return stays && !slices.ContainsFunc(c.Fallbacks, func(f FallbackChange) bool { return f.Scope.Covers(k) })
+}
+
+func (c *comparison) failedOver() {
+	for k, connection := range c.backup.ephemeral {
+		if c.lacks(k, connection) && c.keepsBorrowing(k.Service) {
+			c.FailedOver = append(c.FailedOver, k.Service)
+		}
+	}
+	slices.SortFunc(c.FailedOver, registry.ServiceKey.Compare)
+	c.FailedOver = slices.Compact(c.FailedOver)
 }

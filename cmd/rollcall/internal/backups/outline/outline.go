@@ -50,6 +50,9 @@ type Outline struct {
 	standing  standing.Rules
 	fallbacks map[fallback.Scope]*fallback.Rule
 	mirrors   map[string]string
+	// sources are those of the services that borrow, and stale the mirrors whose source cannot be read.
+	sources map[registry.ServiceKey]registry.ServiceKey
+	stale   map[string]bool
 
 	texts intern.Table
 }
@@ -97,6 +100,7 @@ func Read(file io.Reader) (*Outline, error) {
 		ephemeral: map[registry.InstanceKey]bool{}, edits: map[registry.InstanceKey]overlay{}, overrides: map[registry.InstanceKey]overlay{},
 		contents: map[config.Key]map[string]checksum{}, mappings: map[config.Key]string{}, texts: intern.New(),
 		fallbacks: map[fallback.Scope]*fallback.Rule{}, mirrors: map[string]string{}, tokens: map[string]token{},
+		sources: map[registry.ServiceKey]registry.ServiceKey{}, stale: map[string]bool{},
 	}
 	unpacker := &codec.Unpacker{Level: header.Level}
 	for {
@@ -154,6 +158,7 @@ func (o *Outline) add(r *codec.Record, text string) {
 		o.fallbacks[rule.Scope] = rule
 	case codec.RecordMirror:
 		o.mirrors[o.texts.Get(r.Mirror.Namespace)] = o.texts.Get(r.Mirror.Link)
+		o.stale[o.texts.Get(r.Mirror.Namespace)] = r.Mirror.Stale
 	case codec.RecordAuthKey:
 		o.authKey = sumOf(text)
 	case codec.RecordAPIToken:
@@ -176,6 +181,9 @@ func (o *Outline) addService(s *registry.Service) {
 	}
 	for _, c := range s.Clusters {
 		added.clusters[o.texts.Get(c.Name)] = sumOf(c)
+	}
+	if source, borrows := s.Source(); borrows {
+		o.sources[o.texts.ServiceKey(s.Key)] = o.texts.ServiceKey(source)
 	}
 	o.services[o.texts.ServiceKey(s.Key)] = added
 }

@@ -268,6 +268,9 @@ bench-standing: ## what standing drains and fallbacks cost
 bench-link: ## two linked nodes with 100,000 instances each
 	go test ./test/perf -run '^$$' -bench 'Link$$' -benchtime 1x -timeout 30m
 
+bench-failover: ## problems with a mirror of 100,000 instances, beside the baseline
+	$(call beside_baseline,ProblemsOfAMirror)
+
 bench-input: ## hostile YAML and large manifests
 	go test ./test/perf -run '^$$' -bench 'Input$$' -benchtime 3x
 

@@ -101,7 +101,10 @@ const Stranded = "stranded"
 
 func (w *World) loseFailover() {
 	spec := registry.Spec{Address: registry.Address{Cluster: registry.DefaultCluster, IP: secretIP, Port: 80}, Healthy: true, Enabled: true, Weight: 1}
+	live := w.Node.State().Inspector().Mirrors()[0]
+	live.Stale = false // the link calls it stale again after 30 s
 	w.commit(mirror.Update{
+		Mirrors:  []mirror.Mirror{live},
 		Term:     w.Node.Raft().Status().Term,
 		Services: []mirror.Change{{Key: registry.NewServiceKey(Secret+"-mirror", Mine, Stranded), Put: []registry.Spec{spec}}},
 	})

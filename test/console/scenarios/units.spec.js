@@ -186,6 +186,8 @@ test("Chinese sentences keep people's own words, and leave unknown kinds to the 
   expect(zh.problem({ kind: 'down', cause: 'deregistered', gaps: 2, gapSeconds: 90 })).toContain('2 次，共 90 秒');
   const nearMiss = { service: 'a:2:b', differs: 'Dubbo version, Dubbo group' };
   expect(zh.problem({ kind: 'misdirected', cause: 'near_miss', nearMiss })).toMatch(/位于服务 a:2:b$/);
+  const failover = { verdict: 'outage', cause: 'group_fallback', sources: ['public/SHOP'], mirror: 'west' };
+  expect(zh.problem({ kind: 'no_failover', failover })).toMatch(/^无法故障转移：其分组.*public\/SHOP，不含镜像 west$/);
   expect(zh.change({ kind: 'outage', outage: { length: '1m40.2s' } })).toBe('已中断 1 分 40 秒');
   expect(zh.change({ kind: 'config', action: 'rollback', from: 41 })).toBe('回滚到版本 41');
   for (const text of [

@@ -27,7 +27,7 @@ func (d dice) shuffleMirror(s twoSites) {
 		}
 	}
 	time.Sleep(2 * time.Second)
-	switch d.IntN(6) {
+	switch d.IntN(4) {
 	case 0:
 		s.Must("drain --all -n n4 -y" + d.pick("", " --reason isolation"))
 	case 1:
@@ -35,8 +35,8 @@ func (d dice) shuffleMirror(s twoSites) {
 	case 2:
 		s.Must("drain --ip 127.4.0.2 -n n4 -y")
 	}
-	if !d.oneIn(3) {
-		s.Must("namespaces set n1 -y --fallback " + d.pick("n4", "n4,n2", "n3,n4") + d.pick("", "", " -g DEFAULT_GROUP"))
+	if !d.oneIn(5) {
+		s.Must("namespaces set n1 -y --fallback " + d.pick("n4", "n4", "n4,n2", "n3,n4", "unused") + d.pick("", "", " -g DEFAULT_GROUP"))
 	}
 }
 

@@ -19,7 +19,7 @@ func TestRestore_KeepsAWorkingFailover(t *testing.T) {
 		s.says("backup restore east.rcbak -y", 0, "not restore +the ephemeral instances of public/DEFAULT_GROUP@@pay: its fallback serves(?s:.*)"+leftOut)
 		s.gets(s.east, "pay", "127.2.0.1")
 
-		s.neverSays("backup restore east.rcbak -y --exact", "fallback serves")
+		s.neverSays("backup restore east.rcbak -y --exact --undo-file undo.rcbak", "fallback serves")
 		s.gets(s.east, "pay", "127.1.0.1")
 	})
 }

@@ -17,8 +17,10 @@ export const problemTone = (kind: string): Tone => (kind === 'down' || kind === 
 export const problemKey = (problem: Problem) =>
   JSON.stringify([problem.kind, serviceLink(problem), problem.cause, problem.clusters]);
 
+export const kindText = (kind: string) => term(kind.replace('_', ' '));
+
 export function ProblemStatus({ kind }: { kind?: string }) {
-  return kind && <Status tone={problemTone(kind)}>{term(kind)}</Status>;
+  return kind && <Status tone={problemTone(kind)}>{kindText(kind)}</Status>;
 }
 
 function Since({ time }: { time: string }) {
@@ -35,8 +37,20 @@ const maxNamed = 8;
 
 const affected: Record<string, Message> = { down: 'Waiting:' };
 
-function ProblemItem({ problem }: { problem: Problem }) {
-  const { kind, namespace, since, config, nearMiss, applications, moreApplications } = problem;
+/** Lost failovers with one cause share an item, since one fallback can take all of a namespace. */
+function byCause(problems: Problem[]) {
+  const groups = new Map<string, Problem[]>();
+  for (const problem of problems) {
+    const key = problem.kind === 'no_failover' ? `${problem.namespace} ${problem.summary}` : problemKey(problem);
+    groups.set(key, [...(groups.get(key) ?? []), problem]);
+  }
+  return [...groups];
+}
+
+function ProblemItem({ alike }: { alike: Problem[] }) {
+  const problem = alike[0]!;
+  const { kind, namespace, since, config, nearMiss, moreApplications } = problem;
+  const applications = [...new Map(alike.flatMap((one) => one.applications).map((app) => [app.name, app])).values()];
   // Anybody can be denied under any name, so such a client is no application with a page.
   const denied = problem.cause === 'denied';
   return (
@@ -44,9 +58,13 @@ function ProblemItem({ problem }: { problem: Problem }) {
       <Group gap="2px 10px" mb={3}>
         <ProblemStatus kind={kind} />
         {Boolean(problem.gaps) && <Status tone="warn">{t('repeatedly')}</Status>}
-        <ServiceAnchor of={problem} tab={kind === 'behind' ? 'consumers' : undefined} />
+        {alike.length > 1 ? (
+          <Several items={alike} max={maxNamed} show={(one) => <ServiceAnchor of={one} />} />
+        ) : (
+          <ServiceAnchor of={problem} tab={kind === 'behind' ? 'consumers' : undefined} />
+        )}
         <Hint>
-          <Place of={problem} />
+          {alike.every(({ group }) => group === problem.group) ? <Place of={problem} /> : <UserText text={namespace} />}
         </Hint>
         <Box ml={{ sm: 'auto' }}>
           <Hint>{since && <Since time={since} />}</Hint>
@@ -98,8 +116,8 @@ function ProblemItem({ problem }: { problem: Problem }) {
 export function ProblemList({ problems }: { problems: Problem[] }) {
   return (
     <ul className="rows problems">
-      {problems.map((problem) => (
-        <ProblemItem key={problemKey(problem)} problem={problem} />
+      {byCause(problems).map(([key, alike]) => (
+        <ProblemItem key={key} alike={alike} />
       ))}
     </ul>
   );

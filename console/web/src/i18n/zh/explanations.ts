@@ -1,6 +1,6 @@
 // Chinese for the answers of /explain. What has an unknown verdict or check keeps its English text.
 import type { Schemas } from '../../api/client';
-import { duration, event, fields, origin, rule } from './sentences';
+import { duration, event, failover, fields, origin, rule } from './sentences';
 import states from './states';
 
 type Answer = Schemas['Explanation'];
@@ -170,6 +170,8 @@ function detailOf({ check, ok, detail }: Schemas['Fact'], answer: Answer, questi
     case 'fallback':
       if (!sourceOf(answer)) return ok ? '自有实例可用，因此不借用实例' : '借用来源中也没有可用实例';
       return `没有可用的自有实例，因此实例列表借自 ${sourceOf(answer)}`;
+    case 'failover':
+      return answer.failover && failover(answer.failover);
     case 'mirror':
       return mirrorOf(detail);
     case 'permission':

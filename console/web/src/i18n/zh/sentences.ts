@@ -134,8 +134,31 @@ function whereOf(miss: Schemas['NearMiss']) {
   return `；它的实例位于${[...new Set(places)].join('、')}`;
 }
 
+export function failover(found: Schemas['Failover']) {
+  const { verdict, cause = '', source, serving, mirror, sources = [], standingDrain, drainedIP } = found;
+  const drain = standingDrain
+    ? `下线规则 ${rule(standingDrain)}`
+    : `本机房${drainedIP ? `对 ${drainedIP} ` : ''}的下线`;
+  const lacks = `的回退来源是 ${sources.join('、')}，不含镜像 ${mirror}`;
+  const why = table({
+    no_fallback: `没有回退规则${mirror ? `，而镜像 ${mirror} 中有可用实例` : ''}`,
+    namespace_fallback: `其命名空间${lacks}`,
+    group_fallback: `其分组${lacks}`,
+    mirror_drained: `镜像 ${mirror} 中的实例因${drain} 而不可用`,
+    isolated: `镜像 ${mirror} 已通过${drain} 有意隔离`,
+    no_source: `${sources.join('、')} 中没有可用实例`,
+    same_addresses: `${source} 中只有与自有实例相同的地址`,
+    other_clusters: `${source} 在调用方查询的集群中没有可用实例`,
+  }).get(cause);
+  if (cause) return why && `${verdict === 'outage' ? '无法故障转移' : `只能转移到已过时的镜像 ${source}`}：${why}`;
+  const but = table({ stale_failover: '，但该镜像已过时', below_minimum: '，低于最少实例数' }).get(verdict) ?? '';
+  return `可以故障转移到 ${source}，那里有 ${serving} 个可用实例${but}`;
+}
+
 export function problem(found: Schemas['Problem']) {
-  const text = ownProblem(found);
+  const lost = found.failover && failover(found.failover);
+  if (found.kind === 'no_failover') return lost;
+  const text = ownProblem(found)?.concat(lost ? `；${lost}` : '');
   return text && text + (found.borrowedFrom ? `；其实例列表借自 ${found.borrowedFrom}` : '');
 }
 

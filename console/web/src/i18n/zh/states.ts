@@ -46,6 +46,8 @@ export default {
   down: '不可用',
   misdirected: '订阅落空',
   degraded: '容量受损',
+  failover: '故障转移',
+  'no failover': '无法故障转移',
   outage: '服务中断',
   rollout: '滚动更新',
   instances: '实例变动',

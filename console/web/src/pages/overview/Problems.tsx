@@ -1,18 +1,18 @@
 import { useEffect } from 'react';
 import type { Schemas } from '../../api/client';
 import { useApi } from '../../api/queries';
-import { t, term } from '../../i18n';
+import { t } from '../../i18n';
 import { formatCount } from '../../i18n/format';
 import { useCursors } from '../../ui/cursors';
 import { pageSize } from '../../ui/DataTable';
 import { Panel } from '../../ui/layout';
 import { MirrorNotices } from '../../ui/mirrors';
-import { Doubts, ProblemList, problemTone } from '../../ui/problems';
+import { Doubts, kindText, ProblemList, problemTone } from '../../ui/problems';
 import { Loading, Notice, Status } from '../../ui/status';
 import { UserText } from '../../ui/text';
 import { allIsWell, failingNodes, type Answer } from './verdict';
 
-const bySeverity = ['down', 'misdirected', 'degraded', 'behind'];
+const bySeverity = ['down', 'misdirected', 'degraded', 'behind', 'no_failover'];
 
 function nodeTroubles(cluster: Schemas['Cluster']) {
   const failing = failingNodes(cluster);
@@ -37,7 +37,7 @@ export function Problems({ cluster }: { cluster: Answer<Schemas['Cluster']> }) {
   const troubles = cluster.data ? nodeTroubles(cluster.data) : [];
   const counts = Object.entries(data?.counts ?? {})
     .toSorted(([a], [b]) => bySeverity.indexOf(a) - bySeverity.indexOf(b))
-    .map(([kind, n]) => <Status key={kind} tone={problemTone(kind)}>{`${formatCount(n)} ${term(kind)}`}</Status>);
+    .map(([kind, n]) => <Status key={kind} tone={problemTone(kind)}>{`${formatCount(n)} ${kindText(kind)}`}</Status>);
   return (
     <>
       {error && (

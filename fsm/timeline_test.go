@@ -55,7 +55,7 @@ func TestTimeline_SaysWhatWhoAndWhy(t *testing.T) {
 	const want = `
 80 registered by alice from 10.0.0.9 (curl/8.5)
 80 updated: weight 1 -> 2.5
-80 override set by alice from 10.0.0.9 (curl/8.5): enabled false (disk swap)
+80 drain set by alice from 10.0.0.9 (curl/8.5): disk swap
 80 edited: enabled true -> false, metadata
 80 unhealthy because its beats stopped
 80 recovered on a beat
@@ -72,7 +72,7 @@ func TestTimeline_SaysWhatWhoAndWhy(t *testing.T) {
 0 deregistered
 0 cleaned up because it stayed empty
 80 registered (?[2J?)
-80 override set: enabled false (disk swap)`
+80 drain set: disk swap`
 	if got.String() != want {
 		t.Errorf("timeline:%s\nwant:%s", got.String(), want)
 	}

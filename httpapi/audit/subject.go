@@ -3,7 +3,6 @@ package audit
 import (
 	"fmt"
 	"net"
-	"regexp"
 	"strconv"
 	"strings"
 
@@ -290,13 +289,10 @@ func (w *Recorder) role(action, name string) subject {
 	return subject{action, name, func() any { return view.Role(w.State.Accounts(), clip(name)) }}
 }
 
-// secretValue matches a URL with a password.
-var secretValue = regexp.MustCompile(`(?i)://[^/@]*:[^/@]*@|password=`)
-
 func redacted(m registry.Metadata) map[string]string {
 	out := view.Metadata(m)
 	for key, value := range out {
-		if secrets.IsKey(key) || secretValue.MatchString(value) {
+		if secrets.InMetadata(key, value) {
 			out[key] = "[redacted]"
 		}
 	}

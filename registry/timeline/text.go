@@ -31,6 +31,9 @@ func (e *Event) Summary() string {
 	if e.IsSwitch() {
 		return e.Detail + around(", on a request", By(e.Origin), "")
 	}
+	if drained, others, reason := overrideParts(e.Detail); e.Kind == OverrideSet && drained {
+		return "drain set" + By(e.Origin) + around(", with ", others, "") + around(": ", reason, "")
+	}
 	switch {
 	case e.SilentMs > 0:
 		silent := time.Duration(e.SilentMs) * time.Millisecond
@@ -51,21 +54,26 @@ func (e *Event) Summary() string {
 
 // ended words the OverrideDetail of an override that is gone. As stored, "enabled false" would read as the new state.
 func ended(detail string) string {
+	drained, others, reason := overrideParts(detail)
+	text := around("no longer sets ", others, "")
+	if drained {
+		text = "no longer drained" + around(", and ", text, "")
+	}
+	return text + around(" (", reason, ")")
+}
+
+// overrideParts takes an OverrideDetail apart. others lists what it sets besides a drain.
+func overrideParts(detail string) (drained bool, others, reason string) {
 	list, reason, _ := strings.Cut(detail, " (")
-	var drained bool
-	var others []string
+	var fields []string
 	for field := range strings.SplitSeq(list, ", ") {
 		if field == "enabled false" {
 			drained = true
 		} else {
-			others = append(others, field)
+			fields = append(fields, field)
 		}
 	}
-	text := around("no longer sets ", strings.Join(others, ", "), "")
-	if drained {
-		text = "no longer drained" + around(", and ", text, "")
-	}
-	return text + around(" (", reason, "")
+	return drained, strings.Join(fields, ", "), strings.TrimSuffix(reason, ")")
 }
 
 // By words an origin to follow a verb: " by alice from 10.0.0.9 (curl/8.5)". Of nil it is empty.

@@ -16,3 +16,18 @@ func TestSummary_AClearedOverrideSaysWhatHasEnded(t *testing.T) {
 		}
 	}
 }
+
+func TestSummary_ADrainIsCalledADrain(t *testing.T) {
+	for detail, want := range map[string]string{
+		"enabled false":                            "drain set",
+		"enabled false (disk (sdb))":               "drain set: disk (sdb)",
+		"weight 3, enabled false, metadata (a, b)": "drain set, with weight 3, metadata: a, b",
+		"weight 3 (enabled false)":                 "override set: weight 3 (enabled false)",
+		"enabled true":                             "override set: enabled true",
+	} {
+		e := Event{Kind: OverrideSet, Detail: detail}
+		if got := e.Summary(); got != want {
+			t.Errorf("%q reads %q", detail, got)
+		}
+	}
+}

@@ -111,6 +111,9 @@ func (w *Wait) served(k registry.InstanceKey) string {
 			return text + " again: " + strings.Join(story, "; then ")
 		}
 	}
+	if k.Cluster != registry.DefaultCluster { // a request that names no cluster has missed it
+		return text + ": it is registered and enabled in the cluster " + k.Cluster + ", and no drain is in force there"
+	}
 	return text + ": it is registered and enabled, and no drain is in force"
 }
 

@@ -35,6 +35,7 @@ type State interface {
 	Service(registry.ServiceKey) *registry.Service
 	Instance(registry.InstanceKey) *registry.Instance
 	Services(namespace string) []*registry.Service
+	Namespaces() []registry.Namespace
 }
 
 // Reach asks the members of this cluster; package reach documents the methods.

@@ -30,7 +30,7 @@ func (r report) aboutServices(consumers int) (warnings []string) {
 			continue
 		case !r.crossed && service != nil && slices.Contains(r.Unknown, key):
 			warning = "No such instance is known, so the wait was for all changes so far: check its address and cluster. " +
-				"No provider has lately served at " + targetsText(r.Request.Instances) + " under this name, group and namespace."
+				"No provider has lately served at " + targetsText(r.Request.Instances) + " under this name, group and namespace." + r.meantNamespace(key)
 		case service == nil && len(r.Request.Services) > 1:
 			warning = "This service does not exist: check its name, group and namespace."
 		case service == nil && consumers == 0:
@@ -125,4 +125,15 @@ func leavesNothing(s *registry.Service) bool {
 		all := s.InCluster(c.Name)
 		return len(all) > 0 && !slices.ContainsFunc(all, func(in *registry.Instance) bool { return in.Enabled })
 	})
+}
+
+// meantNamespace gives the id if a service's namespace is the display name of another in which the caller may read it.
+func (r report) meantNamespace(key registry.ServiceKey) string {
+	for _, n := range r.State.Namespaces() {
+		meant := registry.ServiceKey{Namespace: n.ID, Grouped: key.Grouped}
+		if n.ID != key.Namespace && strings.EqualFold(n.Name, key.Namespace) && r.Call.MayRead(meant) {
+			return " That namespace is the name of the one with the id " + n.ID + ", and requests take the id."
+		}
+	}
+	return ""
 }

@@ -12,7 +12,7 @@ import (
 // Mask stands for a secret of any length.
 const Mask = "••••••"
 
-var secretWords = []string{"pass", "pwd", "secret", "token", "credential", "authorization", "密码", "密钥", "口令"}
+var secretWords = []string{"pass", "pwd", "secret", "token", "credential", "authorization", "密码", "密钥", "私钥", "口令"}
 
 // IsKey reports whether a key's value is likely a credential, such as Spring's user.password or Dubbo's token.
 func IsKey(key string) bool {
@@ -22,7 +22,7 @@ func IsKey(key string) bool {
 
 // suspect is false for a line that has no secret of its own. Most lines of a long text are spared the expressions.
 func suspect(line string) bool {
-	return IsKey(line) || strings.Contains(line, "@") || strings.Contains(strings.ToLower(line), "key")
+	return IsKey(line) || strings.Contains(line, "@") || strings.Contains(line, derPrefix) || strings.Contains(strings.ToLower(line), "key")
 }
 
 // span is a part of a text, in bytes.
@@ -127,6 +127,9 @@ func (s *scanner) own(line string) (spans []span) {
 	}
 	if strings.Contains(line, "PRIVATE KEY-----") && !strings.Contains(line, "-----END") {
 		s.until = "-----END"
+	}
+	if !isMarkup && strings.ContainsAny(line[:keyColumn], "#!/") || strings.Contains(line, "<!--") {
+		spans = append(spans, keysInComment(line)...)
 	}
 	for _, m := range passwordInAddress.FindAllStringSubmatchIndex(line, -1) {
 		spans = append(spans, span{max(m[2], m[4], m[6], m[8]), max(m[3], m[5], m[7], m[9])})

@@ -22,7 +22,7 @@ type Instance struct {
 	Cluster string `json:"clusterName"`
 }
 
-// Discovery is a client for one namespace and the default group. Its methods are safe for concurrent use.
+// Discovery is a client for one namespace and group. Its methods are safe for concurrent use.
 type Discovery interface {
 	Register(service string, in Instance) error
 	Deregister(service string, in Instance) error
@@ -145,6 +145,8 @@ type Options struct {
 	Application string
 	// Namespace is an id, or empty for the default one.
 	Namespace string
+	// Group, unless empty, is that of a gRPC client's services.
+	Group string
 	// Cluster, unless empty, has the nodes filter the lists of all subscriptions. Java 1.4 asks for that, and so did
 	// earlier gRPC SDKs. The modelled versions of those would filter the whole list themselves.
 	Cluster string
@@ -164,6 +166,8 @@ func (o Options) observed() Options {
 }
 
 func (o *Options) namingNamespace() string { return cmp.Or(o.Namespace, "public") }
+
+func (o *Options) group() string { return cmp.Or(o.Group, "DEFAULT_GROUP") }
 
 // nodeOn is the index of the first node on a host, or -1.
 func (o *Options) nodeOn(host string) int {

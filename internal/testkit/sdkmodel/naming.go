@@ -130,7 +130,7 @@ func (n *Naming) notified(node int, kind string, body []byte) {
 // call sends a wish, or its withdrawal.
 func (n *Naming) call(w *wish, wanted bool) (response []byte, on *link, err error) {
 	kind := "InstanceRequest"
-	body := fmt.Appendf(nil, `{"module":"naming","namespace":%q,"groupName":"DEFAULT_GROUP","serviceName":%s,`, n.namingNamespace(), jsonOf(w.service))
+	body := fmt.Appendf(nil, `{"module":"naming","namespace":%q,"groupName":%q,"serviceName":%s,`, n.namingNamespace(), n.group(), jsonOf(w.service))
 	switch {
 	case w.subscribes:
 		kind, body = "SubscribeServiceRequest", fmt.Appendf(body, `"subscribe":%t,"clusters":%q}`, wanted, n.Cluster)

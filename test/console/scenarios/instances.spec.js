@@ -31,6 +31,15 @@ test('log in, find a service, drain an instance, see a real client lose it, undo
   await client.close();
 });
 
+test('a password in metadata is masked until it is asked for', daily, async ({ page, ui, cluster }) => {
+  await cluster.register({ service: 'admin', ip: '127.0.0.9' }, { metadata: { userpassword: 'hunter2' } });
+  await ui.open('/service?service=admin');
+  await ui.row('127.0.0.9').getByText('userpassword=••••••').click();
+  await expect(page.locator('body')).not.toContainText('hunter2');
+  await ui.button('Show secrets').click();
+  await expect(ui.row('127.0.0.9')).toContainText('userpassword=hunter2');
+});
+
 test('an IPv6 address has one pair of brackets, however it was registered', daily, async ({ ui, cluster }) => {
   await cluster.register({ service: 'six', ip: '[::1]', port: 80 });
   await cluster.register({ service: 'six', ip: '::1', port: 81 });

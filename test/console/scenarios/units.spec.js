@@ -1,4 +1,5 @@
 // The console's pure modules. These tests need neither a browser nor a node.
+import { readFileSync } from 'node:fs';
 import { expect, test } from '@playwright/test';
 import * as zh from '../../../console/web/src/i18n/zh/sentences.ts';
 import { isAddress, parseAddresses, spellLabels } from '../../../console/web/src/pages/config/rules.ts';
@@ -14,6 +15,13 @@ import {
   warningsOf,
 } from '../../../console/web/src/pages/service/verdicts.ts';
 import { collisions, copiesTooMuch, overwriteOf, pinned, questionsOf } from '../../../console/web/src/plan/steps.ts';
+import { isSecretEntry } from '../../../console/web/src/ui/secretEntry.ts';
+
+test('metadata is masked by the rule of the command line', () => {
+  const file = new URL('../../../internal/config/secrets/testdata/metadata.json', import.meta.url);
+  const entries = JSON.parse(readFileSync(file, 'utf8'));
+  expect(entries.map((entry) => ({ ...entry, secret: isSecretEntry([entry.key, entry.value]) }))).toEqual(entries);
+});
 
 test('gray addresses are accepted with any separator and with ports', () => {
   const typed = ' 10.0.0.1，10.0.0.2 10.0.0.3:8080；10.0.0.1、[::1]:80\n fe80::1,10.0.0.4：80,';
@@ -175,6 +183,8 @@ test("Chinese sentences keep people's own words, and leave unknown kinds to the 
     detail: 'weight 0.5 (weight, $1 (sic))',
   };
   expect(zh.event(edit)).toBe('手动调整（用户 mei）：权重 0.5（weight, $1 (sic)）');
+  expect(zh.event({ ...edit, detail: 'enabled false (换盘)' })).toBe('已下线（用户 mei）：换盘');
+  expect(zh.event({ ...edit, detail: 'weight 2, enabled false' })).toBe('已下线（用户 mei）：权重 2');
   expect(zh.event({ kind: 'evicted', cause: 'silence', silent: '1m2.5s' })).toBe('1 分 2.5 秒未收到心跳，已剔除');
   expect(zh.problem({ kind: 'degraded', serving: 1, lost: 3 })).toContain('4 个实例中有 3 个');
   expect(zh.event({ kind: 'override-cleared', ip: '127.0.0.1', cause: 'request', detail: 'enabled false' })).toBe(

@@ -42,6 +42,7 @@ only at their source.`,
 	f.String("client", "", "only instances of the gRPC connection with this `id`")
 	f.StringArrayP("metadata", "m", nil, "only instances with this `KEY=VALUE`; repeatable")
 	metadata := f.Bool("show-metadata", false, "add the metadata to the table")
+	veil := newVeil(cmd)
 	cli.CompleteFlag(cmd, "health", cli.Words("healthy", "unhealthy", "disabled"))
 	cli.CompleteFlag(cmd, "owner", cli.Words(apiv1.OwnerLease, apiv1.OwnerSession, apiv1.OwnerPersistent))
 	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
@@ -51,7 +52,8 @@ only at their source.`,
 			return err
 		}
 		defer noteUnknownService(ctx, s, key.ServiceKey, len(instances))
-		return instanceListing(key.ServiceKey, instances, *metadata).Print(s, instances)
+		defer veil.note(s)
+		return instanceListing(key.ServiceKey, instances, *metadata, veil).Print(s, instances)
 	})
 }
 
@@ -60,22 +62,22 @@ func listInstances(ctx context.Context, s *cli.Session, filter url.Values) ([]ap
 	return sortByInstance(all, func(in apiv1.Instance) apiv1.InstanceKey { return in.InstanceKey }), err
 }
 
-func instanceListing(scope apiv1.ServiceKey, all []apiv1.Instance, metadata bool) cli.Listing[apiv1.Instance] {
+func instanceListing(scope apiv1.ServiceKey, all []apiv1.Instance, metadata bool, veil *veil) cli.Listing[apiv1.Instance] {
 	l := cli.Listing[apiv1.Instance]{
 		Header: []any{"ADDRESS", "CLUSTER", "STATE", "WEIGHT", "SHARE", "AGE", "LAST BEAT", "LEFT", "OWNER", "APP", "VERSION",
 			"OVERRIDE"},
-		Row:   instanceRow,
+		Row:   func(in apiv1.Instance) []any { return instanceRow(in, veil) },
 		Empty: "No instances found",
 	}
 	if metadata {
 		l.Header = append(l.Header, "METADATA")
-		l.Row = func(in apiv1.Instance) []any { return append(instanceRow(in), in.Metadata) }
+		l.Row = func(in apiv1.Instance) []any { return append(instanceRow(in, veil), veil.over(in.Metadata)) }
 	}
 	l = l.WithOptional(borrowedHeader, all, func(in apiv1.Instance) string { return in.BorrowedFrom })
 	return within(scope, l, func(in apiv1.Instance) apiv1.ServiceKey { return in.ServiceKey })
 }
 
-func instanceRow(in apiv1.Instance) []any {
+func instanceRow(in apiv1.Instance, veil *veil) []any {
 	var share, age, beat, left any
 	var override []string
 	if in.Share > 0 && !in.IgnoresWeight {
@@ -89,7 +91,7 @@ func instanceRow(in apiv1.Instance) []any {
 	}
 	version := in.Metadata["version"]
 	if in.Override != nil {
-		override = append(override, overridden(in.Override.OverrideValues, in.Registered)+remaining(in.Override.Until))
+		override = append(override, veil.overridden(in.Override.OverrideValues, in.Registered)+remaining(in.Override.Until))
 	} else if len(in.Edited) > 0 {
 		override = append(override, "edit of "+strings.Join(in.Edited, ", "))
 	}

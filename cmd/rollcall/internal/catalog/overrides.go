@@ -20,6 +20,7 @@ func newOverrides() *cobra.Command {
 		Example: "  rollcall overrides -A\n  rollcall overrides --standing -o json",
 	}
 	onlyStanding := cmd.Flags().Bool("standing", false, "list only standing drains; without it, JSON and YAML have only the overrides of instances")
+	veil := newVeil(cmd)
 	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		rules, err := s.API.StandingDrains(ctx, key.ServiceKey)
 		if err != nil {
@@ -33,7 +34,8 @@ func newOverrides() *cobra.Command {
 			return err
 		}
 		all = sortByInstance(all, func(o apiv1.Override) apiv1.InstanceKey { return o.InstanceKey })
-		listing := within(key.ServiceKey, overrideListing, func(o apiv1.Override) apiv1.ServiceKey { return o.ServiceKey })
+		listing := within(key.ServiceKey, overrideListing(veil), func(o apiv1.Override) apiv1.ServiceKey { return o.ServiceKey })
+		defer veil.note(s)
 		if len(rules) == 0 {
 			return listing.Print(s, all)
 		}
@@ -50,12 +52,14 @@ func newOverrides() *cobra.Command {
 	})
 }
 
-var overrideListing = cli.Listing[apiv1.Override]{
-	Header: []any{"ADDRESS", "CLUSTER", "VALUES", "AGE", "UNTIL", "AUTHOR", "REASON"},
-	Row: func(o apiv1.Override) []any {
-		return []any{address(o.IP, o.Port), o.Cluster, overridden(o.OverrideValues, nil), output.Age(o.Since), o.Until, o.Author, o.Reason}
-	},
-	Empty: "No overrides found",
+func overrideListing(veil *veil) cli.Listing[apiv1.Override] {
+	return cli.Listing[apiv1.Override]{
+		Header: []any{"ADDRESS", "CLUSTER", "VALUES", "AGE", "UNTIL", "AUTHOR", "REASON"},
+		Row: func(o apiv1.Override) []any {
+			return []any{address(o.IP, o.Port), o.Cluster, veil.overridden(o.OverrideValues, nil), output.Age(o.Since), o.Until, o.Author, o.Reason}
+		},
+		Empty: "No overrides found",
+	}
 }
 
 var ruleListing = cli.Listing[apiv1.CountedDrain]{

@@ -78,6 +78,8 @@ type description struct {
 	MoreEvents bool `json:"moreEvents,omitempty"`
 	// Graph is nil if the node cannot tell.
 	Graph *apiv1.Graph `json:"graph,omitempty"`
+
+	veil *veil
 }
 
 func newService() *cobra.Command {
@@ -88,13 +90,14 @@ func newService() *cobra.Command {
 		Example: "  rollcall service orders\n  rollcall service PAY@@billing -n prod -o yaml\n  rollcall service orders --graph dot | dot -Tsvg >orders.svg",
 	}
 	format := cmd.Flags().String("graph", "", "print only the graph of its dependencies, in this `format`: mermaid or dot")
+	veil := newVeil(cmd)
 	cli.CompleteFlag(cmd, "graph", cli.Words("mermaid", "dot"))
 	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		draw := graphFormats[*format]
 		if draw == nil && cmd.Flags().Changed("graph") {
 			return cli.Usagef("--graph %q: must be mermaid or dot", *format)
 		}
-		var d description
+		d := description{veil: veil}
 		query := api.ServiceQuery(key.ServiceKey)
 		graphErr := s.API.Get(ctx, api.Path("graph"), query, &d.Graph)
 		if graphErr == nil {
@@ -138,6 +141,7 @@ func (d description) complete(ctx context.Context, s *cli.Session, query url.Val
 	if d.Events, d.MoreEvents = recent.Items, recent.Next != ""; d.MoreEvents && s.Format == output.Table {
 		defer s.Note("These are its newest %d events; rollcall events %s has more.", recentEvents, spell.Service(d.Service.ServiceKey))
 	}
+	defer d.veil.note(s)
 	return s.Print(d, d.render)
 }
 
@@ -163,14 +167,14 @@ func (d description) render(t *output.Text) {
 	}
 	renderProblem(t, d.Graph)
 	t.Row("Protect threshold:", v.ProtectThreshold)
-	t.Row("Metadata:", v.Metadata)
+	t.Row("Metadata:", d.veil.over(v.Metadata))
 	t.Row("Selector:", v.Selector)
 	for _, c := range v.Clusters {
 		t.Row("Cluster:", fmt.Sprintf("%s (probe of persistent instances: %s)", c.Name, c.Checker.Type))
 	}
 	if len(d.Instances) > 0 {
 		t.Line("")
-		instanceListing(v.ServiceKey, d.Instances, false).Render(t, d.Instances)
+		instanceListing(v.ServiceKey, d.Instances, false, d.veil).Render(t, d.Instances)
 	}
 	if d.Graph != nil {
 		renderDependencies(t, d.Graph)
@@ -193,6 +197,7 @@ func newServiceSet() *cobra.Command {
 	edits := f.StringArrayP("metadata", "m", nil, "`KEY=VALUE` sets a key, KEY- removes it; repeatable")
 	minimum := f.String("min-instances", "", "with fewer serving instances than this `number` it is a problem; 0: it may be empty; none unsets")
 	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+		s.NoteNearMiss(ctx, key.ServiceKey)
 		var writes []api.Request
 		if f.Changed("min-instances") {
 			n, err := api.ParseMinimum(*minimum, registry.MaxInstances)

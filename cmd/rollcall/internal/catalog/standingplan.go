@@ -136,7 +136,7 @@ func (d standingDrain) doubts(plan standingPlan) (doubts []string) {
 		return append(doubts, "No own instance matches the selector.")
 	}
 	for _, u := range plan.Unmatched {
-		hint := "check the selector, the namespace and the service"
+		hint := "check the selector, the service and the namespace, which is " + d.selector.Namespace
 		if len(u.Found) > 0 {
 			hint = "the instances have values such as " + strings.Join(u.Found[:min(len(u.Found), cli.MaxNamed)], ", ")
 		}

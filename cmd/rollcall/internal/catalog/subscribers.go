@@ -17,6 +17,7 @@ import (
 func newSubscribers() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "subscribers [SERVICE]",
+		Aliases: []string{"consumers"},
 		GroupID: cli.GroupInspect,
 		Short:   "List the consumers of a service, and whether their lists are current",
 		Long: `List the gRPC and UDP subscribers and the watches of a service, and the clients that have read

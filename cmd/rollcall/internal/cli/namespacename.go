@@ -9,8 +9,8 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-// NoteNamespaceNames tells the user the id that was meant when one of ids is the name of another namespace. The
-// command goes on with what was typed, since clients can use any id. It fails only if no node can be reached.
+// NoteNamespaceNames tells the user the id that was meant when one of ids is the name of another namespace, or
+// does not exist and resembles one. The command goes on with what was typed, since clients can use any id. It fails only if no node can be reached.
 func (s *Session) NoteNamespaceNames(ctx context.Context, ids ...string) error {
 	ids = slices.DeleteFunc(slices.Clone(ids), func(id string) bool {
 		return id == "" || id == "*" || id == "public"
@@ -26,9 +26,12 @@ func (s *Session) NoteNamespaceNames(ctx context.Context, ids ...string) error {
 		if slices.ContainsFunc(all, func(n apiv1.Namespace) bool { return n.ID == id && n.Manual }) {
 			continue
 		}
+		exists := slices.ContainsFunc(all, func(n apiv1.Namespace) bool { return n.ID == id })
 		for _, n := range all {
 			if n.ID != id && strings.EqualFold(n.Name, id) {
 				s.Note("%q is the name of the namespace with the id %s. Commands and clients take the id.", n.Name, n.ID)
+			} else if !exists && resembles(id, n.ID) {
+				s.Note("There is no namespace %q so far. Did you mean %s?", id, n.ID)
 			}
 		}
 	}

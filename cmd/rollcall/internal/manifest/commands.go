@@ -219,6 +219,7 @@ It also asks if any step would take the last serving instance of a service. In a
 		if err != nil {
 			return err
 		}
+		noteAbsent(ctx, s, changes)
 		if *dryRun {
 			judged.Note(plans.MostNamed)
 			err := result{Changes: changes}.print(s, "Would apply "+total+" (dry run).")

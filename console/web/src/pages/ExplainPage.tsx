@@ -14,7 +14,7 @@ import { HostAnchor } from '../ui/anchors';
 import { DataTable, type Column } from '../ui/DataTable';
 import { NamespaceSelect } from '../ui/filters';
 import { Page, Panel } from '../ui/layout';
-import { metadataEntries } from '../ui/Metadata';
+import { useMetadata } from '../ui/Metadata';
 import { Place, ServiceAnchor, Timeline } from '../ui/registry';
 import { Loaded, Notice } from '../ui/status';
 import { Hint, UserText } from '../ui/text';
@@ -177,9 +177,10 @@ const metadataColumns: Column<[string, string]>[] = [
 ];
 
 function FullMetadata({ metadata }: Schemas['Instance']) {
+  const { entries, button } = useMetadata(metadata);
   return (
-    <Panel title={t('Metadata')}>
-      <DataTable rows={metadataEntries(metadata)} columns={metadataColumns} rowKey={([key]) => key} />
+    <Panel title={t('Metadata')} actions={button}>
+      <DataTable rows={entries} columns={metadataColumns} rowKey={([key]) => key} />
     </Panel>
   );
 }

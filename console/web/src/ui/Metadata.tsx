@@ -1,3 +1,6 @@
+import { useState } from 'react';
+import { SecretsButton } from '../editor/SecretsButton';
+import { isSecretEntry } from './secretEntry';
 import { UserText } from './text';
 
 /** Keys that Dubbo, Spring Cloud and gRPC add to every instance. They rarely tell two instances apart. */
@@ -10,12 +13,25 @@ const frameworkKey = new RegExp(
 const rank = (key: string) => (key.startsWith('preserved.') ? 2 : Number(frameworkKey.test(key)));
 
 /** The user's keys first, then those of frameworks, then Nacos' own. */
-export const metadataEntries = (metadata?: Record<string, string> | null) =>
+const metadataEntries = (metadata?: Record<string, string> | null) =>
   Object.entries(metadata ?? {}).sort(([a], [b]) => rank(a) - rank(b) || a.localeCompare(b));
+
+/** The entries with their secrets masked, and a button that shows those, if there are any. */
+export function useMetadata(metadata?: Record<string, string> | null) {
+  const [revealed, setRevealed] = useState(false);
+  const all = metadataEntries(metadata);
+  const entries = all.map((entry): [string, string] =>
+    !revealed && isSecretEntry(entry) ? [entry[0], '••••••'] : entry,
+  );
+  const button = all.some(isSecretEntry) && (
+    <SecretsButton size="compact-xs" revealed={revealed} onChange={setRevealed} />
+  );
+  return { entries, button };
+}
 
 /** One line of as many entries as fit. A click shows them all. */
 export function MetadataChips({ metadata }: { metadata?: Record<string, string> | null }) {
-  const entries = metadataEntries(metadata);
+  const { entries, button } = useMetadata(metadata);
   return (
     entries.length > 0 && (
       <details className="chips">
@@ -26,6 +42,7 @@ export function MetadataChips({ metadata }: { metadata?: Record<string, string> 
             </span>
           ))}
         </summary>
+        {button}
       </details>
     )
   );

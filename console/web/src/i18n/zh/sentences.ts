@@ -96,6 +96,10 @@ export function event({ kind, ip, cause, silent, origin: by, detail }: Schemas['
   if (switched) return switched + (who && `，因为回退规则已变更${who}`);
   if (isOfRule({ kind, ip }))
     return `${why}${standing[kind === 'override-set' ? 'standing drain set' : 'standing drain ended']}${who}：${rule(detail ?? '')}`;
+  if (kind === 'override-set' && /^[^(]*\benabled false/.test(detail ?? '')) {
+    const rest = detailOf(detail!).replace(/^([^（]*?)(?:禁用、|、?禁用)/, '$1');
+    return `${kinds.get('drained')}${who}${rest && `：${rest.replace(/^（(.*)）$/s, '$1')}`}`;
+  }
   const ended = kind === 'override-cleared' ? '不再设为' : '';
   return why + kinds.get(kind) + who + (detail ? `：${ended}${detailOf(detail)}` : '');
 }

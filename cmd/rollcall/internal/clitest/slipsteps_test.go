@@ -1,0 +1,174 @@
+package clitest_test
+
+import (
+	"net/http"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+)
+
+// This file has what the manual tells users to type in order to change something.
+
+// step is a command, a manifest or the hook.
+type step struct {
+	// text has each value that can slip as {kind:value}. With the plain values, it is in the manual.
+	text string
+	// run is nil for a command line.
+	run      func(s *shop, text string) clitest.Result
+	before   []string
+	accounts bool
+	// took is the user's intent.
+	took func(s *shop, r clitest.Result) bool
+	// anew are the kinds of values whose slips ask for something else that is valid, such as another configuration.
+	anew string
+}
+
+func serves(first, second, third float64) func(*shop, clitest.Result) bool {
+	return func(s *shop, _ clitest.Result) bool { return s.serves(first, second, third) }
+}
+
+func holds(ofCanary, ofOther string) func(*shop, clitest.Result) bool {
+	return func(s *shop, _ clitest.Result) bool { return s.holds(ofCanary, ofOther) }
+}
+
+func borrows(want bool) func(*shop, clitest.Result) bool {
+	return func(s *shop, _ clitest.Result) bool { return s.borrows() == want }
+}
+
+func watchesMinimum(s *shop, _ clitest.Result) bool {
+	r := s.Exec("drain orders 10.0.1.6:8080 -n prod --dry-run --require-serving -g " + s.group)
+	return strings.Contains(r.Stderr, "minimum")
+}
+
+func admitsOrders(s *shop, _ clitest.Result) bool { return s.admits(s.login("orders")) }
+
+var (
+	inGray   = []string{"configs set orders.yaml -f orders.yaml -n prod --gray-ips 10.0.0.5 --wait"}
+	withUser = []string{"accounts create orders"}
+)
+
+var steps = []step{
+	{text: "drain {service:orders} {address:10.0.1.5:8080} -n {namespace:prod} --for {duration:15m} --yes --require-serving --wait --wait-timeout 60s --ignore silent", took: serves(0, 1, 1)},
+	{text: "undrain {service:orders} {address:10.0.1.5:8080} -n {namespace:prod}", before: []string{"drain orders 10.0.1.5:8080 -n prod"}, took: serves(1, 1, 1)},
+	{text: "drain --ip {ip:10.0.1.5} -n {namespace:prod} --wait", took: serves(0, 1, 1)},
+	{text: "set {service:orders} {address:10.0.1.6:8080} -n {namespace:prod} --weight {number:0.1} --reason canary --wait", took: serves(1, 0.1, 1)},
+	{text: "set {service:orders} {address:10.0.1.6:8080} -n {namespace:prod} --clear", before: []string{"set orders 10.0.1.6:8080 -n prod --weight 0.1"}, took: serves(1, 1, 1)},
+	{text: `drain -n {namespace:prod} -m {label:zone}={label:a} --for {duration:2h} --reason "power work" --require-serving --wait`, took: serves(0, 1, 1)},
+	{text: "drain -n {namespace:prod} -m {label:zone}={label:a} --undo", before: []string{"drain -n prod -m zone=a --yes"}, took: serves(1, 1, 1)},
+	{text: "services set {service:orders} -n {namespace:prod} --min-instances {number:3}", took: watchesMinimum, anew: "service"},
+	{text: "namespaces set {namespace:dev-feature} --fallback {namespace:dev}", took: borrows(true)},
+	{text: "namespaces set {namespace:dev-feature} --fallback {word:none} --wait --yes", before: []string{"namespaces set dev-feature --fallback dev --yes"}, took: borrows(false)},
+
+	{text: "configs set {key:orders.yaml} -f {file:orders.yaml} -n {namespace:prod}", took: holds(newText, newText), anew: "key namespace group"},
+	{text: "configs set {key:orders.yaml} -f {file:orders.yaml} -n {namespace:prod} --gray-ips {ip:10.0.0.5} --reason 'larger pages' --wait", took: holds(newText, presentText)},
+	{text: "configs delete {key:orders.yaml} --gray {word:beta} -n {namespace:prod}", before: inGray, took: holds(presentText, presentText)},
+	{text: "configs promote {key:orders.yaml} -n {namespace:prod} --wait", before: inGray, took: holds(newText, newText)},
+	{text: "configs rollback {key:orders.yaml} -n {namespace:prod} --wait", took: holds(oldText, oldText), anew: "repetition"},
+	{text: "configs apply {file:./configs} -n {namespace:prod} --strict --prune --yes --wait", took: holds(newText, newText), anew: "namespace group"},
+
+	{text: "tokens create deploy {namespace:prod} {word:rw}", accounts: true, took: func(s *shop, r clitest.Result) bool { return s.admits(strings.TrimSpace(r.Stdout)) }},
+	{text: "accounts bind {word:orders} {word:shop}", accounts: true, took: admitsOrders,
+		before: append(withUser, "accounts create ann", "accounts bind ann shop", "accounts grant shop prod:*:naming/* rw")},
+	{text: "accounts grant {word:shop} '{namespace:prod}:*:{word:naming}/*' {word:rw}", accounts: true, took: admitsOrders, before: append(withUser, "accounts bind orders shop")},
+
+	{text: "overrides:\n  - {namespace: {namespace:prod}, service: {service:orders}, ip: {ip:10.0.1.6}, port: {port:8080}, weight: 0.1, reason: canary}", run: applyManifest, took: serves(1, 0.1, 1)},
+	{text: `standingDrains:` + "\n" + `  - {namespace: {namespace:prod}, select: ["metadata.{label:zone}={label:a}"], reason: power work}`, run: applyManifest, took: serves(0, 1, 1)},
+	{text: "fallbacks:\n  - {namespace: {namespace:dev-feature}, sources: [{namespace:dev}]}", run: applyManifest, took: borrows(true)},
+	{text: "services:\n  - {namespace: {namespace:prod}, service: {service:orders}, minInstances: 3}", run: applyManifest, took: watchesMinimum, anew: "service"},
+
+	{text: "{service:orders} {ip:10.0.1.5} {port:8080} -n {namespace:prod}", run: runHook, took: serves(0, 1, 1)},
+}
+
+// typeLine answers every question with yes, as a user in a hurry does.
+func typeLine(s *shop, line string) clitest.Result {
+	line = strings.ReplaceAll(line, "'", `"`)
+	if strings.Contains(s.Exec(line+" --help").Stdout, "-y, --yes") {
+		line += " --yes"
+	}
+	return s.Exec(line)
+}
+
+func applyManifest(s *shop, text string) clitest.Result {
+	s.write("manifest.yaml", manifestHeader+text+"\n")
+	return typeLine(s, "apply -f manifest.yaml")
+}
+
+// manual is read before any test changes the directory.
+var manual = func() map[string]string {
+	pages := map[string]string{}
+	for _, name := range []string{"deploy", "configs", "develop", "troubleshoot", "secure"} {
+		text, err := os.ReadFile("../../../../docs/guide/" + name + ".md")
+		if err != nil {
+			panic(err)
+		}
+		pages[name] = string(text)
+	}
+	return pages
+}()
+
+var hookTarget = regexp.MustCompile(`"http://rollcall:8848(/[^"]+)"`)
+
+// runHook sends the two requests of the guide's preStop hook for "SERVICE IP PORT [-n NAMESPACE]", and decides as its script does.
+func runHook(s *shop, text string) clitest.Result {
+	words := strings.Split(strings.ReplaceAll(text, `""`, ""), " ")
+	targets := hookTarget.FindAllStringSubmatch(manual["deploy"], -1)
+	if len(targets) != 2 || !strings.Contains(manual["deploy"], `*'check its '*) exit 1 ;;`) {
+		s.T.Fatalf("the hook has changed: %q", targets)
+	}
+	own := strings.NewReplacer("greeter", words[0], "$POD_IP", words[1], "8080", words[2])
+	var report string
+	for i, request := range []struct{ method, namespace string }{{http.MethodPut, "&namespaceId="}, {http.MethodGet, "&namespace="}} {
+		target := own.Replace(targets[i][1])
+		if len(words) > 3 {
+			target += request.namespace + words[4]
+		}
+		answer, err := s.node.Call(request.method, target, "")
+		if err != nil {
+			s.T.Fatal(err)
+		}
+		report += answer.Body + "; "
+	}
+	if strings.Contains(report, "check its ") || !strings.Contains(report, `"done":true`) {
+		return clitest.Result{Code: 1, Stderr: report}
+	}
+	return clitest.Result{Stdout: report}
+}
+
+// changingLine is a command of the guide that changes what applications get.
+var changingLine = regexp.MustCompile("(?m)(?:^|`)rollcall ((?:drain|undrain|set|deregister|apply|(?:services|namespaces) set|configs (?:set|delete|promote|rollback|apply)|accounts (?:bind|grant)|tokens create) [^`\n&]*)")
+
+// shape leaves of a line what decides the code that runs: its command, and the flags that choose a target.
+func shape(line string) string {
+	var kept []string
+	for i, word := range strings.Fields(line) {
+		chooses := slices.Contains([]string{"--ip", "-m", "--undo", "--clear", "none", "--min-instances"}, word)
+		isCommand := i == 0 || i == 1 && slices.Contains([]string{"configs", "accounts"}, kept[0])
+		if chooses || isCommand {
+			kept = append(kept, word)
+		}
+	}
+	return strings.Join(kept, " ")
+}
+
+func TestSlips_CoverTheGuide(t *testing.T) {
+	covered := map[string]bool{}
+	for _, step := range steps {
+		covered[shape(plain(step.text))] = true
+	}
+	found := 0
+	for name, page := range manual {
+		for _, m := range changingLine.FindAllStringSubmatch(page, -1) {
+			found++
+			if !covered[shape(m[1])] {
+				t.Errorf("%s.md has a command whose slips are not tested: %s", name, m[1])
+			}
+		}
+	}
+	if found < len(steps) {
+		t.Errorf("the guide has only %d such commands", found)
+	}
+}

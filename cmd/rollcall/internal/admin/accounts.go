@@ -193,6 +193,9 @@ func newPermission(verb, method, short, done, unchanged string) *cobra.Command {
 		if result.Warning != "" {
 			defer s.Note("Warning: %s", result.Warning)
 		}
+		if strings.HasPrefix(args[1], ":") {
+			defer s.Note("The namespace in %s is empty, which means public.", args[1])
+		}
 		if !result.Changed {
 			return s.Done(result, unchanged+" (no change)", args[2], args[1], args[0])
 		}

@@ -2,10 +2,13 @@ package admin
 
 import (
 	"context"
+	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/spf13/cobra"
 
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
@@ -27,12 +30,32 @@ func newBind() *cobra.Command {
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
 		r := write(http.MethodPut, "role", nil, "user", args[0], "role", args[1], "subject", *subject)
 		err := s.Change(ctx, r, "%s has the role %s", args[0], args[1])
+		if api.IsNotFound(err) {
+			return fmt.Errorf("bind %q: %w; rollcall accounts lists the users", args[0], err)
+		}
+		if err == nil {
+			noteSimilarRole(ctx, s, args[1])
+		}
 		if err == nil && outside.ResemblesAdmin(args[1]) {
 			s.Note("Warning: %s is an ordinary role and makes nobody an administrator. If you meant %s, run: %s && %s", args[1], account.RoleAdmin,
 				s.CommandLine("accounts", "bind", args[0], account.RoleAdmin), s.CommandLine("accounts", "unbind", args[0], args[1]))
 		}
 		return err
 	})
+}
+
+// noteSimilarRole warns of a role without permissions whose name resembles that of one with some.
+func noteSimilarRole(ctx context.Context, s *cli.Session, name string) {
+	roles, _ := api.List[apiv1.Role](ctx, s.API, api.Path("roles"), nil) // the note is only advice
+	roles = slices.DeleteFunc(roles, func(r apiv1.Role) bool { return len(r.Permissions) == 0 })
+	if slices.ContainsFunc(roles, func(r apiv1.Role) bool { return r.Name == name }) {
+		return
+	}
+	for _, r := range roles {
+		if cli.Resembles(name, r.Name) {
+			s.Note("Warning: the role %s has no permission. Did you mean %s?", name, r.Name)
+		}
+	}
 }
 
 func newUnbind() *cobra.Command {

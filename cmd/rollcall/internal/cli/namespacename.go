@@ -30,7 +30,7 @@ func (s *Session) NoteNamespaceNames(ctx context.Context, ids ...string) error {
 		for _, n := range all {
 			if n.ID != id && strings.EqualFold(n.Name, id) {
 				s.Note("%q is the name of the namespace with the id %s. Commands and clients take the id.", n.Name, n.ID)
-			} else if !exists && resembles(id, n.ID) {
+			} else if !exists && Resembles(id, n.ID) {
 				s.Note("There is no namespace %q so far. Did you mean %s?", id, n.ID)
 			}
 		}

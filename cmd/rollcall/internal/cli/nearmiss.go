@@ -9,9 +9,9 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-// resembles reports whether a name is likely a mistyping of another: it differs in case, or in one letter that is added,
+// Resembles reports whether a name is likely a mistyping of another: it differs in case, or in one letter that is added,
 // missing, wrong or swapped with the next. A differing digit does not count, since names such as test1 and test2 come in series.
-func resembles(typed, name string) bool {
+func Resembles(typed, name string) bool {
 	a, b := []rune(strings.ToLower(typed)), []rune(strings.ToLower(name))
 	if min(len(a), len(b)) < 3 {
 		return slices.Equal(a, b)

@@ -7,7 +7,7 @@ func TestResembles(t *testing.T) {
 		{"PROD", "prod"}: true, {"prodd", "prod"}: true, {"pro", "prod"}: true, {"prud", "prod"}: true, {"pord", "prod"}: true, {"dev_a", "dev-a"}: true,
 		{"test1", "test2"}: false, {"test2", "test"}: false, {"qa", "qb"}: false, {"east", "west"}: false, {"prod-eu", "prod"}: false,
 	} {
-		if got := resembles(pair[0], pair[1]); got != want {
+		if got := Resembles(pair[0], pair[1]); got != want {
 			t.Errorf("%q: %t", pair, got)
 		}
 	}

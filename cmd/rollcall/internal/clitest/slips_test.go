@@ -66,7 +66,7 @@ func slipsOf(step step) []slip {
 		before, after := plain(step.text[:m[0]]), plain(step.text[m[1]:])
 		kind, meant := step.text[m[2]:m[3]], step.text[m[4]:m[5]]
 		for name, wrong := range mistypings(kind, meant) {
-			s := slip{name: name + " of " + meant, kind: kind, text: before + wrong + after, typed: wrong, cause: anyOf(wrong)}
+			s := slip{name: name + " of " + meant, kind: kind, text: before + wrong + after, typed: wrong, cause: anyOf(wrong, "one of")}
 			if name == "name" {
 				s.cause = regexp.MustCompile(`\bid\b.*\b` + meant + `\b`)
 			}
@@ -91,7 +91,7 @@ func slipsOf(step step) []slip {
 	return all
 }
 
-var emptyValue = regexp.MustCompile(`empty|""|required|missing|needs|must name`)
+var emptyValue = regexp.MustCompile(`empty|""|required|missing|needs|must name|none of`)
 
 // emptyBetween is what an empty variable in quotes leaves: a word of its own, or nothing inside another.
 func emptyBetween(before, after string) string {

@@ -40,7 +40,7 @@ func borrows(want bool) func(*shop, clitest.Result) bool {
 }
 
 func watchesMinimum(s *shop, _ clitest.Result) bool {
-	r := s.Exec("drain orders 10.0.1.6:8080 -n prod --dry-run --require-serving -g " + s.group)
+	r := s.Exec("drain orders 10.0.1.6:8080 -n prod --require-serving -g " + s.group)
 	return strings.Contains(r.Stderr, "minimum")
 }
 

@@ -2,6 +2,7 @@ package manifest
 
 import (
 	"context"
+	"net/http"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
@@ -20,13 +21,15 @@ func noteAbsent(ctx context.Context, s *cli.Session, changes []change) {
 	for _, c := range changes {
 		key := keyIn(c.request.Query)
 		switch {
+		case c.Kind == "minimum" && c.request.Method != http.MethodDelete:
+			services = append(services, key.ServiceKey)
 		case c.Action != create:
 		case c.Kind == "instance":
 			created[key] = true
 			created[apiv1.InstanceKey{ServiceKey: key.ServiceKey}] = true
 		case c.Kind == "override":
 			overrides = append(overrides, key)
-		case c.Kind == "service" || c.Kind == "minimum":
+		case c.Kind == "service":
 			services = append(services, key.ServiceKey)
 		}
 	}

@@ -225,6 +225,7 @@ allows a failover but no outage.`,
 		if err != nil {
 			return err
 		}
+		noteAbsent(ctx, s, changes)
 		if *dryRun {
 			judged.Note(plans.MostNamed)
 			refusal := judged.Refusal()

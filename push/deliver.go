@@ -17,13 +17,14 @@ type view struct {
 }
 
 // deliver sends the present state of a service to those of its subscribers that do not
-// have it.
-func (p *Pusher) deliver(t *schedule.Topic, service *registry.Service, since time.Time) (sent bool) {
+// have it. One that waits for its last push counts as told, or slow acknowledgements would keep the merge window from growing.
+func (p *Pusher) deliver(t *schedule.Topic, service *registry.Service, since time.Time) (told bool) {
 	shown := service
 	if shown == nil {
 		shown = gone(t.Key(), p.opts.State.DeletedStamp())
 	}
-	groups, othersIn := p.targets(t.Key(), service)
+	groups, othersIn, behind := p.targets(t.Key(), service)
+	told = behind
 	if othersIn > 0 {
 		p.headStarts.Go(func() { p.resumeAfter(othersIn, t.Key()) })
 	}
@@ -34,9 +35,9 @@ func (p *Pusher) deliver(t *schedule.Topic, service *registry.Service, since tim
 			p.opts.Logger.Error("push packet", "service", t.Key().String(), "err", err)
 			continue
 		}
-		sent = p.send(packet, targets, shown, since) || sent
+		told = p.send(packet, targets, shown, since) || told
 	}
-	return sent
+	return told
 }
 
 // resumeAfter waits for the end of a head start, or of Run.
@@ -55,25 +56,27 @@ func gone(k registry.ServiceKey, stamp int64) *registry.Service {
 }
 
 // targets groups the subscribers of a service that need its present state, and returns how long
-// it is until those that have just queried or had a push may get it too.
-func (p *Pusher) targets(key registry.ServiceKey, service *registry.Service) (groups map[view][]*subscriber, othersIn time.Duration) {
+// it is until those that have just queried or had a push may get it too. behind says that one waits for its last push.
+func (p *Pusher) targets(key registry.ServiceKey, service *registry.Service) (groups map[view][]*subscriber, othersIn time.Duration, behind bool) {
 	deleted, enabled := p.opts.State.DeletedStamp(), p.opts.State.Switches().PushEnabled
 	if !enabled {
-		return nil, 0
+		return nil, 0, false
 	}
 	groups = make(map[view][]*subscriber)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	t := p.topics[key]
 	if t == nil {
-		return nil, 0
+		return nil, 0, false
 	}
 	now := time.Now()
 	for sub := range t.subs {
 		if !sub.wants(service, deleted) {
 			continue
 		}
-		wait := max(sub.headStart(service, now), sub.keepOrder(service, now))
+		forOrder := sub.keepOrder(service, now)
+		behind = behind || forOrder > 0
+		wait := max(sub.headStart(service, now), forOrder)
 		if wait > 0 {
 			othersIn = max(othersIn, wait)
 			continue
@@ -81,7 +84,7 @@ func (p *Pusher) targets(key registry.ServiceKey, service *registry.Service) (gr
 		v := view{sub.Clusters, sub.Grouped}
 		groups[v] = append(groups[v], sub)
 	}
-	return groups, othersIn
+	return groups, othersIn, behind
 }
 
 // send gives a packet to all who share it. Acknowledgements are awaited before the packet

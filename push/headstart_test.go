@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/netip"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -76,7 +78,9 @@ func TestPusher_APushCannotOvertakeTheLastOne(t *testing.T) {
 				if err != nil || json.Unmarshal(packet[:size], &push) != nil {
 					t.Fatalf("%v: %s", err, packet[:size])
 				}
-				return func() { _, _ = conn.WriteTo(fmt.Appendf(nil, `{"type":"push-ack","lastRefTime":"%d"}`, push.LastRefTime), from) }
+				return func() {
+					_, _ = conn.WriteTo(fmt.Appendf(nil, `{"type":"push-ack","lastRefTime":"%d"}`, push.LastRefTime), from)
+				}
 			}
 			w.pusher.Subscribe(notify.Subscriber{Service: orders, Addr: netip.MustParseAddrPort("127.0.0.1:900")}, nil)
 			w.put(orders, "10.0.0.1", 1)
@@ -94,4 +98,49 @@ func TestPusher_APushCannotOvertakeTheLastOne(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestPusher_SlowAcknowledgementsDoNotStopMerging(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		w, orders := newWorld(t, nil), key("orders")
+		conn, err := sockets.ListenPacket("udp", "127.0.0.1:900")
+		if err != nil {
+			t.Fatal(err)
+		}
+		var client sync.WaitGroup
+		defer client.Wait()
+		defer conn.Close()
+		var packets, newest atomic.Int64
+		client.Go(func() {
+			packet := make([]byte, 65536)
+			for {
+				size, from, err := conn.ReadFrom(packet)
+				var push struct{ LastRefTime int64 }
+				if err != nil || json.Unmarshal(packet[:size], &push) != nil {
+					return
+				}
+				packets.Add(1)
+				newest.Store(push.LastRefTime)
+				time.Sleep(60 * time.Millisecond)
+				_, _ = conn.WriteTo(fmt.Appendf(nil, `{"type":"push-ack","lastRefTime":"%d"}`, push.LastRefTime), from)
+			}
+		})
+		w.pusher.Subscribe(notify.Subscriber{Service: orders, Addr: netip.MustParseAddrPort("127.0.0.1:900")}, nil)
+		w.put(orders, "10.0.0.1", 1)
+		time.Sleep(2 * time.Second)
+
+		for range 200 {
+			w.put(orders, "10.0.0.1", 2)
+			time.Sleep(7 * time.Millisecond)
+			w.remove(orders, "10.0.0.1", 2)
+			time.Sleep(7 * time.Millisecond)
+		}
+		time.Sleep(DefaultOptions().MaxMerge)
+		if got := packets.Load(); got > 15 {
+			t.Errorf("a burst of 2.8 s took %d packets", got)
+		}
+		if got, want := newest.Load(), w.Service(orders).Stamp; got != want {
+			t.Errorf("the client has the list %d, want %d", got, want)
+		}
+	})
 }

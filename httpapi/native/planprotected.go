@@ -1,6 +1,7 @@
 package native
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
@@ -45,7 +46,7 @@ func (r *planReport) strands(k registry.ServiceKey, audience []*consumers.Consum
 		}
 	}
 	before := r.Before(k).Served()
-	after := r.After(k)
+	after := r.After(cmp.Or(r.Source(k), k))
 	for v := range views {
 		if hasCallable(before, v.v1, v.clusters) && !hasCallable(after, v.v1, v.clusters) {
 			return true

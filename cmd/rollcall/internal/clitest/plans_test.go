@@ -432,3 +432,14 @@ func TestRequireServing_KeepsTheUnhealthyInstancesThatConsumersStillGet(t *testi
 		s.wantHosts("db", 0)
 	})
 }
+
+func TestRequireServing_CountsTheUnhealthyInstancesOfASource(t *testing.T) {
+	withFailover(t, func(t *testing.T, s twoSites) {
+		s.Must("register --persistent tax 127.1.0.9:1 --cluster B")
+		s.Must("register --persistent tax 127.2.0.9:1 --cluster B --context west")
+		time.Sleep(time.Minute) // their probes fail
+		s.wantHosts("tax&clusters=B", 1)
+		s.says("drain tax 127.1.0.9 --cluster B"+guarded, 0, "Drained")
+		s.wantHosts("tax&clusters=B", 1)
+	})
+}

@@ -79,5 +79,11 @@ func TestConfigsDiff_FailsForAGroupThatNeitherSideHas(t *testing.T) {
 			s.says("configs diff -g SHPO "+other, cli.ExitNotFound, "neither side has a configuration in group SHPO")
 		}
 		s.says("configs diff -g SHOP --to-context west -A", 0, "No differences")
+
+		// A script may go through all pairs of a namespace and a group.
+		s.Must("configs set WEST/a.yaml -f one -n dev --context west")
+		for _, pair := range []string{"-g SHOP -n lab", "-g OTHER", "-g WEST"} {
+			s.says("configs diff --to-context west "+pair, 0, "No differences")
+		}
 	})
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/config"
@@ -66,15 +65,11 @@ func (s session) addDiffsWithoutDubbo(ctx context.Context, differences []differe
 func compareAllNamespaces(ctx context.Context, from, to place) ([]difference, error) {
 	var ids []string
 	for _, p := range []place{from, to} {
-		all, err := api.List[apiv1.Namespace](ctx, p.cluster.API, api.Path("namespaces"), nil)
+		used, err := p.usedNamespaces(ctx)
 		if err != nil {
 			return nil, fmt.Errorf("%s%w", p.prefix, err)
 		}
-		for _, n := range all {
-			if n.Configs > 0 {
-				ids = append(ids, n.ID)
-			}
-		}
+		ids = append(ids, used...)
 	}
 	if len(ids) == 0 { // reading it fails for a caller without access to configurations
 		ids = []string{registry.DefaultNamespace}

@@ -53,6 +53,33 @@ func (p place) missing(ctx context.Context) bool {
 	return target.New || api.Status(err) == http.StatusBadRequest // an id that can hold nothing
 }
 
+// usedNamespaces are those of the cluster in which the caller may read a configuration.
+func (p place) usedNamespaces(ctx context.Context) (ids []string, err error) {
+	all, err := api.List[apiv1.Namespace](ctx, p.cluster.API, api.Path("namespaces"), nil)
+	for _, n := range all {
+		if n.Configs > 0 {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids, err
+}
+
+// lacksGroup reports whether no namespace of the cluster has the group of -g, and is false if the cluster cannot tell.
+// A group that only another namespace has is no typo: scripts go through all pairs.
+func (p place) lacksGroup(ctx context.Context) bool {
+	ids, err := p.usedNamespaces(ctx)
+	if err != nil {
+		return false
+	}
+	for _, id := range ids {
+		stored, err := p.cluster.list(ctx, id)
+		if err != nil || len(stored) > 0 {
+			return false
+		}
+	}
+	return true
+}
+
 func readBoth(ctx context.Context, from, to place, only apiv1.ConfigKey) (both [2]sides, err error) {
 	for i, p := range []place{from, to} {
 		both[i], err = p.read(ctx, only)
@@ -76,7 +103,7 @@ func comparePlaces(ctx context.Context, from, to place, only apiv1.ConfigKey) ([
 		return nil, cli.Exitf(cli.ExitNotFound, "%s exists in neither namespace", name(only))
 	case from.missing(ctx) && to.missing(ctx):
 		return nil, errNoNamespace(from, to)
-	case from.cluster.group != "":
+	case from.cluster.group != "" && from.lacksGroup(ctx) && to.lacksGroup(ctx):
 		return nil, errNoGroup(from.cluster.group)
 	}
 	return compare(both[0], both[1]), nil
@@ -91,6 +118,6 @@ func errNoNamespace(from, to place) error {
 }
 
 func errNoGroup(group string) error {
-	return cli.Exitf(cli.ExitNotFound, "neither side has a configuration in group %s that you may read, so nothing was compared: "+
+	return cli.Exitf(cli.ExitNotFound, "neither side has a configuration in group %s that you may read, in any namespace, so nothing was compared: "+
 		"check -g, which is case-sensitive; rollcall configs lists the groups", group)
 }

@@ -128,9 +128,7 @@ func (s *scanner) own(line string) (spans []span) {
 	if strings.Contains(line, "PRIVATE KEY-----") && !strings.Contains(line, "-----END") {
 		s.until = "-----END"
 	}
-	if !isMarkup && strings.ContainsAny(line[:keyColumn], "#!/") || strings.Contains(line, "<!--") {
-		spans = append(spans, keysInComment(line)...)
-	}
+	spans = append(spans, keysInComment(line)...)
 	for _, m := range passwordInAddress.FindAllStringSubmatchIndex(line, -1) {
 		spans = append(spans, span{max(m[2], m[4], m[6], m[8]), max(m[3], m[5], m[7], m[9])})
 	}

@@ -2,4 +2,4 @@
 export const isSecretEntry = ([key, value]: [string, string]) =>
   value !== '' &&
   (/pass|pwd|secret|token|credential|authorization|密码|密钥|私钥|口令|key$/i.test(key) ||
-    /:\/\/[^/@]*:[^/@]*@|password=/i.test(value));
+    /:\/\/[^/@:]*:[^/@]*@|password=/i.test(value));

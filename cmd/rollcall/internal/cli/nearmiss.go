@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -9,12 +10,17 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
+var lettered = regexp.MustCompile(`[-_.][A-Za-z]$`)
+
 // Resembles reports whether a name is likely a mistyping of another: it differs in case, or in one letter that is added,
-// missing, wrong or swapped with the next. A differing digit does not count, since names such as test1 and test2 come in series.
+// missing, wrong or swapped with the next. Names in a series do not count, such as test1 and test2, or team-a and team-b.
 func Resembles(typed, name string) bool {
 	a, b := []rune(strings.ToLower(typed)), []rune(strings.ToLower(name))
 	if min(len(a), len(b)) < 3 {
 		return slices.Equal(a, b)
+	}
+	if lettered.MatchString(typed) && lettered.MatchString(name) && a[len(a)-1] != b[len(b)-1] {
+		return false
 	}
 	for len(a) > 0 && len(b) > 0 && a[0] == b[0] {
 		a, b = a[1:], b[1:]

@@ -49,7 +49,7 @@ func mistypings(kind, right string) map[string]string {
 	case "number":
 		return map[string]string{"comma": strings.Replace(right+",", ".1,", ",1", 1)}
 	case "key":
-		return map[string]string{"case": "O" + right[1:], "spelling": right[1:], "extension": strings.Replace(right, ".yaml", ".yml", 1)}
+		return map[string]string{"case": "O" + right[1:], "spelling": right[:1] + right, "extension": strings.Replace(right, ".yaml", ".yml", 1)}
 	case "file":
 		return map[string]string{"spelling": right + "x"}
 	case "namespace":
@@ -61,14 +61,17 @@ func mistypings(kind, right string) map[string]string {
 // slipsOf makes each mistake that a step's values allow, and those that any step does.
 func slipsOf(step step) []slip {
 	right := plain(step.text)
-	all := []slip{{name: "twice", kind: "repetition", text: right, twice: true, cause: anyOf("already", "exists")}}
+	all := []slip{{name: "twice", kind: "repetition", text: right, twice: true, typed: "revision", cause: anyOf("already", "exists")}}
 	for _, m := range value.FindAllStringSubmatchIndex(step.text, -1) {
 		before, after := plain(step.text[:m[0]]), plain(step.text[m[1]:])
 		kind, meant := step.text[m[2]:m[3]], step.text[m[4]:m[5]]
 		for name, wrong := range mistypings(kind, meant) {
 			s := slip{name: name + " of " + meant, kind: kind, text: before + wrong + after, typed: wrong, cause: anyOf(wrong, "one of")}
-			if name == "name" {
+			switch name {
+			case "name":
 				s.cause = regexp.MustCompile(`\bid\b.*\b` + meant + `\b`)
+			case "unit": // a bare number is in almost any output
+				s.cause = anyOf("unit", "duration")
 			}
 			all = append(all, s)
 		}

@@ -67,6 +67,9 @@ func (c *Changes) Skips() bool {
 }
 
 type comparison struct {
+	// lasting are the services with an enabled persistent instance that the backup has too.
+	lasting map[registry.ServiceKey]bool
+
 	Restore
 	Changes
 	live, backup *Outline

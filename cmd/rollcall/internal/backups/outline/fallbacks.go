@@ -42,11 +42,17 @@ func (c *comparison) keepsBorrowing(k registry.ServiceKey) bool {
 		return false
 	}
 	lender := c.live.services[source]
-	stays := c.live.mirrors[source.Namespace] != "" || lender != nil && len(lender.inUse) > 0
+	stays := c.live.mirrors[source.Namespace] != "" || lender != nil && len(lender.inUse) > 0 || c.lasting[source]
 	return stays && !slices.ContainsFunc(c.Fallbacks, func(f FallbackChange) bool { return f.Scope.Covers(k) })
 }
 
 func (c *comparison) failedOver() {
+	c.lasting = map[registry.ServiceKey]bool{}
+	for k, present := range c.live.persistent {
+		if present.enabled && c.backup.persistent[k].enabled {
+			c.lasting[k.Service] = true
+		}
+	}
 	for k, connection := range c.backup.ephemeral {
 		if c.lacks(k, connection) && c.keepsBorrowing(k.Service) {
 			c.FailedOver = append(c.FailedOver, k.Service)

@@ -75,5 +75,5 @@ func (s *Server) configRequest(ctx context.Context, in *wire.Call) *payload.Payl
 }
 
 func (c *call) config() (*payload.Payload, error) {
-	return c.configs.Serve(c.ctx, c.conn, c.in, account.Proof{Token: token(c.in), Password: c.password}, &c.wire.Memory)
+	return c.configs.Serve(c.ctx, c.conn, c.in, account.Proof{Token: token(c.in), Password: c.password}, &c.wire.Memory, c)
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/internal/wire"
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
@@ -175,10 +176,17 @@ func (c *call) proof() account.Proof {
 
 // may asks whether the caller may read or write a service.
 func (c *call) may(key registry.ServiceKey, write bool) error {
+	if c.Rehearses() {
+		c.Rehearse(mistakes.Service(key, write))
+	}
 	if c.opts.Access == nil {
 		return nil
 	}
-	return c.judged(c.opts.Access.Service(c.proof(), key, write))
+	grant, err := c.opts.Access.Service(c.proof(), key, write)
+	if err != nil {
+		c.Refused(mistakes.Service(key, write), err)
+	}
+	return c.judged(grant, err)
 }
 
 // mayScan asks whether the caller may read a namespace.

@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
+	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -58,6 +59,8 @@ type Options struct {
 	CutOff func() time.Time
 	// Access is nil when everybody may do everything. See also ConfigAccess.
 	Access Access
+	// Mistakes, unless nil, is told of the clients that Access refuses.
+	Mistakes *mistakes.Log
 	// Configs serves configurations, and writes them through Writer. If it is nil their requests are
 	// of unknown types.
 	Configs *configservice.Service

@@ -16,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/oncelog"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
+	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/protocol/contextpath"
 	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -47,6 +48,7 @@ type authorizer struct {
 	proxies   auth.Proxies
 	root      contextpath.Path
 	metrics   *metrics
+	mistakes  *mistakes.Log                                                                  // may be nil
 	audit     func(ctx context.Context, action, target string, before, after any, err error) // nil when off
 	log       hclog.Logger
 	once      oncelog.Log // of its own: who guesses must not keep other things out of the log
@@ -99,6 +101,9 @@ func (a *authorizer) login(r *request.Context, c auth.Credentials) (auth.Identit
 	id, err := a.prove(r, c)
 	if why := outcome(err); (why == nil || auth.Refused(why)) && !c.Empty() {
 		a.record(r, audit.ActionLogin, c, id.Name, why)
+		if !r.Native {
+			a.mistakes.Login(a.mistaken(r), c.User, why)
+		}
 	}
 	return id, err
 }

@@ -102,7 +102,11 @@ func (s *Server) runConfig(r *request.Context, rt request.Route) error {
 		err = r.HoldParsed()
 	}
 	if err == nil {
-		return rt.Handler(r)
+		err = rt.Handler(r)
+		if err != nil && auth.Refused(err) {
+			s.auth.noteRefusal(r, rt, err)
+		}
+		return err
 	}
 	if auth.Refused(err) {
 		if rt.Method == http.MethodPost && strings.HasSuffix(rt.Path, "/listener") {

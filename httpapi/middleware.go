@@ -57,10 +57,14 @@ func (s *Server) admit(r *request.Context, rt request.Route, read func(*request.
 			return err
 		}
 		s.noteDenied(r, rt, refused)
+		s.auth.noteRefusal(r, rt, refused)
 		return refused
 	}
 	if err != nil {
 		return err
+	}
+	if s.opts.Mistakes.Rehearses() {
+		s.auth.rehearse(r, rt)
 	}
 	if rt.Access.State == request.NeedConsistent {
 		if s.opts.AwaitCurrent != nil {

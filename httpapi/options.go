@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/watch"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/observe/tracing"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
@@ -115,6 +116,8 @@ type Options struct {
 	// has long been without a leader, Java's subscribers that have a list get none from it, and long polls are sent away.
 	Consumers *consumers.Memory
 	CutOff    func() bool
+	// Mistakes, unless nil, is told of the applications that are refused.
+	Mistakes *mistakes.Log
 
 	// Connections lists gRPC connections, sorted by id. It may wait for other nodes. Nil lists none.
 	Connections func(context.Context, report.ConnectionQuery) []report.Connection

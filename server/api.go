@@ -37,6 +37,7 @@ func (n *Node) newAPI(metrics *prometheus.Registry) (api *httpapi.Server, err er
 	}
 	apiOpts.V1Compat2, apiOpts.AwaitCurrent = n.opts.v1Compat2(), n.catchUp.Await
 	apiOpts.Consumers, apiOpts.CutOff = n.consumers, n.cutOff
+	apiOpts.Mistakes = n.mistakes
 	apiOpts.Salvageable = n.raft.Salvageable
 	apiOpts.Auth, apiOpts.Enforce, apiOpts.PrepareAccounts = n.authority, n.opts.Auth, n.firstPassword != ""
 	apiOpts.StrictPasswordChange, apiOpts.ContextPath = n.opts.AuthStrictPasswordChange, n.opts.ContextPath
@@ -74,6 +75,7 @@ func (n *Node) registryEndpoints() []rest.Endpoint {
 		State: n.state, Inspector: n.inspector(), Roster: n.clientRoster(), Reach: n.reach, Waits: n.reach, Links: n.links, Beat: n.monitor.Beat,
 		LastBeats: n.lastBeats().Of, Now: n.opts.wallClock, V1Compat2: n.opts.v1Compat2(), Standing: n.state.Inspector(), Fallbacks: n.state.Inspector(),
 		Configs:  func(r *request.Context) (configservice.Access, bool) { return n.api.BindConfigs(r) },
+		Mistakes: n.gatherMistakes,
 		Statuses: func(ctx context.Context) []apiv1.Status { return n.statusTopic().All(ctx, struct{}{}) },
 	}
 	users := &accounts.API{Accounts: n.state.Accounts, Auth: n.authority, Now: time.Now, Namespaces: n.state, SignIn: n.signIn}

@@ -60,6 +60,7 @@ func (n *Node) newGRPC(metrics prometheus.Registerer) (err error) {
 	o := grpcapi.DefaultOptions()
 	o.State, o.Writer, o.Pushes, o.Ready = apiState{n.state}, n.grpcWriter(), n.streams, n.raft.Ready
 	o.Condition, o.Configs, o.Memory = n.raft.Condition, n.configs, n.memory
+	o.Mistakes = n.mistakes
 	if n.opts.Auth {
 		o.Access = grpcAccess{auth.Calls{Authority: n.authority, Refused: n.audit.Refused}}
 	}

@@ -29,6 +29,7 @@ func (n *Node) queryHandlers() map[string]raftnode.QueryHandler {
 		auditTopic:           auditLogs{n}.answer,
 
 		n.configListenersTopic().Name: n.configListenersTopic().Answer,
+		n.mistakesTopic().Name:        n.mistakesTopic().Answer,
 
 		checks.TopicUnheard: func(_ context.Context, q []byte) ([]byte, error) { return n.checks().ServeUnheard(q) },
 		checks.TopicProbes:  func(_ context.Context, q []byte) ([]byte, error) { return n.checks().ServeProbes(q) },

@@ -31,6 +31,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/internal/limits/quotaedit"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/observe/tracing"
 	"github.com/rollcall-io/rollcall/internal/security/signin"
 	"github.com/rollcall-io/rollcall/push"
@@ -69,6 +70,7 @@ type Node struct {
 	streams   *push.Streams   // nil, as the next, without a gRPC port
 	grpc      *grpcapi.Server // for clients of Nacos 2.x and 3.x
 	consumers *consumers.Memory
+	mistakes  *mistakes.Log
 	reach     *reach.Reach
 	balancer  *rebalance.Balancer
 	api       *httpapi.Server
@@ -164,6 +166,7 @@ func (n *Node) assemble() (err error) {
 	n.tokens = tokenwatch.New(n.state.Accounts)
 	metrics.MustRegister(n.tokens)
 	n.authority = auth.New(n.authOptions())
+	n.mistakes = mistakes.NewLog(n.authority, !n.opts.Auth && n.firstPassword != "")
 	if err = n.newBackups(metrics); err != nil {
 		return err
 	}

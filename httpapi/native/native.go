@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
+	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
@@ -70,6 +71,8 @@ type API struct {
 	Links linker
 	// Configs, unless nil, binds the configuration service to the caller of a request, if the node serves that.
 	Configs func(*request.Context) (access configservice.Access, serves bool)
+	// Mistakes, unless nil, asks all members what they have seen of clients that are set up wrongly.
+	Mistakes func(context.Context, mistakes.Question) mistakes.Report
 	// Beat renews a lease.
 	Beat func(context.Context, liveness.Beat) (liveness.BeatReply, error)
 	// LastBeats tells when leases were renewed, in milliseconds since 1970; 0 when unknown.

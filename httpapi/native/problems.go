@@ -79,6 +79,7 @@ type troubles struct{ *API }
 func (h troubles) endpoints() []rest.Endpoint {
 	return rest.Tagged("problems",
 		rest.JSON(rest.Get("/problems", "listProblems", "List the services that are down, misdirected, degraded or behind, and the mirrors that are not live", request.Shared), h.list),
+		rest.JSON(rest.Get("/mistakes", "listMistakes", "List the clients that are set up wrongly, with the cause and the setting to change", request.Shared), h.listMistakes),
 		rest.JSON(rest.Get("/weak-spots", "listWeakSpots", "List single instances, services on one host or in one zone, and old SDKs", request.Shared), h.weakSpots),
 	)
 }
@@ -86,7 +87,7 @@ func (h troubles) endpoints() []rest.Endpoint {
 type problemQuery struct {
 	Scope
 	rest.Paging
-	Kind string `query:"kind" enum:"down,misdirected,degraded,behind,mirror"`
+	Kind string `query:"kind" enum:"down,misdirected,degraded,behind,mirror,refused"`
 }
 
 func (h troubles) list(c *rest.Call, q *problemQuery) (apiv1.Problems, error) {
@@ -111,6 +112,7 @@ func (h troubles) list(c *rest.Call, q *problemQuery) (apiv1.Problems, error) {
 	}
 	out.Page, err = rest.Paginate(q.Paging, slices.Values(found), key, func(p apiv1.Problem) apiv1.Problem { return p })
 	h.nameConfigs(c, s, out.Items)
+	out.Mistakes = h.mistakesBeside(c, q, s.Doubts)
 	return out, err
 }
 

@@ -4,6 +4,7 @@
 package grpcclient
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -33,6 +34,8 @@ type Client struct {
 	Stream payload.Stream
 	// Headers go with each call.
 	Headers map[string]string
+	// ClientIP is the address that SetUp reports; 10.1.2.3 if it is empty.
+	ClientIP string
 	// Pushes are what came on the stream.
 	Pushes chan *payload.Payload
 
@@ -113,7 +116,7 @@ func (c *Client) setUp(body string) error {
 	c.cancel = cancel
 	var err error
 	if c.Stream, err = c.API.Stream(ctx); err == nil {
-		err = c.Stream.Send(&payload.Payload{Type: "ConnectionSetupRequest", ClientIP: "10.1.2.3", Body: []byte(body)})
+		err = c.Stream.Send(&payload.Payload{Type: "ConnectionSetupRequest", ClientIP: cmp.Or(c.ClientIP, "10.1.2.3"), Body: []byte(body)})
 	}
 	if err != nil {
 		return err
@@ -204,7 +207,7 @@ func (c *Client) Call(kind string, body any) (answer string, got Object) {
 func (c *Client) Try(kind string, body []byte) (*payload.Payload, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*wait.Patience)
 	defer cancel()
-	return c.API.Request(ctx, &payload.Payload{Type: kind, ClientIP: "10.1.2.3", Headers: c.Headers, Body: body})
+	return c.API.Request(ctx, &payload.Payload{Type: kind, ClientIP: cmp.Or(c.ClientIP, "10.1.2.3"), Headers: c.Headers, Body: body})
 }
 
 // OK makes a call that must succeed. Like an SDK, it repeats one whose commit came too late.

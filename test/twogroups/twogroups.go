@@ -89,6 +89,10 @@ func Start(t *testing.T) *World {
 	w.client.OK("SubscribeServiceRequest", grpcclient.Object{"groupName": "ASTRAY", "serviceName": Secret + "-service", "subscribe": true})
 	w.client.ListenConfigs(grpcclient.Config{Group: Theirs, DataID: w.Full.DataID}.Holding(content),
 		grpcclient.Config{Group: Theirs, DataID: Secret + "-kept"}.Holding(content))
+	// These refusals name secrets.
+	stranger := w.dial("", grpcclient.Object{"AppName": Secret})
+	stranger.Code("InstanceRequest", grpcclient.Object{"groupName": Theirs, "serviceName": Secret + "-refused", "type": "registerInstance"})
+	stranger.Code("ConfigQueryRequest", grpcclient.Config{Group: Theirs, DataID: w.Full.DataID}.With(nil))
 	w.client.PublishConfig(grpcclient.Config{Group: Mine, DataID: w.Full.DataID}, "mine: 1", nil)
 	w.put("/service?group=MINE&service="+w.Full.Service, "{}")
 	return w

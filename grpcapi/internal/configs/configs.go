@@ -61,21 +61,36 @@ type call struct {
 	in     *payload.Payload
 	shown  account.Proof
 	memory *inflight.Loan
+
+	witness Witness
 }
 
 // Serve responds to a request for which configmsg.IsRequest holds. shown has the caller's token or password, and
 // memory holds the request and then the response. Failure makes the response for an error other than conn.ErrEnded.
 func (h *Handler) Serve(
-	ctx context.Context, from *conn.Conn, in *payload.Payload, shown account.Proof, memory *inflight.Loan,
+	ctx context.Context, from *conn.Conn, in *payload.Payload, shown account.Proof, memory *inflight.Loan, witness Witness,
 ) (_ *payload.Payload, err error) {
-	c := call{Handler: h, ctx: ctx, client: h.clientOf(from), in: in, shown: shown, memory: memory}
+	c := call{Handler: h, ctx: ctx, client: h.clientOf(from), in: in, shown: shown, memory: memory, witness: witness}
 	if c.client == nil {
 		return nil, conn.ErrEnded
 	}
 	if c.Request, err = configmsg.Decode(in.Body); err != nil {
 		return nil, err
 	}
-	switch in.Type {
+	if witness.Rehearses() {
+		for _, s := range c.subjects() {
+			witness.Rehearse(s)
+		}
+	}
+	response, err := c.respond()
+	if err != nil {
+		c.noteRefusal(err)
+	}
+	return response, err
+}
+
+func (c *call) respond() (*payload.Payload, error) {
+	switch c.in.Type {
 	case configmsg.TypeQuery:
 		return c.query()
 	case configmsg.TypePublish:

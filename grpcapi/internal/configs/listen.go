@@ -32,6 +32,7 @@ func (c *call) listen() (*payload.Payload, error) {
 	}
 	changed, dropped, err := who.Watch(c.ctx, listener, c.Watches)
 	if dropped.Err != nil {
+		c.noteRefusal(dropped.Err)
 		c.client.warned.Do(func() {
 			c.opts.Logger.Warn("a client listens to a configuration that it cannot read, and will not be notified of it",
 				"config", fmt.Sprintf("%.512s", dropped.Key().String()), "connection", c.client.conn.ID(), "err", dropped.Err)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/internal/stamps"
+	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -19,6 +20,8 @@ type State struct {
 	InstancesStay atomic.Bool
 	// Arrival dates its lists.
 	Arrival stamps.Arrival
+	// Rehearsal stays empty unless accounts are only prepared.
+	Rehearsal mistakes.Rehearsal
 
 	mu        sync.Mutex
 	endpoints []Endpoint

@@ -45,6 +45,8 @@ type Explanation struct {
 	Events     []Event    `json:"events"`
 	Consumers  []Holding  `json:"consumers,omitempty" doc:"Those at the address in the parameter consumer, up to 20."`
 	Incomplete []string   `json:"incomplete,omitempty" doc:"Why consumers may be missing."`
+
+	Refused []Mistake `json:"refused,omitempty" doc:"Up to 10 clients that were lately refused the service or its configurations. Each has a fact, in the same order."`
 }
 
 // Fact is one check of an Explanation.

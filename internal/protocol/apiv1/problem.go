@@ -65,6 +65,8 @@ type Problems struct {
 	Counts  map[string]int `json:"counts" doc:"The problems of each kind, on all pages."`
 	Mirrors []Mirror       `json:"mirrors,omitempty" doc:"The mirrors that are not live, in the scope or among its fallbacks. They are on every page, and not in total or counts."`
 	Doubts
+
+	Mistakes *Mistakes `json:"mistakes,omitempty" doc:"The clients that were lately refused. They are on every page, and not in total or counts."`
 }
 
 // The kinds of a WeakSpot.

@@ -23,15 +23,16 @@ func newProblems() *cobra.Command {
 		GroupID: cli.GroupInspect,
 		Short:   "List the services whose consumers are not served; exits 7 if there are any",
 		Long: `List the services that are down, misdirected, degraded or behind, with the applications that
-wait for them, and the mirrors of other clusters that are not live.
+wait for them, and the mirrors of other clusters that are not live. Clients that were lately refused
+are listed too, but do not change the exit code.
 It covers all namespaces unless -n is given. The exit code is 7 if there
 is a problem, and 1 if there is none but some cannot be seen, as when a member does not respond.`,
 		Example: "  rollcall problems\n  rollcall problems -n prod --kind down\n  rollcall problems --weak-spots",
 	}
 	f := cmd.Flags()
-	f.String("kind", "", "only this `kind`: down, misdirected, degraded, behind or mirror; or a kind of weak spot")
+	f.String("kind", "", "only this `kind`: down, misdirected, degraded, behind, mirror or refused; or a kind of weak spot")
 	weak := f.Bool("weak-spots", false, "list instead single instances, services on one host or in one zone, and old SDKs; exits 0")
-	cli.CompleteFlag(cmd, "kind", cli.Words(append(apiv1.ProblemKinds(), apiv1.ProblemMirror)...))
+	cli.CompleteFlag(cmd, "kind", cli.Words(append(apiv1.ProblemKinds(), apiv1.ProblemMirror, apiv1.MistakeRefused)...))
 	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		if !f.Changed("namespace") { // a context's namespace must not hide an outage
 			key.Namespace = ""
@@ -43,7 +44,7 @@ is a problem, and 1 if there is none but some cannot be seen, as when a member d
 		}
 		found, err := readProblems(ctx, s, withFlags(s, api.ServiceQuery(key.ServiceKey), "kind"))
 		total := found.Total + len(found.Mirrors)
-		if err == nil && total == 0 && len(found.Incomplete) == 0 && key.Service != "" {
+		if err == nil && total == 0 && len(found.Incomplete)+len(mistakesOf(found).Items) == 0 && key.Service != "" {
 			err = mustBeKnown(ctx, s, key)
 		}
 		if err == nil {
@@ -106,17 +107,27 @@ func listProblems(ctx context.Context, s *cli.Session, scope apiv1.ServiceKey, k
 // printProblems prints a table, or else value.
 func printProblems(s *cli.Session, namespace string, found apiv1.Problems, value any) error {
 	defer noteDoubts(s, found.Doubts)
-	if len(found.Items)+len(found.Mirrors) == 0 && s.Format == output.Table {
+	defer noteMistakeDoubts(s, found)
+	mistakes := mistakesOf(found).Items
+	if len(found.Items)+len(found.Mirrors)+len(mistakes) == 0 && s.Format == output.Table {
 		s.Note("No problems found%s.", inNamespace(namespace))
 		return nil
 	}
 	return s.Print(value, func(t *output.Text) {
+		if len(found.Items)+len(found.Mirrors) == 0 {
+			renderMistakes(t, mistakes)
+			return
+		}
 		t.Row("PROBLEM", "NAMESPACE", "SERVICE", "FOR", "APPLICATIONS", "CAUSE")
 		for _, m := range found.Mirrors {
 			t.Row(apiv1.ProblemMirror, m.Namespace, "", output.Age(m.Contact), "", mirrorCause(m))
 		}
 		for _, p := range found.Items {
 			t.Row(p.Kind, p.Namespace, spell.Service(p.ServiceKey), output.Age(p.Since), waiting(p), p.Summary)
+		}
+		if len(mistakes) > 0 {
+			t.Line("")
+			renderMistakes(t, mistakes)
 		}
 	})
 }

@@ -57,6 +57,7 @@ func newListeners() *cobra.Command {
 			return err
 		}
 		s.noteUnanswered(r.Unanswered)
+		defer s.noteMistakes(ctx, query(k))
 		return s.Print(r, func(t *output.Text) {
 			if r.Total == 0 {
 				t.Line("No client listens to %s.", k)

@@ -21,6 +21,7 @@ func (s session) printListening(ctx context.Context, address string) error {
 		return err
 	}
 	s.noteUnanswered(found.Unanswered)
+	defer s.noteMistakes(ctx, api.Query("address", address, "namespace", namespace, "group", s.group))
 	if found.Total > len(found.Items) {
 		s.Note("Only the first %d of %d are listed.", len(found.Items), found.Total)
 	}

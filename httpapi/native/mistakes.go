@@ -1,0 +1,79 @@
+package native
+
+import (
+	"strings"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+type mistakeQuery struct {
+	Scope
+	DataID  string   `query:"dataId" maxLength:"512" doc:"Only about this configuration."`
+	Address string   `query:"address" maxLength:"256" doc:"Only the clients at this IP, as they give it or as they connect."`
+	Kinds   []string `query:"kind" enum:"refused,unprepared" maxItems:"8" doc:"By default those that /problems lists."`
+}
+
+func (a *API) listMistakes(c *rest.Call, q *mistakeQuery) (apiv1.Mistakes, error) {
+	search := a.mistakeSearch(c, q.Scope, q.Kinds...)
+	search.DataID = q.DataID
+	search.Address = q.Address
+	return search.Find(a.mistakeReport(c, search.Question())), nil
+}
+
+func (a *API) mistakeSearch(c *rest.Call, scope Scope, kinds ...string) *mistakes.Search {
+	if strings.Contains(scope.Service, "@@") {
+		key := registry.NewServiceKey(scope.Namespace, scope.Group, scope.Service)
+		scope.Group = key.Group()
+		scope.Service = key.FullName()
+	}
+	if len(kinds) == 0 {
+		kinds = []string{apiv1.MistakeRefused}
+	}
+	return &mistakes.Search{Kinds: kinds, Namespace: scope.Namespace, Group: scope.Group, Service: scope.Service,
+		Admin: c.Admin(), MayRead: func(r auth.Resource) bool { return c.May(auth.Read, r) }}
+}
+
+func (a *API) mistakeReport(c *rest.Call, q mistakes.Question) mistakes.Report {
+	if a.Mistakes == nil {
+		return mistakes.Report{}
+	}
+	return a.Mistakes(c, q)
+}
+
+// mistakesBeside are those that go with a page of problems, or nil.
+func (a *API) mistakesBeside(c *rest.Call, q *problemQuery, doubts apiv1.Doubts) *apiv1.Mistakes {
+	if !fits(q.Kind, apiv1.MistakeRefused) {
+		return nil
+	}
+	search := a.mistakeSearch(c, q.Scope)
+	report := a.mistakeReport(c, search.Question())
+	if len(report.Unheard) <= len(doubts.Unheard) { // the page names them already
+		report.Unheard = nil
+	}
+	found := search.Find(report)
+	if len(found.Items)+len(found.Notes) == 0 {
+		return nil
+	}
+	return &found
+}
+
+// maxRefusedFacts bounds the refused clients that an explanation names.
+const maxRefusedFacts = 10
+
+// addEvidence adds what the members have seen of a service's clients.
+func (a *API) addEvidence(c *rest.Call, out *apiv1.Explanation, key registry.ServiceKey) {
+	if !c.MayRead(key) {
+		return
+	}
+	search := a.mistakeSearch(c, Scope{key.Namespace, key.Group(), key.FullName()}, apiv1.MistakeRefused)
+	report := a.mistakeReport(c, search.Question())
+	refused := search.Find(report).Items
+	out.Refused = refused[:min(len(refused), maxRefusedFacts)]
+	for _, m := range out.Refused {
+		out.Facts = append(out.Facts, apiv1.Fact{Check: "refused", Detail: m.Sentence() + "; " + m.Advice})
+	}
+}

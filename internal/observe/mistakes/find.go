@@ -1,0 +1,91 @@
+package mistakes
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
+)
+
+// maxListed bounds the mistakes of one response.
+const maxListed = 100
+
+// Search selects mistakes for one caller. Empty texts select all.
+type Search struct {
+	// Kinds must name at least one.
+	Kinds []string
+	// Service also selects the configurations that are named after it.
+	Namespace, Group, Service, DataID, Address string
+
+	MayRead func(auth.Resource) bool
+	Admin   bool
+}
+
+// Question is what the members must be asked.
+func (s *Search) Question() Question {
+	return Question{Rehearsal: s.wants(apiv1.MistakeUnprepared)}
+}
+
+func (s *Search) wants(kind string) bool { return slices.Contains(s.Kinds, kind) }
+
+func fits(wanted, value string) bool { return wanted == "" || wanted == value }
+
+func (s *Search) selectsClient(c Client) bool {
+	return s.Address == "" || ipaddr.Same(s.Address, c.Host) || ipaddr.Same(s.Address, c.Reported)
+}
+
+func (s *Search) selects(subject Subject) bool {
+	switch {
+	case !fits(s.Namespace, subject.Namespace):
+		return false
+	case s.Service != "" && subject.isConfig():
+		return extends(stem(subject.Name), strings.ToLower(s.Service))
+	case s.DataID != "" && !subject.isConfig():
+		return false
+	}
+	return fits(s.Group, subject.Group) && fits(cmp.Or(s.Service, s.DataID), subject.Name)
+}
+
+// stem is a dataId in lower case, without an extension that Spring may have added.
+func stem(dataID string) string {
+	dataID = strings.ToLower(dataID)
+	for _, extension := range []string{".properties", ".yaml", ".yml", ".json", ".xml", ".toml"} {
+		if name, found := strings.CutSuffix(dataID, extension); found {
+			return name
+		}
+	}
+	return dataID
+}
+
+// extends reports whether a stem is a name, perhaps with one of Spring's profiles.
+func extends(stem, name string) bool { return stem == name || strings.HasPrefix(stem, name+"-") }
+
+// Find judges the reports of all members.
+func (s *Search) Find(r Report) (out apiv1.Mistakes) {
+	all := s.refused(r.Refusals)
+	sortFairly(all)
+	out.Items = all[:min(len(all), maxListed)]
+	if len(all) > maxListed || r.Cut && len(all) > 0 {
+		out.Notes = append(out.Notes, "more clients or names are affected than are listed")
+	}
+	if len(r.Unheard) > 0 {
+		out.Notes = append(out.Notes, "the mistakes of clients at "+strings.Join(r.Unheard, ", ")+" are not known: no response, or an earlier release")
+	}
+	return out
+}
+
+// sortFairly puts the hosts with the fewest mistakes first, so that a noisy one hides no other.
+func sortFairly(all []apiv1.Mistake) {
+	ofHost := map[string]int{}
+	host := func(m apiv1.Mistake) string { return cmp.Or(m.Via, m.Address) }
+	for _, m := range all {
+		ofHost[host(m)]++
+	}
+	slices.SortFunc(all, func(a, b apiv1.Mistake) int {
+		return cmp.Or(ofHost[host(a)]-ofHost[host(b)], strings.Compare(a.Client(), b.Client()), strings.Compare(a.Namespace, b.Namespace),
+			strings.Compare(a.Summary, b.Summary))
+	})
+}

@@ -1,0 +1,116 @@
+package mistakes
+
+import (
+	"errors"
+	"hash/maphash"
+	"strings"
+	"time"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+)
+
+const (
+	// keepRefused outlasts an application that exits at its first refusal, as Spring does.
+	keepRefused = 10 * time.Minute
+	// keepRehearsed is the longest poll. An HTTP client that still lacks credentials has been back by then.
+	keepRehearsed = 2 * time.Minute
+	// renewal is how long an SDK may go on with a refused token. Java logs in again at most once a minute.
+	renewal = 90 * time.Second
+	// MaxSubjects bounds the names that count of one request, and of one connection in a rehearsal.
+	MaxSubjects = 16
+)
+
+// Shown is a request's credentials, without a password or a signature.
+type Shown struct{ Token, User, AccessKey string }
+
+// Refusal is the requests of one client for one subject that were refused.
+type Refusal struct {
+	Client
+	Subject
+	Cause, User string
+	Last        time.Time
+	// Rehearsed says that they were served, since accounts are only prepared.
+	Rehearsed bool `json:",omitempty"`
+}
+
+// Log is one node's memory of refused clients. It is safe for concurrent use. Nil records nothing.
+type Log struct {
+	authority *auth.Authority
+	rehearses bool
+	seed      maphash.Seed
+	// Tokens have a table of their own, since a correct fleet has many that are about to be renewed.
+	refusals, tokens *table
+}
+
+// NewLog makes an empty one. rehearses says that accounts are prepared, but not on.
+func NewLog(authority *auth.Authority, rehearses bool) *Log {
+	keep := keepRefused
+	if rehearses {
+		keep = keepRehearsed
+	}
+	return &Log{authority: authority, rehearses: rehearses, seed: maphash.MakeSeed(), refusals: newTable(keep), tokens: newTable(keep)}
+}
+
+// Rehearses reports whether calls should be noted although nobody checks them.
+func (l *Log) Rehearses() bool { return l != nil && l.rehearses }
+
+// Refuse records a request. It ignores an error that is no refusal of package auth.
+func (l *Log) Refuse(c Client, s Subject, shown Shown, err error) {
+	if l == nil || !auth.Refused(err) {
+		return
+	}
+	r := record{Client: c.kept(), Subject: s.kept(), Cause: causeOf(shown, err), User: l.user(shown)}
+	isLoginToken := strings.Count(shown.Token, ".") == 2
+	if isLoginToken && r.Cause != apiv1.CauseForbidden {
+		r.token = maphash.String(l.seed, shown.Token)
+		l.tokens.add(r)
+		return
+	}
+	l.refusals.add(r)
+}
+
+// Login records the outcome of a login on a route of Nacos.
+func (l *Log) Login(c Client, user string, err error) {
+	l.Refuse(c, Subject{Action: apiv1.ActionLogin}, Shown{User: user}, err)
+}
+
+func causeOf(shown Shown, err error) string {
+	switch {
+	case shown == Shown{}:
+		return apiv1.CauseNoCredentials
+	case errors.Is(err, auth.ErrDenied):
+		return apiv1.CauseForbidden
+	case errors.Is(err, auth.ErrTokenExpired):
+		return apiv1.CauseExpired
+	case errors.Is(err, auth.ErrSignatureExpired):
+		return apiv1.CauseClock
+	}
+	return apiv1.CauseBadCredentials
+}
+
+// user is "" for a name that the cluster does not know, which may be a password in the wrong field.
+func (l *Log) user(shown Shown) string {
+	if shown == (Shown{}) {
+		return ""
+	}
+	credentials := auth.Credentials{Token: shown.Token, User: shown.User}
+	credentials.Signature.AccessKey = shown.AccessKey
+	return l.authority.Claimed(credentials)
+}
+
+// Report is this node's. port is nil without gRPC.
+func (l *Log) Report(q Question, port Port) (out Report) {
+	for _, t := range []*table{l.refusals, l.tokens} {
+		cut := t.each(func(r record, seen span) {
+			if r.token == 0 || seen.last.Sub(seen.first) >= renewal {
+				out.Refusals = append(out.Refusals, Refusal{r.Client, r.Subject, r.Cause, r.User, seen.last, l.rehearses})
+			}
+		})
+		out.Cut = out.Cut || cut && t == l.refusals
+	}
+	if q.Rehearsal && l.rehearses && port != nil {
+		port.Rehearsals(func(c Client, r *Rehearsal) { l.judge(c, r, &out) })
+	}
+	return out
+}

@@ -1,0 +1,126 @@
+// Package mistakes names the clients that are set up wrongly, with the cause and the setting to change. Each node reports
+// what it has seen, and pure functions judge the reports. docs/problems.md describes the rules. It starts no goroutines.
+package mistakes
+
+import (
+	"cmp"
+	"strings"
+	"unicode"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/observe/topology"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// Question selects what the members report. It is JSON, as Report is, so that different releases understand each other.
+type Question struct {
+	// Rehearsal asks for the connections that would be refused once accounts are on.
+	Rehearsal bool `json:",omitempty"`
+}
+
+// Report is what one member, or all, have seen.
+type Report struct {
+	Refusals []Refusal `json:",omitempty"`
+	// Cut says that there was more than a member keeps or reports.
+	Cut bool `json:",omitempty"`
+	// Unheard are the members without a report: they are down, or run an earlier release.
+	Unheard []string `json:"-"`
+}
+
+// Add joins the report of another member.
+func (r *Report) Add(other Report) {
+	r.Refusals = append(r.Refusals, other.Refusals...)
+	r.Cut = r.Cut || other.Cut
+}
+
+// Port is what a node's gRPC port knows of its connections. No method blocks.
+type Port interface {
+	// Rehearsals calls visit for each connection that has made a call while accounts were only prepared.
+	Rehearsals(visit func(Client, *Rehearsal))
+}
+
+// Client is who makes a request. Only Host, the other end of the connection, is not the client's own word.
+type Client struct{ Host, Reported, App, Agent string }
+
+// Subject is what a request asks for. Name is a service or a dataId.
+type Subject struct{ Action, Namespace, Group, Name string }
+
+// Service is the subject of a registration, or else of a request for a list.
+func Service(k registry.ServiceKey, write bool) Subject {
+	if write {
+		return Subject{apiv1.ActionRegister, k.Namespace, k.Group(), k.FullName()}
+	}
+	return Subject{apiv1.ActionDiscover, k.Namespace, k.Group(), k.FullName()}
+}
+
+// Config is the subject of a write, or else of a read or a listen.
+func Config(k config.Key, write bool) Subject {
+	if write {
+		return Subject{apiv1.ActionWriteConfig, k.Namespace, k.Group, k.DataID}
+	}
+	return Subject{apiv1.ActionReadConfig, k.Namespace, k.Group, k.DataID}
+}
+
+func (s Subject) isConfig() bool {
+	return s.Action == apiv1.ActionReadConfig || s.Action == apiv1.ActionWriteConfig
+}
+
+func (s Subject) key() config.Key {
+	return config.Key{Namespace: s.Namespace, Group: s.Group, DataID: s.Name}
+}
+
+func (s Subject) resource() auth.Resource {
+	if s.isConfig() {
+		return auth.Config(s.Namespace, s.Group, s.Name)
+	}
+	return auth.Resource{Namespace: s.Namespace, Group: s.Group, Service: s.Name, Kind: auth.KindNaming}
+}
+
+func (s Subject) needs() auth.Action {
+	if s.Action == apiv1.ActionRegister || s.Action == apiv1.ActionWriteConfig {
+		return auth.Write
+	}
+	return auth.Read
+}
+
+// label spells the name as commands take it.
+func (s Subject) label() string {
+	if s.Group == registry.DefaultGroup {
+		return s.Name
+	}
+	return s.Group + "@@" + s.Name
+}
+
+// The bytes that are kept of a part of a name, and of what a client says of itself.
+const maxName, maxText = 256, 64
+
+func (s Subject) kept() Subject {
+	return Subject{s.Action, keep(s.Namespace, maxName), keep(s.Group, maxName), keep(s.Name, maxName)}
+}
+
+func (c Client) kept() Client {
+	return Client{keep(c.Host, maxText), keep(c.Reported, maxText), keep(c.App, maxText), keep(c.Agent, maxText)}
+}
+
+// keep makes a stranger's text short and printable, and parts it from the request's buffer.
+func keep(text string, limit int) string {
+	text = strings.ToValidUTF8(text[:min(len(text), limit)], "?")
+	return strings.Clone(strings.Map(func(r rune) rune {
+		if unicode.IsPrint(r) {
+			return r
+		}
+		return '?'
+	}, text))
+}
+
+// describe starts a mistake of the client.
+func (c Client) describe(kind string, s Subject) apiv1.Mistake {
+	m := apiv1.Mistake{Kind: kind, Address: cmp.Or(c.Reported, c.Host), App: topology.Reported(c.App), Agent: c.Agent,
+		Action: s.Action, Namespace: s.Namespace, Group: s.Group, Name: s.Name}
+	if m.Address != c.Host {
+		m.Via = c.Host
+	}
+	return m
+}

@@ -1,0 +1,72 @@
+package apiv1
+
+import "time"
+
+// The kinds of a Mistake.
+const (
+	MistakeRefused    = "refused"
+	MistakeUnprepared = "unprepared"
+)
+
+// What the client of a Mistake asks for.
+const (
+	ActionRegister    = "register"
+	ActionDiscover    = "discover"
+	ActionReadConfig  = "read_config"
+	ActionWriteConfig = "write_config"
+	ActionLogin       = "login"
+)
+
+// Why a client is refused.
+const (
+	CauseNoCredentials  = "no_credentials"
+	CauseLoginRefused   = "login_refused"
+	CauseBadCredentials = "bad_credentials"
+	CauseExpired        = "expired"
+	CauseClock          = "clock"
+	CauseForbidden      = "forbidden"
+)
+
+// Mistake is a client that is set up wrongly.
+type Mistake struct {
+	Kind  string `json:"kind" enum:"refused,unprepared" doc:"unprepared: it would be refused once accounts are on."`
+	Cause string `json:"cause,omitempty" doc:"no_credentials, login_refused, bad_credentials, expired, clock or forbidden."`
+
+	Address string `json:"address" doc:"As the client gives it, or else that of its connection."`
+	Via     string `json:"via,omitempty" doc:"The address of the connection, if it differs."`
+	App     string `json:"app,omitempty" doc:"The application's name, if the client gives one."`
+	Agent   string `json:"agent,omitempty"`
+	User    string `json:"user,omitempty" doc:"Its account. Only administrators see one that the client has not proved."`
+
+	Action    string `json:"action" enum:"register,discover,read_config,write_config,login"`
+	Namespace string `json:"namespace,omitempty"`
+	Group     string `json:"group,omitempty"`
+	Name      string `json:"name,omitempty" doc:"The service or dataId that it asks for."`
+	More      int    `json:"more,omitempty" doc:"How many other names it is refused for the same cause."`
+
+	Last    time.Time `json:"last,omitzero" doc:"When it last happened."`
+	Summary string    `json:"summary" doc:"What the client does, without its address."`
+	Advice  string    `json:"advice" doc:"What to change, with the settings as Spring Cloud spells them."`
+}
+
+// Client spells where the client is.
+func (m Mistake) Client() string {
+	if m.Via == "" {
+		return m.Address
+	}
+	return m.Address + " via " + m.Via
+}
+
+// Sentence says who does what.
+func (m Mistake) Sentence() string {
+	if m.App == "" {
+		return m.Client() + " " + m.Summary
+	}
+	return m.App + " at " + m.Client() + " " + m.Summary
+}
+
+// Mistakes are those that the caller may see.
+type Mistakes struct {
+	Items []Mistake `json:"items" doc:"At most 100. Hosts with few come first."`
+	Notes []string  `json:"notes,omitempty" doc:"One sentence for each reason why some may be missing."`
+}

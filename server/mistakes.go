@@ -13,7 +13,9 @@ func (n *Node) mistakesTopic() gather.Topic[mistakes.Question, mistakes.Report] 
 		if n.grpc != nil {
 			port = n.grpc.Evidence()
 		}
-		return n.mistakes.Report(q, port)
+		report := n.mistakes.Report(q, port)
+		report.AddAbsent(q, n.configs)
+		return report
 	})
 }
 

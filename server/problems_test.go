@@ -44,7 +44,7 @@ func TestViews_DeriveNothingFromHiddenServices(t *testing.T) {
 	for target, derived := range map[string][]string{
 		"/problems":                      {`"near_miss"`, `"denied"`, `"job"`, "report.yaml", "-refused"},
 		"/graph?group=MINE&service=base": {`"name":"middle"`, `"name":"web"`},
-		"/mistakes":                      {"-refused", `"read_config"`},
+		"/mistakes":                      {"-refused", `"read_config"`, `"namespace_name"`},
 		"/applications":                  {`"name":"middle"`},
 		"/services?q=midle":              {`"suggestion"`},
 		"/applications?q=midle":          {`"suggestion"`},

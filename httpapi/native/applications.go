@@ -86,6 +86,7 @@ func (h applications) get(c *rest.Call, in *applicationRef) (out apiv1.Applicati
 	}
 	slices.SortFunc(keys, config.Key.Compare)
 	out.Listens = rest.Map(slices.Compact(keys), func(k config.Key) apiv1.ConfigKey { return apiv1.ConfigKey(k) })
+	out.Missing = h.missingConfigs(c, out.Listens)
 	return out, nil
 }
 

@@ -1,10 +1,12 @@
 package native
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
@@ -12,9 +14,9 @@ import (
 
 type mistakeQuery struct {
 	Scope
-	DataID  string   `query:"dataId" maxLength:"512" doc:"Only about this configuration."`
+	DataID  string   `query:"dataId" maxLength:"512" doc:"Only about this configuration, and the listeners that probably mean it."`
 	Address string   `query:"address" maxLength:"256" doc:"Only the clients at this IP, as they give it or as they connect."`
-	Kinds   []string `query:"kind" enum:"refused,unprepared" maxItems:"8" doc:"By default those that /problems lists."`
+	Kinds   []string `query:"kind" enum:"refused,unprepared,missing_config,namespace_name" maxItems:"8" doc:"By default those that /problems lists."`
 }
 
 func (a *API) listMistakes(c *rest.Call, q *mistakeQuery) (apiv1.Mistakes, error) {
@@ -31,10 +33,35 @@ func (a *API) mistakeSearch(c *rest.Call, scope Scope, kinds ...string) *mistake
 		scope.Service = key.FullName()
 	}
 	if len(kinds) == 0 {
-		kinds = []string{apiv1.MistakeRefused}
+		kinds = []string{apiv1.MistakeRefused, apiv1.MistakeNamespace}
 	}
-	return &mistakes.Search{Kinds: kinds, Namespace: scope.Namespace, Group: scope.Group, Service: scope.Service,
-		Admin: c.Admin(), MayRead: func(r auth.Resource) bool { return c.May(auth.Read, r) }}
+	search := &mistakes.Search{Kinds: kinds, Namespace: scope.Namespace, Group: scope.Group, Service: scope.Service,
+		Admin: c.Admin(), MayRead: func(r auth.Resource) bool { return c.May(auth.Read, r) }, Namespaces: a.State.Namespaces()}
+	search.UserMayRead = func(user string, r auth.Resource) bool { return auth.Allowed(a.State.Accounts(), user, r, auth.Read) }
+	if access, serves := a.configs(c); serves {
+		if state, err := access.Local(c); err == nil {
+			search.Configs = state
+		}
+	}
+	return search
+}
+
+// missingConfigs are those of some keys that do not exist. It is nil if this node cannot tell.
+func (a *API) missingConfigs(c *rest.Call, keys []apiv1.ConfigKey) (missing []apiv1.ConfigKey) {
+	if len(keys) == 0 {
+		return nil
+	}
+	access, _ := a.configs(c) // the keys come from there
+	state, err := access.Local(c)
+	if err != nil {
+		return nil
+	}
+	for _, k := range keys {
+		if entry, err := access.Open(config.Key(k)); err == nil && !state.Get(entry).Live() {
+			missing = append(missing, k)
+		}
+	}
+	return missing
 }
 
 func (a *API) mistakeReport(c *rest.Call, q mistakes.Question) mistakes.Report {
@@ -46,10 +73,11 @@ func (a *API) mistakeReport(c *rest.Call, q mistakes.Question) mistakes.Report {
 
 // mistakesBeside are those that go with a page of problems, or nil.
 func (a *API) mistakesBeside(c *rest.Call, q *problemQuery, doubts apiv1.Doubts) *apiv1.Mistakes {
-	if !fits(q.Kind, apiv1.MistakeRefused) {
+	kinds := slices.DeleteFunc([]string{apiv1.MistakeRefused, apiv1.MistakeNamespace}, func(kind string) bool { return !fits(q.Kind, kind) })
+	if len(kinds) == 0 {
 		return nil
 	}
-	search := a.mistakeSearch(c, q.Scope)
+	search := a.mistakeSearch(c, q.Scope, kinds...)
 	report := a.mistakeReport(c, search.Question())
 	if len(report.Unheard) <= len(doubts.Unheard) { // the page names them already
 		report.Unheard = nil

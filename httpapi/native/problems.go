@@ -87,7 +87,7 @@ func (h troubles) endpoints() []rest.Endpoint {
 type problemQuery struct {
 	Scope
 	rest.Paging
-	Kind string `query:"kind" enum:"down,misdirected,degraded,behind,mirror,refused"`
+	Kind string `query:"kind" enum:"down,misdirected,degraded,behind,mirror,refused,namespace_name"`
 }
 
 func (h troubles) list(c *rest.Call, q *problemQuery) (apiv1.Problems, error) {

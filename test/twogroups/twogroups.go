@@ -89,6 +89,10 @@ func Start(t *testing.T) *World {
 	w.client.OK("SubscribeServiceRequest", grpcclient.Object{"groupName": "ASTRAY", "serviceName": Secret + "-service", "subscribe": true})
 	w.client.ListenConfigs(grpcclient.Config{Group: Theirs, DataID: w.Full.DataID}.Holding(content),
 		grpcclient.Config{Group: Theirs, DataID: Secret + "-kept"}.Holding(content))
+	// This listener gives a namespace's name as an id.
+	w.put("/namespace?namespace=named-"+Mine, `{"name":"by-name"}`)
+	w.commit(config.Write{Ops: []config.Op{{Action: config.Put, Key: config.NewKey("named-"+Mine, Theirs, Secret+".yaml"), Value: config.Value{Content: content}}}})
+	w.client.ListenConfigs(grpcclient.Config{Tenant: "by-name", Group: Theirs, DataID: Secret + ".yaml"}.Holding(""))
 	// These refusals name secrets.
 	stranger := w.dial("", grpcclient.Object{"AppName": Secret})
 	stranger.Code("InstanceRequest", grpcclient.Object{"groupName": Theirs, "serviceName": Secret + "-refused", "type": "registerInstance"})

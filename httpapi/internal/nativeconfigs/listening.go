@@ -43,6 +43,9 @@ func (h handlers) listening(c *call, in *listeningInput) (apiv1.ConfigWatches, e
 	out.Items = make([]apiv1.ConfigWatch, len(watches))
 	for i, w := range watches {
 		out.Items[i] = apiv1.ConfigWatch{ConfigKey: apiv1.ConfigKey(w.Key), App: w.App, Node: w.Node, Current: c.current(state, w)}
+		if e, err := c.configs.Open(w.Key); err == nil {
+			out.Items[i].Missing = !state.Get(e).Live()
+		}
 	}
 	return out, nil
 }

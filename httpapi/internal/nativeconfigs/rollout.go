@@ -31,7 +31,7 @@ func (h handlers) rollout(c *call, in *rolloutInput) (apiv1.ConfigRollout, error
 		second, _ := netip.ParseAddr(b.Address)
 		return cmp.Or(first.Compare(second), cmp.Compare(a.Address, b.Address), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Gets, b.Gets))
 	})
-	out := apiv1.ConfigRollout{Total: len(all), Listeners: all[:min(len(all), in.Limit)], Unanswered: unanswered}
+	out := apiv1.ConfigRollout{Total: len(all), Listeners: all[:min(len(all), in.Limit)], Unanswered: unanswered, Missing: !stored.Live()}
 	for _, l := range all {
 		out.Current += number(l.Current)
 	}

@@ -6,8 +6,9 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 // maxListed bounds the mistakes of one response.
@@ -22,20 +23,24 @@ type Search struct {
 
 	MayRead func(auth.Resource) bool
 	Admin   bool
+	// UserMayRead tells the permissions of another account.
+	UserMayRead func(user string, r auth.Resource) bool
+	// Configs is nil if this node cannot read them. Namespaces are those that somebody has created.
+	Configs    Configs
+	Namespaces []registry.Namespace
+
+	families map[string][]config.Key // by stem
+	permits  map[Refusal]stems       // by user and group
 }
 
 // Question is what the members must be asked.
 func (s *Search) Question() Question {
-	return Question{Rehearsal: s.wants(apiv1.MistakeUnprepared)}
+	return Question{Rehearsal: s.wants(apiv1.MistakeUnprepared), Watches: s.watches()}
 }
 
 func (s *Search) wants(kind string) bool { return slices.Contains(s.Kinds, kind) }
 
 func fits(wanted, value string) bool { return wanted == "" || wanted == value }
-
-func (s *Search) selectsClient(c Client) bool {
-	return s.Address == "" || ipaddr.Same(s.Address, c.Host) || ipaddr.Same(s.Address, c.Reported)
-}
 
 func (s *Search) selects(subject Subject) bool {
 	switch {
@@ -65,7 +70,7 @@ func extends(stem, name string) bool { return stem == name || strings.HasPrefix(
 
 // Find judges the reports of all members.
 func (s *Search) Find(r Report) (out apiv1.Mistakes) {
-	all := s.refused(r.Refusals)
+	all := append(s.refused(r.Refusals), s.missing(r.Absent)...)
 	sortFairly(all)
 	out.Items = all[:min(len(all), maxListed)]
 	if len(all) > maxListed || r.Cut && len(all) > 0 {
@@ -77,7 +82,7 @@ func (s *Search) Find(r Report) (out apiv1.Mistakes) {
 	return out
 }
 
-// sortFairly puts the hosts with the fewest mistakes first, so that a noisy one hides no other.
+// sortFairly puts problems first, and then the hosts with the fewest mistakes, so that a noisy one hides no other.
 func sortFairly(all []apiv1.Mistake) {
 	ofHost := map[string]int{}
 	host := func(m apiv1.Mistake) string { return cmp.Or(m.Via, m.Address) }
@@ -85,6 +90,12 @@ func sortFairly(all []apiv1.Mistake) {
 		ofHost[host(m)]++
 	}
 	slices.SortFunc(all, func(a, b apiv1.Mistake) int {
+		if a.IsProblem() && !b.IsProblem() {
+			return -1
+		}
+		if b.IsProblem() && !a.IsProblem() {
+			return 1
+		}
 		return cmp.Or(ofHost[host(a)]-ofHost[host(b)], strings.Compare(a.Client(), b.Client()), strings.Compare(a.Namespace, b.Namespace),
 			strings.Compare(a.Summary, b.Summary))
 	})

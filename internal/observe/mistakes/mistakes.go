@@ -18,11 +18,14 @@ import (
 type Question struct {
 	// Rehearsal asks for the connections that would be refused once accounts are on.
 	Rehearsal bool `json:",omitempty"`
+	// Watches, unless nil, asks for those of keys that do not exist.
+	Watches *Watches `json:",omitempty"`
 }
 
 // Report is what one member, or all, have seen.
 type Report struct {
 	Refusals []Refusal `json:",omitempty"`
+	Absent   []Absent  `json:",omitempty"`
 	// Cut says that there was more than a member keeps or reports.
 	Cut bool `json:",omitempty"`
 	// Unheard are the members without a report: they are down, or run an earlier release.
@@ -32,6 +35,7 @@ type Report struct {
 // Add joins the report of another member.
 func (r *Report) Add(other Report) {
 	r.Refusals = append(r.Refusals, other.Refusals...)
+	r.Absent = append(r.Absent, other.Absent...)
 	r.Cut = r.Cut || other.Cut
 }
 

@@ -20,7 +20,9 @@ func (s *Search) refused(all []Refusal) []apiv1.Mistake {
 	}
 	found := make([]apiv1.Mistake, 0, len(groups))
 	for _, group := range groups {
-		found = append(found, s.describeRefusals(group))
+		if needed := s.withoutSpares(group); len(needed) > 0 {
+			found = append(found, s.describeRefusals(needed))
+		}
 	}
 	return found
 }
@@ -34,7 +36,7 @@ func (r Refusal) kind() string {
 
 // shows leaves logins to administrators, since they belong to no namespace.
 func (s *Search) shows(r Refusal) bool {
-	if !s.wants(r.kind()) || !s.selectsClient(r.Client) || !s.selects(r.Subject) {
+	if !s.wants(r.kind()) || !r.isAt(s.Address) || !s.selects(r.Subject) {
 		return false
 	}
 	if r.Action == apiv1.ActionLogin {

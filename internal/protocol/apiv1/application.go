@@ -46,6 +46,7 @@ type ApplicationDetail struct {
 	Application
 	Connections []string    `json:"connections" doc:"The ids of its gRPC connections."`
 	Listens     []ConfigKey `json:"listens" doc:"The configurations that it listens to on its first three hosts. On a shared host these include those of clients that give no name."`
+	Missing     []ConfigKey `json:"missing,omitempty" doc:"Those of them that do not exist."`
 	Doubts
 }
 

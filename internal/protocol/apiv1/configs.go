@@ -183,6 +183,7 @@ type ConfigListener struct {
 type ConfigRollout struct {
 	Total      int              `json:"total"`
 	Current    int              `json:"current"`
+	Missing    bool             `json:"missing,omitempty" doc:"The configuration does not exist."`
 	Listeners  []ConfigListener `json:"listeners" doc:"Those that are behind first, up to the limit."`
 	Unanswered []string         `json:"unanswered,omitempty" doc:"Members that did not respond; their listeners are missing."`
 }

@@ -6,6 +6,7 @@ type ConfigWatch struct {
 	App     string `json:"app,omitempty" doc:"The application's name, if the client gives one."`
 	Node    string `json:"node"`
 	Current bool   `json:"current" doc:"It holds what it is served."`
+	Missing bool   `json:"missing,omitempty" doc:"The configuration does not exist."`
 }
 
 // ConfigWatches says which configurations the clients at an address listen to.

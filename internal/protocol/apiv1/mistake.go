@@ -6,6 +6,8 @@ import "time"
 const (
 	MistakeRefused    = "refused"
 	MistakeUnprepared = "unprepared"
+	MistakeMissing    = "missing_config"
+	MistakeNamespace  = "namespace_name"
 )
 
 // What the client of a Mistake asks for.
@@ -29,7 +31,7 @@ const (
 
 // Mistake is a client that is set up wrongly.
 type Mistake struct {
-	Kind  string `json:"kind" enum:"refused,unprepared" doc:"unprepared: it would be refused once accounts are on."`
+	Kind  string `json:"kind" enum:"refused,unprepared,missing_config,namespace_name" doc:"unprepared: it would be refused once accounts are on. missing_config: it listens to a configuration that does not exist, and a similar one does. namespace_name: it gives a namespace's name as an id; only this kind is a problem."`
 	Cause string `json:"cause,omitempty" doc:"no_credentials, login_refused, bad_credentials, expired, clock or forbidden."`
 
 	Address string `json:"address" doc:"As the client gives it, or else that of its connection."`
@@ -44,10 +46,22 @@ type Mistake struct {
 	Name      string `json:"name,omitempty" doc:"The service or dataId that it asks for."`
 	More      int    `json:"more,omitempty" doc:"How many other names it is refused for the same cause."`
 
+	NearMiss       *ConfigNearMiss `json:"nearMiss,omitempty"`
+	MeantNamespace string          `json:"meantNamespace,omitempty" doc:"For namespace_name, the id that it should give."`
+
 	Last    time.Time `json:"last,omitzero" doc:"When it last happened."`
 	Summary string    `json:"summary" doc:"What the client does, without its address."`
 	Advice  string    `json:"advice" doc:"What to change, with the settings as Spring Cloud spells them."`
 }
+
+// ConfigNearMiss is the configuration that a listener probably means.
+type ConfigNearMiss struct {
+	ConfigKey
+	Differs string `json:"differs" doc:"Some of namespace, group, name and extension, separated by commas."`
+}
+
+// IsProblem reports whether it changes the exit code of rollcall problems.
+func (m Mistake) IsProblem() bool { return m.Kind == MistakeNamespace }
 
 // Client spells where the client is.
 func (m Mistake) Client() string {
@@ -67,6 +81,6 @@ func (m Mistake) Sentence() string {
 
 // Mistakes are those that the caller may see.
 type Mistakes struct {
-	Items []Mistake `json:"items" doc:"At most 100. Hosts with few come first."`
+	Items []Mistake `json:"items" doc:"At most 100. Problems come first, and then hosts with few."`
 	Notes []string  `json:"notes,omitempty" doc:"One sentence for each reason why some may be missing."`
 }

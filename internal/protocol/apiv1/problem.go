@@ -66,7 +66,7 @@ type Problems struct {
 	Mirrors []Mirror       `json:"mirrors,omitempty" doc:"The mirrors that are not live, in the scope or among its fallbacks. They are on every page, and not in total or counts."`
 	Doubts
 
-	Mistakes *Mistakes `json:"mistakes,omitempty" doc:"The clients that were lately refused. They are on every page, and not in total or counts."`
+	Mistakes *Mistakes `json:"mistakes,omitempty" doc:"The clients that were lately refused, or that give a namespace's name as an id. They are on every page, and not in total or counts."`
 }
 
 // The kinds of a WeakSpot.

@@ -103,10 +103,10 @@ func renderApp(t *output.Text, a apiv1.ApplicationDetail) {
 	renderUses(t, "SUBSCRIBES TO", "CLIENTS", a.Subscribes)
 	if len(a.Listens) > 0 {
 		t.Line("")
-		t.Row("LISTENS TO", "GROUP", "NAMESPACE")
+		t.Row("LISTENS TO", "GROUP", "NAMESPACE", "EXISTS")
 	}
 	for _, k := range a.Listens {
-		t.Row(k.DataID, k.Group, k.Namespace)
+		t.Row(k.DataID, k.Group, k.Namespace, !slices.Contains(a.Missing, k))
 	}
 }
 

@@ -16,6 +16,17 @@ func mistakesOf(found apiv1.Problems) apiv1.Mistakes {
 	return *found.Mistakes
 }
 
+// countProblems leaves out the mistakes that strangers can cause.
+func countProblems(found apiv1.Problems) int {
+	total := found.Total + len(found.Mirrors)
+	for _, m := range mistakesOf(found).Items {
+		if m.IsProblem() {
+			total++
+		}
+	}
+	return total
+}
+
 func noteMistakeDoubts(s *cli.Session, found apiv1.Problems) {
 	noteDoubts(s, apiv1.Doubts{Incomplete: mistakesOf(found).Notes})
 }

@@ -23,16 +23,16 @@ func newProblems() *cobra.Command {
 		GroupID: cli.GroupInspect,
 		Short:   "List the services whose consumers are not served; exits 7 if there are any",
 		Long: `List the services that are down, misdirected, degraded or behind, with the applications that
-wait for them, and the mirrors of other clusters that are not live. Clients that were lately refused
-are listed too, but do not change the exit code.
+wait for them, and the mirrors of other clusters that are not live. It also lists listeners that give
+a namespace's name as an id. Clients that were lately refused are listed too, but do not change the exit code.
 It covers all namespaces unless -n is given. The exit code is 7 if there
 is a problem, and 1 if there is none but some cannot be seen, as when a member does not respond.`,
 		Example: "  rollcall problems\n  rollcall problems -n prod --kind down\n  rollcall problems --weak-spots",
 	}
 	f := cmd.Flags()
-	f.String("kind", "", "only this `kind`: down, misdirected, degraded, behind, mirror or refused; or a kind of weak spot")
+	f.String("kind", "", "only this `kind`: down, misdirected, degraded, behind, mirror, refused or namespace_name; or a kind of weak spot")
 	weak := f.Bool("weak-spots", false, "list instead single instances, services on one host or in one zone, and old SDKs; exits 0")
-	cli.CompleteFlag(cmd, "kind", cli.Words(append(apiv1.ProblemKinds(), apiv1.ProblemMirror, apiv1.MistakeRefused)...))
+	cli.CompleteFlag(cmd, "kind", cli.Words(append(apiv1.ProblemKinds(), apiv1.ProblemMirror, apiv1.MistakeRefused, apiv1.MistakeNamespace)...))
 	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		if !f.Changed("namespace") { // a context's namespace must not hide an outage
 			key.Namespace = ""
@@ -43,7 +43,7 @@ is a problem, and 1 if there is none but some cannot be seen, as when a member d
 			return printWeakSpots(ctx, s, key.Namespace)
 		}
 		found, err := readProblems(ctx, s, withFlags(s, api.ServiceQuery(key.ServiceKey), "kind"))
-		total := found.Total + len(found.Mirrors)
+		total := countProblems(found)
 		if err == nil && total == 0 && len(found.Incomplete)+len(mistakesOf(found).Items) == 0 && key.Service != "" {
 			err = mustBeKnown(ctx, s, key)
 		}

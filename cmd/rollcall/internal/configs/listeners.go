@@ -58,6 +58,7 @@ func newListeners() *cobra.Command {
 		}
 		s.noteUnanswered(r.Unanswered)
 		defer s.noteMistakes(ctx, query(k))
+		apps := s.appNames(ctx, "")
 		return s.Print(r, func(t *output.Text) {
 			if r.Total == 0 {
 				t.Line("No client listens to %s.", k)
@@ -72,11 +73,23 @@ func newListeners() *cobra.Command {
 				if l.Gray != nil {
 					why = l.Gray.Name + ": " + audience(*l.Gray)
 				}
-				t.Row(address(l), l.Node, holds(l), served, l.Current, l.App, why)
+				t.Row(address(l), l.Node, holds(l), served, currency(l.Current, r.Missing), apps.of(l.App, l.Address, k.DataID), why)
+			}
+			if r.Missing {
+				t.Line("%s does not exist, so nothing is served to %s.", k, output.Count(r.Total, "listener"))
+				return
 			}
 			t.Line("%d of %s up to date.", r.Current, output.Count(r.Total, "listener"))
 		})
 	})
+}
+
+// currency does not call a client current that holds nothing because there is nothing.
+func currency(current, missing bool) any {
+	if current && missing {
+		return "does not exist"
+	}
+	return current
 }
 
 func address(l apiv1.ConfigListener) string {

@@ -29,6 +29,7 @@ func (s session) printListening(ctx context.Context, address string) error {
 		found.Items = slices.DeleteFunc(found.Items, func(w apiv1.ConfigWatch) bool { return w.Group != s.group })
 		found.Total, where = len(found.Items), where+" in group "+s.group
 	}
+	apps := s.appNames(ctx, address)
 	return s.Print(found, func(t *output.Text) {
 		if len(found.Items) == 0 {
 			t.Line("No client at %s listens to a configuration that you may read%s.", address, where)
@@ -36,7 +37,7 @@ func (s session) printListening(ctx context.Context, address string) error {
 		}
 		t.Row("NAMESPACE", "NAME", "APP", "NODE", "CURRENT")
 		for _, w := range found.Items {
-			t.Row(w.Namespace, name(w.ConfigKey), w.App, w.Node, w.Current)
+			t.Row(w.Namespace, name(w.ConfigKey), apps.of(w.App, address, w.DataID), w.Node, currency(w.Current, w.Missing))
 		}
 	})
 }

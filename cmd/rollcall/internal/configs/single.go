@@ -109,5 +109,6 @@ func (o *single) published(ctx context.Context, gray *apiv1.ConfigGray, result a
 	if !o.told {
 		o.noteOne(result.ConfigPlan)
 	}
+	o.noteMistakes(ctx, query(k))
 	return o.awaitAll(ctx, []arrival{arrival{key: k}.with(gray)})
 }

@@ -1,0 +1,91 @@
+package mistakes
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
+)
+
+// maxAbsent bounds the watches in one member's report.
+const maxAbsent = 2000
+
+// Watches selects watches of keys that do not exist. Empty fields select all.
+type Watches struct {
+	Stem, Address string
+	Namespaces    []string
+}
+
+// Absent is a client's watch of a key that does not exist.
+type Absent struct {
+	Client
+	Key config.Key
+	// Spare says that the client gets the same name with or without a profile, as orders.yaml beside orders-dev.yaml.
+	Spare bool `json:",omitempty"`
+}
+
+// Listeners is a node's configuration service.
+type Listeners interface {
+	AbsentWatches(selects func(config.Key) bool, visit func(client config.Client, app string, absent, served []config.Key))
+}
+
+// AddAbsent adds this node's watches. It leaves out a name that the client gets in another group or with another extension,
+// since Spring Cloud listens to orders beside orders.yaml.
+func (r *Report) AddAbsent(q Question, listeners Listeners) {
+	w := q.Watches
+	if w == nil {
+		return
+	}
+	selects := func(k config.Key) bool {
+		return (w.Namespaces == nil || slices.Contains(w.Namespaces, k.Namespace)) && (w.Stem == "" || stem(k.DataID) == w.Stem)
+	}
+	listeners.AbsentWatches(selects, func(from config.Client, app string, absent, served []config.Key) {
+		c := Client{Host: from.Address, Reported: from.Claimed, App: app}
+		if !c.isAt(w.Address) {
+			return
+		}
+		got := newStems(served)
+		for _, k := range absent {
+			switch {
+			case got.whole[stem(k.DataID)]:
+			case len(r.Absent) >= maxAbsent:
+				r.Cut = true
+			default:
+				r.Absent = append(r.Absent, Absent{c.kept(), k, got.resembles(k)})
+			}
+		}
+	})
+}
+
+// isAt is true of the address "".
+func (c Client) isAt(address string) bool {
+	return address == "" || ipaddr.Same(address, c.Host) || ipaddr.Same(address, c.Reported)
+}
+
+// stems are those of some keys, and their beginnings before each hyphen.
+type stems struct{ whole, beginnings map[string]bool }
+
+func newStems(keys []config.Key) stems {
+	s := stems{map[string]bool{}, map[string]bool{}}
+	for _, k := range keys {
+		s.whole[stem(k.DataID)] = true
+		for _, beginning := range beginnings(stem(k.DataID)) {
+			s.beginnings[beginning] = true
+		}
+	}
+	return s
+}
+
+// resembles reports whether a key differs from one of them only by a profile or an extension.
+func (s stems) resembles(k config.Key) bool {
+	return s.beginnings[stem(k.DataID)] || slices.ContainsFunc(beginnings(stem(k.DataID)), func(name string) bool { return s.whole[name] })
+}
+
+// beginnings of a-b are a-b and a.
+func beginnings(name string) (all []string) {
+	for end := len(name); end > 0; end = strings.LastIndexByte(name[:end], '-') {
+		all = append(all, name[:end])
+	}
+	return all
+}

@@ -1,9 +1,13 @@
 package grpcapi
 
 import (
+	"time"
+
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
+	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
@@ -43,7 +47,38 @@ func (s *Server) Evidence() mistakes.Port { return evidence{s} }
 
 type evidence struct{ *Server }
 
-func (e evidence) Rehearsals(visit func(mistakes.Client, *mistakes.Rehearsal)) {
+func (e evidence) IsOpen(connection string) bool { return e.conns.ByID(connection) != nil }
+
+func (e evidence) Claims(q mistakes.Claims, visit func(mistakes.Claim, registry.Metadata)) {
+	state, counts := e.opts.State.(claimCounter)
+	var found []mistakes.Claim
+	var metadata []registry.Metadata
+	e.sessions.Claims(func(connection string, service registry.ServiceKey, specs []registry.Spec, since time.Time) {
+		if q.Service != (registry.ServiceKey{}) && q.Service != service {
+			return
+		}
+		for i := range specs {
+			key := specs[i].Address.In(service)
+			if q.IP != "" && ipaddr.Same(q.IP, key.IP) || q.IP == "" && counts && state.WaitingClaims(key) > 0 {
+				found = append(found, mistakes.Claim{Key: key, Session: connection, Age: time.Since(since)})
+				metadata = append(metadata, specs[i].Metadata)
+			}
+		}
+	})
+	for i, claim := range found { // outside the locks of the sessions
+		if c := e.conns.ByID(claim.Session); c != nil {
+			claim.Client = mistaken(c)
+			visit(claim, metadata[i])
+		}
+	}
+}
+
+// claimCounter is what a State may offer besides.
+type claimCounter interface {
+	WaitingClaims(registry.InstanceKey) int
+}
+
+func (e evidence) Connections(visit func(mistakes.Client, *mistakes.Rehearsal)) {
 	for _, c := range e.conns.All() {
 		visit(mistaken(c), &c.State().Rehearsal)
 	}

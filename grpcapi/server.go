@@ -132,6 +132,7 @@ func (s *Server) assemble() {
 	c.Opened = func(c *conn.Conn) {
 		info, _ := c.Info()
 		s.sessions.Open(c.ID(), info.ClientIP, info.App, info.Version)
+		o.Mistakes.Hear(mistaken(c).Host, c.Opened())
 		if !c.SDK().NeedsChangeStamps() {
 			c.State().Arrival.Begin(s.floor)
 		}

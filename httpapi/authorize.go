@@ -101,9 +101,7 @@ func (a *authorizer) login(r *request.Context, c auth.Credentials) (auth.Identit
 	id, err := a.prove(r, c)
 	if why := outcome(err); (why == nil || auth.Refused(why)) && !c.Empty() {
 		a.record(r, audit.ActionLogin, c, id.Name, why)
-		if !r.Native {
-			a.mistakes.Login(a.mistaken(r), c.User, why)
-		}
+		a.noteLogin(r, c.User, id.Name, why)
 	}
 	return id, err
 }
@@ -217,6 +215,9 @@ func (a *authorizer) signature(r *request.Context) account.Signature {
 // place, never with the password.
 func (a *authorizer) prove(r *request.Context, c auth.Credentials) (auth.Identity, error) {
 	c.Address = a.clientAddress(r)
+	if !c.Login && !r.Native {
+		a.mistakes.Hear(c.Address, r.Start)
+	}
 	id, err := a.authority.Authenticate(r.Context(), c)
 	if err != nil {
 		a.metrics.refused(err)

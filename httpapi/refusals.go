@@ -47,6 +47,17 @@ func (a *authorizer) noteRefusal(r *request.Context, rt request.Route, err error
 	}
 }
 
+// noteLogin leaves out people, who use the console and the command line.
+func (a *authorizer) noteLogin(r *request.Context, claimed, proven string, err error) {
+	switch {
+	case r.Native:
+	case err != nil:
+		a.mistakes.RefuseLogin(a.mistaken(r), claimed, err)
+	default:
+		a.mistakes.LoggedIn(a.mistaken(r), r.PeerHost(), proven)
+	}
+}
+
 // rehearse remembers an application that will be refused once accounts are on. It passes a password or a signature unchecked.
 func (a *authorizer) rehearse(r *request.Context, rt request.Route) {
 	for _, s := range subjectsOf(r, rt) {

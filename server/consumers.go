@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/server/internal/reach"
 	"github.com/rollcall-io/rollcall/server/internal/stopfile"
 )
@@ -28,6 +29,7 @@ func (n *Node) newReach() *reach.Reach {
 		Standing: n.state.Inspector(), Fallbacks: n.state.Inspector(),
 		Timeline: n.inspector(), Now: n.opts.wallClock, Leads: func() bool { leader, _, _ := n.raft.Leader(); return leader == n.raft.ID() },
 	}
+	o.Claims = func() []mistakes.Claim { return n.claims(mistakes.Claims{}) }
 	if n.grpc != nil {
 		o.Port = n.grpc.Roster()
 	}

@@ -3,28 +3,77 @@ package server
 import (
 	"context"
 
+	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/server/gather"
 )
 
+// evidence is nil without gRPC.
+func (n *Node) evidence() mistakes.Port {
+	if n.grpc == nil {
+		return nil
+	}
+	return n.grpc.Evidence()
+}
+
 func (n *Node) mistakesTopic() gather.Topic[mistakes.Question, mistakes.Report] {
 	return topicOf(n, "mistakes", func(q mistakes.Question) mistakes.Report {
-		var port mistakes.Port
-		if n.grpc != nil {
-			port = n.grpc.Evidence()
-		}
-		report := n.mistakes.Report(q, port)
+		report := n.mistakes.Report(q, n.evidence())
 		report.AddAbsent(q, n.configs)
+		if q.Claims != nil {
+			report.Claims = n.claims(*q.Claims)
+			report.Windows = n.windows(n.state.Service(q.Claims.Service))
+		}
 		return report
 	})
 }
 
-// gatherMistakes waits up to a second for the other members.
-func (n *Node) gatherMistakes(ctx context.Context, q mistakes.Question) mistakes.Report {
+func (n *Node) claims(q mistakes.Claims) []mistakes.Claim {
+	proxies, _ := auth.ParseProxies(n.opts.TrustedProxies) // the node would not have started
+	// Only a trusted proxy is believed when it names another client.
+	isProxy := func(host string) bool { return proxies.Client(host, []string{"0.0.0.1"}) != host }
+	return mistakes.LocalClaims(q, n.evidence(), isProxy)
+}
+
+// windows are those of the sessions behind the instances of a service, which may be nil.
+func (n *Node) windows(service *registry.Service) map[string]mistakes.Window {
+	if service == nil {
+		return nil
+	}
+	windows, port := map[string]mistakes.Window{}, n.evidence()
+	for _, in := range service.Instances() {
+		session, found := n.state.Session(in.Session)
+		if !found {
+			continue
+		}
+		w := mistakes.Window{Ended: session.Node == n.raft.ID() && (port == nil || !port.IsOpen(session.ID))}
+		left, silent, runs := n.sessions.Window(session)
+		if runs {
+			w.Left = left
+		}
+		if silent {
+			w.SilentNode = session.Node
+		}
+		if w != (mistakes.Window{}) {
+			windows[session.ID] = w
+		}
+	}
+	return windows
+}
+
+// gatherMistakes waits up to a second for the other members, and another if it follows up on logins.
+func (n *Node) gatherMistakes(ctx context.Context, q mistakes.Question) (all mistakes.Report) {
 	reports, unheard := n.mistakesTopic().From(ctx, q, n.otherMembers())
-	all := mistakes.Report{Unheard: unheard}
 	for _, r := range reports {
 		all.Add(r)
 	}
+	if next := all.FollowUp(); len(next.Hosts) > 0 && len(unheard) == 0 {
+		reports, unheard = n.mistakesTopic().From(ctx, next, n.otherMembers())
+		for _, r := range reports {
+			all.Add(mistakes.Report{Silences: r.Silences})
+		}
+	}
+	all.Unheard = unheard
 	return all
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/anycluster"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/server/internal/linker"
 )
@@ -26,6 +27,11 @@ var (
 	_ anycluster.Timeline                       = apiState{}
 	_ publish.ClaimState                        = apiState{}
 )
+
+// For the claims that grpcapi reports.
+var _ interface {
+	WaitingClaims(registry.InstanceKey) int
+} = apiState{}
 
 // For the plans of httpapi/native.
 var _ interface {

@@ -56,6 +56,7 @@ type want struct {
 	specs   []registry.Spec
 	version uint64 // of specs
 	batch   bool   // specs came as a batch
+	since   int64  // when their addresses last changed, in nanoseconds since 1970
 	// withdrawn are the addresses that deregistrations named and no commit has carried yet.
 	withdrawn []registry.Address
 	carried   int // how many of them are in flight
@@ -116,6 +117,7 @@ func (s *session) wish(change Change) (_ <-chan error, wasIdle bool, _ error) {
 	s.noteWithdrawal(w, &change)
 	if !same || w.settled == w.version {
 		s.warnOfReplacement(w, specs)
+		w.noteAddresses(specs)
 		w.specs, w.batch, w.repeat = specs, change.Batch, same
 		w.version++
 		s.setBacklog(w, size)

@@ -96,7 +96,7 @@ func (h events) explain(c *rest.Call, q *question) (apiv1.Explanation, error) {
 	if answer.Override != nil {
 		out.Override = new(view.Override(answer.Override))
 	}
-	h.addEvidence(c, &out, key)
+	h.addEvidence(c, &out, asked, answer.Instance)
 	if q.Consumer != "" && c.MayRead(key) {
 		h.addHoldings(c, &out, asked, q.Consumer)
 	}

@@ -10,13 +10,14 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/explain"
 )
 
 type mistakeQuery struct {
 	Scope
 	DataID  string   `query:"dataId" maxLength:"512" doc:"Only about this configuration, and the listeners that probably mean it."`
 	Address string   `query:"address" maxLength:"256" doc:"Only the clients at this IP, as they give it or as they connect."`
-	Kinds   []string `query:"kind" enum:"refused,unprepared,missing_config,namespace_name" maxItems:"8" doc:"By default those that /problems lists."`
+	Kinds   []string `query:"kind" enum:"refused,unprepared,missing_config,namespace_name,unconnected" maxItems:"8" doc:"By default those that /problems lists."`
 }
 
 func (a *API) listMistakes(c *rest.Call, q *mistakeQuery) (apiv1.Mistakes, error) {
@@ -89,18 +90,22 @@ func (a *API) mistakesBeside(c *rest.Call, q *problemQuery, doubts apiv1.Doubts)
 	return &found
 }
 
-// maxRefusedFacts bounds the refused clients that an explanation names.
-const maxRefusedFacts = 10
+// maxEvidence bounds the facts of one kind in an explanation.
+const maxEvidence = 10
 
 // addEvidence adds what the members have seen of a service's clients.
-func (a *API) addEvidence(c *rest.Call, out *apiv1.Explanation, key registry.ServiceKey) {
-	if !c.MayRead(key) {
+func (a *API) addEvidence(c *rest.Call, out *apiv1.Explanation, q explain.Question, in *registry.Instance) {
+	key := q.Service
+	if !c.MayRead(key) || out.Verdict == string(explain.Forbidden) {
 		return
 	}
 	search := a.mistakeSearch(c, Scope{key.Namespace, key.Group(), key.FullName()}, apiv1.MistakeRefused)
-	report := a.mistakeReport(c, search.Question())
+	report := a.mistakeReport(c, mistakes.Question{Claims: &mistakes.Claims{Service: key, IP: q.IP}})
+	if service := a.State.Service(key); service != nil && (in != nil || q.IP == "") {
+		addClaims(out, service, in, report)
+	}
 	refused := search.Find(report).Items
-	out.Refused = refused[:min(len(refused), maxRefusedFacts)]
+	out.Refused = refused[:min(len(refused), maxEvidence)]
 	for _, m := range out.Refused {
 		out.Facts = append(out.Facts, apiv1.Fact{Check: "refused", Detail: m.Sentence() + "; " + m.Advice})
 	}

@@ -35,7 +35,7 @@ type Search struct {
 
 // Question is what the members must be asked.
 func (s *Search) Question() Question {
-	return Question{Rehearsal: s.wants(apiv1.MistakeUnprepared), Watches: s.watches()}
+	return Question{Rehearsal: s.wants(apiv1.MistakeUnprepared), Watches: s.watches(), Logins: s.wants(apiv1.MistakeUnconnected) && s.Admin}
 }
 
 func (s *Search) wants(kind string) bool { return slices.Contains(s.Kinds, kind) }
@@ -70,9 +70,9 @@ func extends(stem, name string) bool { return stem == name || strings.HasPrefix(
 
 // Find judges the reports of all members.
 func (s *Search) Find(r Report) (out apiv1.Mistakes) {
-	all := append(s.refused(r.Refusals), s.missing(r.Absent)...)
+	all := slices.Concat(s.refused(r.Refusals), s.missing(r.Absent), s.unconnected(r))
 	sortFairly(all)
-	out.Items = all[:min(len(all), maxListed)]
+	out.Items = append([]apiv1.Mistake{}, all[:min(len(all), maxListed)]...)
 	if len(all) > maxListed || r.Cut && len(all) > 0 {
 		out.Notes = append(out.Notes, "more clients or names are affected than are listed")
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"hash/maphash"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/rollcall-io/rollcall/auth"
@@ -41,6 +42,9 @@ type Log struct {
 	seed      maphash.Seed
 	// Tokens have a table of their own, since a correct fleet has many that are about to be renewed.
 	refusals, tokens *table
+	logins           *table
+	// heard is the second in which a host was last heard, by its hash.
+	heard [heardSlots]atomic.Uint32
 }
 
 // NewLog makes an empty one. rehearses says that accounts are prepared, but not on.
@@ -49,7 +53,8 @@ func NewLog(authority *auth.Authority, rehearses bool) *Log {
 	if rehearses {
 		keep = keepRehearsed
 	}
-	return &Log{authority: authority, rehearses: rehearses, seed: maphash.MakeSeed(), refusals: newTable(keep), tokens: newTable(keep)}
+	return &Log{authority: authority, rehearses: rehearses, seed: maphash.MakeSeed(), refusals: newTable(keep), tokens: newTable(keep),
+		logins: newTable(keep)}
 }
 
 // Rehearses reports whether calls should be noted although nobody checks them.
@@ -70,8 +75,8 @@ func (l *Log) Refuse(c Client, s Subject, shown Shown, err error) {
 	l.refusals.add(r)
 }
 
-// Login records the outcome of a login on a route of Nacos.
-func (l *Log) Login(c Client, user string, err error) {
+// RefuseLogin is Refuse for a login on a route of Nacos.
+func (l *Log) RefuseLogin(c Client, user string, err error) {
 	l.Refuse(c, Subject{Action: apiv1.ActionLogin}, Shown{User: user}, err)
 }
 
@@ -110,7 +115,8 @@ func (l *Log) Report(q Question, port Port) (out Report) {
 		out.Cut = out.Cut || cut && t == l.refusals
 	}
 	if q.Rehearsal && l.rehearses && port != nil {
-		port.Rehearsals(func(c Client, r *Rehearsal) { l.judge(c, r, &out) })
+		port.Connections(func(c Client, r *Rehearsal) { l.judge(c, r, &out) })
 	}
+	l.addLogins(q, port, &out)
 	return out
 }

@@ -5,6 +5,7 @@ package mistakes
 import (
 	"cmp"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/rollcall-io/rollcall/auth"
@@ -20,29 +21,66 @@ type Question struct {
 	Rehearsal bool `json:",omitempty"`
 	// Watches, unless nil, asks for those of keys that do not exist.
 	Watches *Watches `json:",omitempty"`
+	// Claims, unless nil, also asks for the Windows of its service.
+	Claims *Claims `json:",omitempty"`
+	// Logins asks for them, and Hosts for their Silences.
+	Logins bool     `json:",omitempty"`
+	Hosts  []string `json:",omitempty"`
 }
 
 // Report is what one member, or all, have seen.
 type Report struct {
 	Refusals []Refusal `json:",omitempty"`
 	Absent   []Absent  `json:",omitempty"`
+	Claims   []Claim   `json:",omitempty"`
+	// Windows are by session.
+	Windows map[string]Window `json:",omitempty"`
+	Logins  []Login           `json:",omitempty"`
+	// Silences are for how long nothing has come from some hosts.
+	Silences map[string]time.Duration `json:",omitempty"`
 	// Cut says that there was more than a member keeps or reports.
 	Cut bool `json:",omitempty"`
 	// Unheard are the members without a report: they are down, or run an earlier release.
 	Unheard []string `json:"-"`
 }
 
+// Window is what is known of a session that may have lost its connection.
+type Window struct {
+	// Ended is the word of its node.
+	Ended bool `json:",omitempty"`
+	// Left, unless 0, is how long the leader still keeps it. SilentNode names its node if the leader does not hear from that.
+	Left       time.Duration `json:",omitempty"`
+	SilentNode string        `json:",omitempty"`
+}
+
 // Add joins the report of another member.
 func (r *Report) Add(other Report) {
 	r.Refusals = append(r.Refusals, other.Refusals...)
 	r.Absent = append(r.Absent, other.Absent...)
+	r.Claims = append(r.Claims, other.Claims...)
+	r.Logins = append(r.Logins, other.Logins...)
 	r.Cut = r.Cut || other.Cut
+	if r.Windows == nil {
+		r.Windows = map[string]Window{}
+		r.Silences = map[string]time.Duration{}
+	}
+	for id, w := range other.Windows {
+		known := r.Windows[id]
+		r.Windows[id] = Window{known.Ended || w.Ended, max(known.Left, w.Left), cmp.Or(known.SilentNode, w.SilentNode)}
+	}
+	for host, silence := range other.Silences {
+		if known, found := r.Silences[host]; !found || silence < known {
+			r.Silences[host] = silence
+		}
+	}
 }
 
 // Port is what a node's gRPC port knows of its connections. No method blocks.
 type Port interface {
-	// Rehearsals calls visit for each connection that has made a call while accounts were only prepared.
-	Rehearsals(visit func(Client, *Rehearsal))
+	Connections(visit func(Client, *Rehearsal))
+	IsOpen(connection string) bool
+	// Claims calls visit, which must not block, for those that a question selects.
+	Claims(q Claims, visit func(Claim, registry.Metadata))
 }
 
 // Client is who makes a request. Only Host, the other end of the connection, is not the client's own word.

@@ -56,6 +56,7 @@ type Census struct {
 	Report
 	// Unheard are the members without a report, and Incomplete says why clients may be missing.
 	Unheard, Incomplete []string
+	Shared              []SharedAddress
 }
 
 // Collector builds a Report. The zero value is empty.

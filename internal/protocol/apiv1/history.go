@@ -46,7 +46,10 @@ type Explanation struct {
 	Consumers  []Holding  `json:"consumers,omitempty" doc:"Those at the address in the parameter consumer, up to 20."`
 	Incomplete []string   `json:"incomplete,omitempty" doc:"Why consumers may be missing."`
 
-	Refused []Mistake `json:"refused,omitempty" doc:"Up to 10 clients that were lately refused the service or its configurations. Each has a fact, in the same order."`
+	Refused []Mistake       `json:"refused,omitempty" doc:"Up to 10 clients that were lately refused the service or its configurations. Each has a fact, in the same order."`
+	Claims  []Claim         `json:"claims,omitempty" doc:"Up to 20 on the instance. Each has a fact, unless it is the only one and has no via."`
+	Shared  []SharedAddress `json:"shared,omitempty" doc:"Up to 10, each with a fact."`
+	Awaited []Awaited       `json:"awaited,omitempty" doc:"Up to 10, each with a fact."`
 }
 
 // Fact is one check of an Explanation.

@@ -4,10 +4,11 @@ import "time"
 
 // The kinds of a Mistake.
 const (
-	MistakeRefused    = "refused"
-	MistakeUnprepared = "unprepared"
-	MistakeMissing    = "missing_config"
-	MistakeNamespace  = "namespace_name"
+	MistakeRefused     = "refused"
+	MistakeUnprepared  = "unprepared"
+	MistakeMissing     = "missing_config"
+	MistakeUnconnected = "unconnected"
+	MistakeNamespace   = "namespace_name"
 )
 
 // What the client of a Mistake asks for.
@@ -31,7 +32,7 @@ const (
 
 // Mistake is a client that is set up wrongly.
 type Mistake struct {
-	Kind  string `json:"kind" enum:"refused,unprepared,missing_config,namespace_name" doc:"unprepared: it would be refused once accounts are on. missing_config: it listens to a configuration that does not exist, and a similar one does. namespace_name: it gives a namespace's name as an id; only this kind is a problem."`
+	Kind  string `json:"kind" enum:"refused,unprepared,missing_config,namespace_name,unconnected" doc:"unconnected: it has logged in and done nothing since, as when its gRPC port is blocked; for administrators. unprepared: it would be refused once accounts are on. missing_config: it listens to a configuration that does not exist, and a similar one does. namespace_name: it gives a namespace's name as an id; only this kind is a problem."`
 	Cause string `json:"cause,omitempty" doc:"no_credentials, login_refused, bad_credentials, expired, clock or forbidden."`
 
 	Address string `json:"address" doc:"As the client gives it, or else that of its connection."`

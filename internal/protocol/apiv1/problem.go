@@ -22,7 +22,7 @@ func ProblemKinds() []string {
 type Problem struct {
 	Kind string `json:"kind" enum:"down,misdirected,degraded,behind"`
 	ServiceKey
-	Cause    string    `json:"cause" doc:"down: unhealthy, expired, disconnected, deregistered, disabled, standing_drain, source_down, mirror_empty, borrowing_ended, restored or below_minimum. misdirected: near_miss, denied or refused. degraded: failed or below_minimum. behind: as a subscriber's reason."`
+	Cause    string    `json:"cause" doc:"down: unhealthy, expired, disconnected, deregistered, disabled, standing_drain, source_down, mirror_empty, borrowing_ended, restored or below_minimum. misdirected: near_miss, denied, refused or shared_address. degraded: failed or below_minimum. behind: as a subscriber's reason."`
 	Since    time.Time `json:"since,omitzero" doc:"Absent if it is not known."`
 	Clusters string    `json:"clusters,omitempty" doc:"The clusters that misdirected consumers ask for."`
 	NearMiss *NearMiss `json:"nearMiss,omitempty" doc:"Where a service of that name, or of a similar one, has instances. It has no address."`
@@ -37,6 +37,8 @@ type Problem struct {
 
 	StandingDrain string `json:"standingDrain,omitempty" doc:"The names and reasons of the standing drains without which the service would not be down."`
 	BorrowedFrom  string `json:"borrowedFrom,omitempty" doc:"The source whose instances the consumers get now."`
+
+	Shared *SharedAddress `json:"shared,omitempty" doc:"For shared_address, the first such address."`
 
 	Consumers        int              `json:"consumers" doc:"The clients that are affected."`
 	Applications     []ApplicationRef `json:"applications" doc:"Their applications, those with the most clients first; at most 20."`

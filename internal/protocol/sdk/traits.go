@@ -45,6 +45,8 @@ type GRPC struct {
 	StaysWhenNotReady bool
 	// ConnectsTwice says that it reconnects twice at once after an outage, and closes or forgets one of the connections.
 	ConnectsTwice bool
+	// HasWorkers says that its applications often run several processes on one port, each with a connection.
+	HasWorkers bool
 	// ReplacesWithin is how soon after a reconnect it may close the new connection for yet another one; 0 if it never does.
 	ReplacesWithin time.Duration
 	// MaxMessage, unless 0, is the largest message that it accepts however it is configured.

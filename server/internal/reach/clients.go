@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/observe/problems"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
@@ -43,7 +44,8 @@ type clientsQuestion struct {
 type clientsResponse struct {
 	topology.Report
 	// Cut says that there were too many for the report or for the node's memory.
-	Cut bool `json:",omitempty"`
+	Cut    bool             `json:",omitempty"`
+	Claims []mistakes.Claim `json:",omitempty"`
 }
 
 // AnswerClients serves another node's question. It fails on malformed JSON.
@@ -113,6 +115,9 @@ func (r *Reach) localClients(q clientsQuestion) (out clientsResponse) {
 			use.Why, use.Since = c.Why, c.Lacks/int64(time.Millisecond)
 		}
 		all.Add(topology.PeerOf(&c.Identity), c.Service, use)
+	}
+	if r.opts.Claims != nil {
+		out.Claims = r.opts.Claims()
 	}
 	if out.Report = all.Report; screen != nil {
 		out.Report = troubled(all.Report, screen)
@@ -206,12 +211,15 @@ func (r *Reach) askClients(ctx context.Context, q clientsQuestion) *topology.Cen
 	responses[r.opts.Node.ID()] = r.localClients(q)
 	census := new(topology.Census)
 	var reports []topology.Report
+	var claims []mistakes.Claim
 	for id, response := range responses {
+		claims = append(claims, response.Claims...)
 		if reports = append(reports, response.Report); response.Cut {
 			census.Incomplete = append(census.Incomplete, id+" has more clients than it can report")
 		}
 	}
 	census.Report = topology.Merge(reports)
+	census.Shared = mistakes.SharedAddresses(claims)
 	for _, m := range r.opts.Node.Members() {
 		if _, heard := responses[m.ID]; !heard {
 			census.Unheard = append(census.Unheard, m.ID)
@@ -233,6 +241,7 @@ func (r *Reach) Problems(ctx context.Context, view *topology.View, allClients bo
 		census = r.clients(ctx, len(found.Needs) > maxAiling, found.Needs)
 		found = problems.Find(r.facts(view, &census.Report))
 	}
+	found.AddShared(view, census.Shared, r.opts.Now())
 	if r.opts.State.FeatureLevel() < command.LevelOutages {
 		census.Incomplete = append(slices.Clip(census.Incomplete),
 			fmt.Sprintf("services that are down are found only from feature level %d on: upgrade all members", command.LevelOutages))

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/observe/problems"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
@@ -78,6 +79,8 @@ type Options struct {
 	Leads func() bool
 	// Port is nil without gRPC.
 	Port Port
+	// Claims, unless nil, lists those of this node's connections on addresses that several claim.
+	Claims func() []mistakes.Claim
 	// Incarnation is that of this node's data directory, and Restarted says that it has run on it before.
 	Incarnation string
 	Restarted   bool

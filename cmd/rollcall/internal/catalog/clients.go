@@ -34,7 +34,8 @@ func newClients() *cobra.Command {
 					c.Instances, c.Subscriptions,
 				}
 			},
-			Empty: "No gRPC clients found. HTTP clients hold no connection: see rollcall instances.",
+			Empty: "No gRPC clients found. HTTP clients hold no connection: see rollcall instances. " +
+				"An SDK of 2.0 or later must reach the gRPC port, which is 1000 above the HTTP port (9848 by default).",
 		}.Fetch(ctx, s, "clients", withFlags(s, api.Query("q", *search), "node", "ip", "app"))
 	})
 }

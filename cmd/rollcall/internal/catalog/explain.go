@@ -24,9 +24,12 @@ func newExplain() *cobra.Command {
 		Long: `Say in one sentence why a consumer gets an instance or does not, then list the checks, similar
 names and recent events. The flags describe the consumer. The exit code is 0 for either
 answer; scripts read "returned" from -o json. With --consumer, also say whether the list that a
-running consumer holds has the instance; the exit code is 3 if no such consumer is known.`,
+running consumer holds has the instance; the exit code is 3 if no such consumer is known.
+With --dial, also connect from this machine to the instance, or to all enabled ones; the exit
+code is 7 if one cannot be reached.`,
 		Example: "  rollcall explain orders 10.0.0.1:8080\n" +
 			"  rollcall explain orders 10.0.0.1:8080 --consumer 10.0.0.7\n" +
+			"  rollcall explain orders --dial\n" +
 			"  rollcall explain orders --clusters eu --healthy-only --as shop",
 	}
 	f := cmd.Flags()
@@ -35,6 +38,7 @@ running consumer holds has the instance; the exit code is 3 if no such consumer 
 	healthyOnly := f.Bool("healthy-only", false, "the consumer asks for healthy instances only")
 	user := f.String("as", "", "the consumer logs in as this `user` (administrators only)")
 	consumer := f.String("consumer", "", "say what the running consumer at this `address`, or with this connection id, holds")
+	dials := f.Bool("dial", false, "open a TCP connection from this machine to the instance, or to each of the service")
 	cli.CompleteFlag(cmd, "protocol", cli.Words("v1", "v2"))
 	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		query := withFlags(s, api.InstanceQuery(key), "clusters", "protocol", "consumer")
@@ -43,10 +47,24 @@ running consumer holds has the instance; the exit code is 3 if no such consumer 
 		if err := s.API.Get(ctx, api.Path("explain"), query, &e); err != nil {
 			return err
 		}
+		var reached []apiv1.Fact
+		if *dials {
+			instances, err := dialled(ctx, s, key, e)
+			if err != nil {
+				return err
+			}
+			reached = dial(ctx, instances)
+			e.Facts = append(e.Facts, reached...)
+		} else if len(e.Claims) > 0 && s.Format == output.Table {
+			defer s.Note("No node has tried the address. Add --dial to try it from this machine.")
+		}
 		err := s.Print(e, func(t *output.Text) { renderExplanation(t, key.ServiceKey, e) })
 		if noteIncomplete(s, e.Incomplete); err == nil && *consumer != "" && len(e.Consumers) == 0 {
 			return cli.Exitf(cli.ExitNotFound, "no consumer of %s is known at %s; rollcall subscribers -A --ip %[2]s lists what it asks for",
 				spell.Service(key.ServiceKey), *consumer)
+		}
+		if err == nil && *dials {
+			return judgeDials(reached)
 		}
 		return err
 	})

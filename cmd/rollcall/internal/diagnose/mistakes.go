@@ -12,7 +12,7 @@ const clientsCheck = "clients"
 
 // checkClients names those that are set up wrongly. It only warns, since strangers can cause its findings.
 func checkClients(ctx context.Context, c *api.Client) (findings []finding) {
-	kinds := []string{apiv1.MistakeRefused, apiv1.MistakeUnprepared, apiv1.MistakeNamespace}
+	kinds := []string{apiv1.MistakeRefused, apiv1.MistakeUnprepared, apiv1.MistakeNamespace, apiv1.MistakeUnconnected}
 	var found apiv1.Mistakes
 	err := c.Do(ctx, api.Request{Path: api.Path("mistakes"), Query: api.Query("kind", strings.Join(kinds, ",")), Local: true}, &found)
 	if err != nil { // an earlier release, or what checkServices reports

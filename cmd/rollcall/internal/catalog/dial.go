@@ -1,0 +1,70 @@
+package catalog
+
+import (
+	"context"
+	"net"
+	"slices"
+	"strconv"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+const maxDialled, dialsAtOnce, dialTimeout = 200, 50, 3 * time.Second
+
+// dialled are the explained instance, or else the enabled ones of the service.
+func dialled(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, e apiv1.Explanation) ([]apiv1.Instance, error) {
+	if e.Instance != nil {
+		return []apiv1.Instance{*e.Instance}, nil
+	}
+	if key.IP != "" {
+		return nil, nil
+	}
+	all, err := api.List[apiv1.Instance](ctx, s.API, api.Path("instances"), api.InstanceQuery(key))
+	all = slices.DeleteFunc(all, func(in apiv1.Instance) bool { return !in.Enabled || in.Port == 0 })
+	if len(all) > maxDialled {
+		return nil, cli.Usagef("--dial takes at most %d instances, and the service has %d: name an address", maxDialled, len(all))
+	}
+	return all, err
+}
+
+// dial opens a TCP connection to each instance, and sends nothing.
+func dial(ctx context.Context, instances []apiv1.Instance) []apiv1.Fact {
+	facts := make([]apiv1.Fact, len(instances))
+	var dials errgroup.Group
+	dials.SetLimit(dialsAtOnce)
+	for i, in := range instances {
+		dials.Go(func() error {
+			address := net.JoinHostPort(registry.BareIP(in.IP), strconv.Itoa(int(in.Port)))
+			dialer := sockets.Dialer{Timeout: dialTimeout}
+			conn, err := dialer.DialContext(ctx, "tcp", address)
+			if err != nil {
+				facts[i] = apiv1.Fact{Check: "dial", Detail: "this machine cannot reach " + address + ": " + err.Error()}
+				return nil
+			}
+			facts[i] = apiv1.Fact{Check: "dial", OK: true, Detail: "this machine reaches " + address}
+			return conn.Close()
+		})
+	}
+	_ = dials.Wait() // a failure to close says nothing about the instance
+	return facts
+}
+
+// judgeDials is nil if there were some, and all have succeeded.
+func judgeDials(facts []apiv1.Fact) error {
+	failed := slices.DeleteFunc(slices.Clone(facts), func(f apiv1.Fact) bool { return f.OK })
+	switch {
+	case len(facts) == 0:
+		return cli.Exitf(cli.ExitNotFound, "there is no such instance, so nothing was dialled")
+	case len(failed) > 0:
+		return cli.Exitf(cli.ExitDiffers, "this machine cannot reach %d of %d. If it is in the consumers' network, "+
+			"set spring.cloud.nacos.discovery.ip and spring.cloud.nacos.discovery.port to an address that they reach", len(failed), len(facts))
+	}
+	return nil
+}

@@ -6,7 +6,9 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"unicode"
@@ -49,14 +51,25 @@ func TestRefusedRequests_AreBoundedAndDisplaceNothing(t *testing.T) {
 		}
 	}
 	stranger := w.Dial("")
-	series := func() int {
-		refuse(0, 0) // these create the series of their routes and outcomes
-		refuse(0, 1)
-		refuse(0, 4)
-		get("/metrics")
-		return strings.Count(get("/metrics"), "\nrollcall_")
+	subscribe := func(i int) {
+		stranger.Code("SubscribeServiceRequest", grpcclient.Object{"groupName": "flood", "serviceName": fmt.Sprint(i), "subscribe": true})
 	}
-	get("/api/v1/problems")
+	// series are those of requests. Others come with time.
+	series := func() []string {
+		return regexp.MustCompile(`(?m)^rollcall_(http|grpc|auth)\S*`).FindAllString(get("/metrics"), -1)
+	}
+	problems := func() (found apiv1.Problems) {
+		if err := json.Unmarshal([]byte(get("/api/v1/problems")), &found); err != nil || found.Mistakes == nil {
+			t.Fatal(err, found)
+		}
+		return found
+	}
+	for i := range 10 { // each route and outcome has a series
+		refuse(0, i)
+	}
+	subscribe(0)
+	before := problems()
+	series()
 	seriesBefore, heapBefore := series(), liveHeap()
 
 	for i := range requests / 2 {
@@ -67,7 +80,7 @@ func TestRefusedRequests_AreBoundedAndDisplaceNothing(t *testing.T) {
 		refuse(i%20, i)
 	}
 	for i := range overGRPC {
-		stranger.Code("SubscribeServiceRequest", grpcclient.Object{"groupName": "flood", "serviceName": fmt.Sprint(i), "subscribe": true})
+		subscribe(i)
 	}
 
 	grown := liveHeap() - heapBefore
@@ -75,21 +88,17 @@ func TestRefusedRequests_AreBoundedAndDisplaceNothing(t *testing.T) {
 	if grown > 8<<20 {
 		t.Errorf("the live heap has grown by %d bytes", grown)
 	}
-	if metrics := get("/metrics"); strings.Contains(metrics, "flood") || series() > seriesBefore+1 { // denied subscriptions have one
-		t.Errorf("there are %d series after %d", series(), seriesBefore)
+	if added := slices.DeleteFunc(series(), func(s string) bool { return slices.Contains(seriesBefore, s) }); len(added) > 0 || strings.Contains(get("/metrics"), "flood") {
+		t.Errorf("new series: %v", added)
 	}
-	var found apiv1.Problems
-	body := get("/api/v1/problems")
-	if err := json.Unmarshal([]byte(body), &found); err != nil || found.Mistakes == nil {
-		t.Fatal(err, body)
+	found := problems()
+	if before.Total == 0 || found.Total != before.Total || len(found.Incomplete) > 0 || len(found.Mistakes.Notes) == 0 {
+		t.Errorf("%d problems after %d, with %v and %v", found.Total, before.Total, found.Incomplete, found.Mistakes.Notes)
 	}
-	for _, earlier := range []string{`"near_miss"`, `"below_minimum"`, twogroups.Secret + "-refused", "more clients"} {
-		if !strings.Contains(body, earlier) {
-			t.Errorf("%s is missing", earlier)
+	for _, name := range []string{twogroups.Secret + ".yaml", twogroups.Secret + "-refused", "after-one-noisy-host"} {
+		if !slices.ContainsFunc(found.Mistakes.Items, func(m apiv1.Mistake) bool { return m.Name == name }) {
+			t.Errorf("%s is missing", name)
 		}
-	}
-	if !strings.Contains(body, "after-one-noisy-host") || len(found.Incomplete) > 0 {
-		t.Errorf("a later refusal is missing, or the problems are incomplete: %v", found.Incomplete)
 	}
 	for _, m := range found.Mistakes.Items {
 		if strings.ContainsFunc(m.Sentence()+m.Namespace, func(r rune) bool { return !unicode.IsPrint(r) }) {

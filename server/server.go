@@ -166,7 +166,7 @@ func (n *Node) assemble() (err error) {
 	n.tokens = tokenwatch.New(n.state.Accounts)
 	metrics.MustRegister(n.tokens)
 	n.authority = auth.New(n.authOptions())
-	n.mistakes = mistakes.NewLog(n.authority, !n.opts.Auth && n.firstPassword != "")
+	n.mistakes = mistakes.NewLog(mistakeAccounts{n.authority}, !n.opts.Auth && n.firstPassword != "")
 	if err = n.newBackups(metrics); err != nil {
 		return err
 	}

@@ -17,11 +17,18 @@ type mistakeQuery struct {
 	Scope
 	DataID  string   `query:"dataId" maxLength:"512" doc:"Only about this configuration, and the listeners that probably mean it."`
 	Address string   `query:"address" maxLength:"256" doc:"Only the clients at this IP, as they give it or as they connect."`
-	Kinds   []string `query:"kind" enum:"refused,unprepared,missing_config,namespace_name,unconnected" maxItems:"8" doc:"By default those that /problems lists."`
+	Kinds   []string `query:"kind" enum:"refused,unprepared,missing_config,namespace_name,unconnected" maxItems:"8" doc:"By default refused and namespace_name, and with dataId or address also missing_config."`
 }
 
 func (a *API) listMistakes(c *rest.Call, q *mistakeQuery) (apiv1.Mistakes, error) {
-	search := a.mistakeSearch(c, q.Scope, q.Kinds...)
+	kinds := q.Kinds
+	if len(kinds) == 0 {
+		kinds = []string{apiv1.MistakeRefused, apiv1.MistakeNamespace}
+		if q.DataID != "" || q.Address != "" {
+			kinds = append(kinds, apiv1.MistakeMissing)
+		}
+	}
+	search := a.mistakeSearch(c, q.Scope, kinds...)
 	search.DataID = q.DataID
 	search.Address = q.Address
 	return search.Find(a.mistakeReport(c, search.Question())), nil
@@ -33,18 +40,24 @@ func (a *API) mistakeSearch(c *rest.Call, scope Scope, kinds ...string) *mistake
 		scope.Group = key.Group()
 		scope.Service = key.FullName()
 	}
-	if len(kinds) == 0 {
-		kinds = []string{apiv1.MistakeRefused, apiv1.MistakeNamespace}
-	}
 	search := &mistakes.Search{Kinds: kinds, Namespace: scope.Namespace, Group: scope.Group, Service: scope.Service,
-		Admin: c.Admin(), MayRead: func(r auth.Resource) bool { return c.May(auth.Read, r) }, Namespaces: a.State.Namespaces()}
-	search.UserMayRead = func(user string, r auth.Resource) bool { return auth.Allowed(a.State.Accounts(), user, r, auth.Read) }
+		Admin: c.Admin(), MayRead: func(s mistakes.Subject) bool { return c.May(auth.Read, resourceOf(s)) }, Namespaces: a.State.Namespaces()}
+	search.UserMayRead = func(user string, s mistakes.Subject) bool {
+		return auth.Allowed(a.State.Accounts(), user, resourceOf(s), auth.Read)
+	}
 	if access, serves := a.configs(c); serves {
 		if state, err := access.Local(c); err == nil {
 			search.Configs = state
 		}
 	}
 	return search
+}
+
+func resourceOf(s mistakes.Subject) auth.Resource {
+	if s.IsConfig() {
+		return auth.Config(s.Namespace, s.Group, s.Name)
+	}
+	return auth.Resource{Namespace: s.Namespace, Group: s.Group, Service: s.Name, Kind: auth.KindNaming}
 }
 
 // missingConfigs are those of some keys that do not exist. It is nil if this node cannot tell.

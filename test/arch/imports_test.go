@@ -47,7 +47,7 @@ var allowed = map[string][]string{
 	"server/internal/reach":           {"internal/observe/mistakes", "internal/traffic/...", "internal/protocol/sdk", "registry", "internal/observe/problems", "internal/observe/topology", "internal/protocol/apiv1", "internal/webhook/outbox", "internal/observe/consumers", "internal/system/clock", "server/gather", "internal/observe/waits"},
 	"fsm/internal/displaced":          {"registry"},
 	"internal/protocol/anycluster":    {"registry", "internal/text/ipaddr"},
-	"internal/observe/mistakes":       {"auth", "internal/observe/topology", "registry", "internal/config", "internal/protocol/apiv1", "internal/protocol/sdk", "internal/text/ipaddr"},
+	"internal/observe/mistakes":       {"internal/observe/topology", "registry", "internal/config", "internal/protocol/apiv1", "internal/protocol/sdk", "internal/text/ipaddr"},
 	"internal/observe/note":           {"registry"},
 	"internal/observe/tracing":        {"registry"},
 	"internal/protocol/jsonwrite":     {},

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
@@ -21,10 +20,10 @@ type Search struct {
 	// Service also selects the configurations that are named after it.
 	Namespace, Group, Service, DataID, Address string
 
-	MayRead func(auth.Resource) bool
+	MayRead func(Subject) bool
 	Admin   bool
 	// UserMayRead tells the permissions of another account.
-	UserMayRead func(user string, r auth.Resource) bool
+	UserMayRead func(user string, s Subject) bool
 	// Configs is nil if this node cannot read them. Namespaces are those that somebody has created.
 	Configs    Configs
 	Namespaces []registry.Namespace
@@ -46,9 +45,9 @@ func (s *Search) selects(subject Subject) bool {
 	switch {
 	case !fits(s.Namespace, subject.Namespace):
 		return false
-	case s.Service != "" && subject.isConfig():
+	case s.Service != "" && subject.IsConfig():
 		return extends(stem(subject.Name), strings.ToLower(s.Service))
-	case s.DataID != "" && !subject.isConfig():
+	case s.DataID != "" && !subject.IsConfig():
 		return false
 	}
 	return fits(s.Group, subject.Group) && fits(cmp.Or(s.Service, s.DataID), subject.Name)

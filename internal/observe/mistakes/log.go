@@ -1,13 +1,11 @@
 package mistakes
 
 import (
-	"errors"
 	"hash/maphash"
 	"strings"
 	"sync/atomic"
 	"time"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
@@ -25,6 +23,15 @@ const (
 // Shown is a request's credentials, without a password or a signature.
 type Shown struct{ Token, User, AccessKey string }
 
+// Accounts judges credentials. No method blocks.
+type Accounts interface {
+	// Cause is that of an apiv1.Mistake, or "" for nil and any other error that is no refusal.
+	Cause(error) string
+	// Claimed is "" for a name that the cluster does not know, which may be a password in the wrong field.
+	Claimed(Shown) string
+	Permits(token string, s Subject) error
+}
+
 // Refusal is the requests of one client for one subject that were refused.
 type Refusal struct {
 	Client
@@ -37,7 +44,7 @@ type Refusal struct {
 
 // Log is one node's memory of refused clients. It is safe for concurrent use. Nil records nothing.
 type Log struct {
-	authority *auth.Authority
+	accounts  Accounts
 	rehearses bool
 	seed      maphash.Seed
 	// Tokens have a table of their own, since a correct fleet has many that are about to be renewed.
@@ -48,24 +55,28 @@ type Log struct {
 }
 
 // NewLog makes an empty one. rehearses says that accounts are prepared, but not on.
-func NewLog(authority *auth.Authority, rehearses bool) *Log {
+func NewLog(accounts Accounts, rehearses bool) *Log {
 	keep := keepRefused
 	if rehearses {
 		keep = keepRehearsed
 	}
-	return &Log{authority: authority, rehearses: rehearses, seed: maphash.MakeSeed(), refusals: newTable(keep), tokens: newTable(keep),
+	return &Log{accounts: accounts, rehearses: rehearses, seed: maphash.MakeSeed(), refusals: newTable(keep), tokens: newTable(keep),
 		logins: newTable(keep)}
 }
 
 // Rehearses reports whether calls should be noted although nobody checks them.
 func (l *Log) Rehearses() bool { return l != nil && l.rehearses }
 
-// Refuse records a request. It ignores an error that is no refusal of package auth.
+// Refuse records a request. It ignores an error that is no refusal.
 func (l *Log) Refuse(c Client, s Subject, shown Shown, err error) {
-	if l == nil || !auth.Refused(err) {
+	if l == nil {
 		return
 	}
-	r := record{Client: c.kept(), Subject: s.kept(), Cause: causeOf(shown, err), User: l.user(shown)}
+	cause, user := l.judgeError(shown, err)
+	if cause == "" {
+		return
+	}
+	r := record{Client: c.kept(), Subject: s.kept(), Cause: cause, User: user}
 	isLoginToken := strings.Count(shown.Token, ".") == 2
 	if isLoginToken && r.Cause != apiv1.CauseForbidden {
 		r.token = maphash.String(l.seed, shown.Token)
@@ -80,28 +91,15 @@ func (l *Log) RefuseLogin(c Client, user string, err error) {
 	l.Refuse(c, Subject{Action: apiv1.ActionLogin}, Shown{User: user}, err)
 }
 
-func causeOf(shown Shown, err error) string {
+func (l *Log) judgeError(shown Shown, err error) (cause, user string) {
+	cause = l.accounts.Cause(err)
 	switch {
+	case cause == "":
+		return "", ""
 	case shown == Shown{}:
-		return apiv1.CauseNoCredentials
-	case errors.Is(err, auth.ErrDenied):
-		return apiv1.CauseForbidden
-	case errors.Is(err, auth.ErrTokenExpired):
-		return apiv1.CauseExpired
-	case errors.Is(err, auth.ErrSignatureExpired):
-		return apiv1.CauseClock
+		return apiv1.CauseNoCredentials, ""
 	}
-	return apiv1.CauseBadCredentials
-}
-
-// user is "" for a name that the cluster does not know, which may be a password in the wrong field.
-func (l *Log) user(shown Shown) string {
-	if shown == (Shown{}) {
-		return ""
-	}
-	credentials := auth.Credentials{Token: shown.Token, User: shown.User}
-	credentials.Signature.AccessKey = shown.AccessKey
-	return l.authority.Claimed(credentials)
+	return cause, l.accounts.Claimed(shown)
 }
 
 // Report is this node's. port is nil without gRPC.

@@ -122,7 +122,7 @@ func (s *Search) nearest(a Absent) miss {
 	// Somebody who publishes under the name has made it work, unless the other namespace has what the client lacks.
 	inMeant := Config(a.Key, false)
 	inMeant.Namespace = best.meant.ID
-	lacksAll := !s.Configs.Inhabited(a.Key.Namespace) && s.Configs.Inhabited(best.meant.ID) && s.MayRead(inMeant.resource())
+	lacksAll := !s.Configs.Inhabited(a.Key.Namespace) && s.Configs.Inhabited(best.meant.ID) && s.MayRead(inMeant)
 	if best.near.Namespace != best.meant.ID && !lacksAll {
 		best.meant = registry.Namespace{}
 	}
@@ -142,7 +142,7 @@ func (s *Search) showsMiss(m miss) bool {
 	inMeant.Namespace = m.meant.ID
 	hasNear := m.near != config.Key{}
 	selected := s.selects(asked) || hasNear && s.selects(Config(m.near, false)) || m.meant.ID != "" && s.selects(inMeant)
-	return selected && (hasNear || m.meant.ID != "") && s.wants(m.kind()) && s.MayRead(asked.resource()) && !s.exists(m.Key)
+	return selected && (hasNear || m.meant.ID != "") && s.wants(m.kind()) && s.MayRead(asked) && !s.exists(m.Key)
 }
 
 // missing makes one mistake for each client and what it means, from its key that comes closest.
@@ -226,7 +226,7 @@ func (s *Search) permitted(r Refusal) stems {
 	}
 	var keys []config.Key
 	for c := range s.Configs.InGroup(r.Namespace, r.Group) {
-		if s.UserMayRead(r.User, Config(c.Key, false).resource()) {
+		if s.UserMayRead(r.User, Config(c.Key, false)) {
 			keys = append(keys, c.Key)
 		}
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -105,7 +104,8 @@ func Config(k config.Key, write bool) Subject {
 	return Subject{apiv1.ActionReadConfig, k.Namespace, k.Group, k.DataID}
 }
 
-func (s Subject) isConfig() bool {
+// IsConfig reports whether Name is a dataId.
+func (s Subject) IsConfig() bool {
 	return s.Action == apiv1.ActionReadConfig || s.Action == apiv1.ActionWriteConfig
 }
 
@@ -113,18 +113,9 @@ func (s Subject) key() config.Key {
 	return config.Key{Namespace: s.Namespace, Group: s.Group, DataID: s.Name}
 }
 
-func (s Subject) resource() auth.Resource {
-	if s.isConfig() {
-		return auth.Config(s.Namespace, s.Group, s.Name)
-	}
-	return auth.Resource{Namespace: s.Namespace, Group: s.Group, Service: s.Name, Kind: auth.KindNaming}
-}
-
-func (s Subject) needs() auth.Action {
-	if s.Action == apiv1.ActionRegister || s.Action == apiv1.ActionWriteConfig {
-		return auth.Write
-	}
-	return auth.Read
+// Writes reports whether the action needs the permission to write.
+func (s Subject) Writes() bool {
+	return s.Action == apiv1.ActionRegister || s.Action == apiv1.ActionWriteConfig
 }
 
 // label spells the name as commands take it.

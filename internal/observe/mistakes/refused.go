@@ -42,7 +42,7 @@ func (s *Search) shows(r Refusal) bool {
 	if r.Action == apiv1.ActionLogin {
 		return s.Admin
 	}
-	return s.MayRead(r.resource())
+	return s.MayRead(r.Subject)
 }
 
 // withLogins puts a refused login in the place of its consequences: the SDK goes on without a token that is of any use.
@@ -117,10 +117,14 @@ func causeText(r Refusal, user string) string {
 		return "it sends no credentials"
 	case apiv1.CauseForbidden:
 		kind := "naming"
-		if r.isConfig() {
+		if r.IsConfig() {
 			kind = "config"
 		}
-		return fmt.Sprintf("the account %s lacks the permission %c for %s:%s:%s/%s", user, r.needs(), r.Namespace, r.Group, kind, r.Name)
+		right := "r"
+		if r.Writes() {
+			right = "w"
+		}
+		return fmt.Sprintf("the account %s lacks the permission %s for %s:%s:%s/%s", user, right, r.Namespace, r.Group, kind, r.Name)
 	case apiv1.CauseLoginRefused:
 		if user != "" {
 			return "its login as " + user + " was refused"
@@ -145,7 +149,7 @@ func refusalAdvice(r Refusal) string {
 		return "synchronize the client's clock"
 	case r.Cause != apiv1.CauseForbidden:
 		return "restart the application so that it logs in again, or give it a valid token or access key"
-	case r.isConfig():
+	case r.IsConfig():
 		return "add the permission with rollcall accounts grant, or correct spring.cloud.nacos.config.namespace or spring.cloud.nacos.config.group"
 	}
 	return "add the permission with rollcall accounts grant, or correct spring.cloud.nacos.discovery.namespace or spring.cloud.nacos.discovery.group"

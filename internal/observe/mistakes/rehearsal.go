@@ -1,14 +1,12 @@
 package mistakes
 
 import (
-	"context"
-	"errors"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // Rehearsal is what a connection has asked for while accounts are only prepared. Its client may not call again for days,
@@ -37,15 +35,7 @@ func (r *Rehearsal) Note(s Subject, token string) {
 
 // Rehearse records an HTTP request if it would be refused.
 func (l *Log) Rehearse(c Client, s Subject, token string) {
-	l.Refuse(c, s, Shown{Token: token}, l.permits(s, token))
-}
-
-func (l *Log) permits(s Subject, token string) error {
-	id, err := l.authority.Authenticate(context.Background(), auth.Credentials{Token: token}) // only a password blocks
-	if err != nil {
-		return err
-	}
-	return l.authority.Authorize(id, s.needs(), s.resource())
+	l.Refuse(c, s, Shown{Token: token}, l.accounts.Permits(token, s))
 }
 
 // judge adds what a connection would be refused. An idle client has renewed its token without showing the new one.
@@ -55,13 +45,13 @@ func (l *Log) judge(c Client, r *Rehearsal, out *Report) {
 	subjects := slices.Clone(r.subjects)
 	r.mu.Unlock()
 	for _, s := range subjects {
-		err := l.permits(s, shown.Token)
+		cause, user := l.judgeError(shown, l.accounts.Permits(shown.Token, s))
 		switch {
-		case err == nil, errors.Is(err, auth.ErrTokenExpired):
+		case cause == "", cause == apiv1.CauseExpired:
 		case len(out.Refusals) >= 3*maxRecords:
 			out.Cut = true
 		default:
-			out.Refusals = append(out.Refusals, Refusal{c.kept(), s, causeOf(shown, err), l.user(shown), time.Now(), true})
+			out.Refusals = append(out.Refusals, Refusal{c.kept(), s, cause, user, time.Now(), true})
 		}
 	}
 }

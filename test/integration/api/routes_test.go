@@ -88,7 +88,7 @@ var (
 	openToUsers   = []string{
 		"/status", "/cluster", "/leases", "/members", "/switches", "/whoami", "/budget", "/quotas",
 		"/namespaces", "/services", "/instances", "/overrides", "/events", "/explain", "/subscribers", "/drain/plan", "/configs", "/configs/listeners",
-		"/configs/changes", "/configs/usage", "/problems", "/weak-spots", "/applications", "/changes", "/standing-drains", "/link", "/links",
+		"/configs/changes", "/configs/usage", "/problems", "/mistakes", "/weak-spots", "/applications", "/changes", "/standing-drains", "/link", "/links",
 	}
 )
 

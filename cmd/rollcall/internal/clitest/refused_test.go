@@ -99,7 +99,7 @@ func TestDoctor_NamesWhoWouldBeRefusedWhileAccountsArePrepared(t *testing.T) {
 		d.spring("127.0.2.2", d.login("127.0.2.2", "shop")).Register("orders", "127.0.9.2")
 		d.spring("127.0.2.3", d.login("127.0.2.3", "shop")).ListenConfigs(ordersConfig.Holding(""))
 		d.spring("127.0.2.4", "AUTH_DISABLED").Subscribe("orders", "")
-		d.pass(15 * time.Minute) // connected clients repeat no call
+		d.pass(3 * time.Minute) // connected clients repeat no call
 		d.send("127.0.3.1", "GET", "/v1/ns/instance/list?serviceName=orders", "", 200)
 		d.send("127.0.3.2", "GET", "/v1/ns/instance/list?serviceName=orders&accessToken="+d.login("127.0.3.2", "shop"), "", 200)
 		d.prints("doctor", 0, "127.0.2.1 would not be allowed to register orders: it sends no credentials", "127.0.2.3 .*shop lacks the permission r",

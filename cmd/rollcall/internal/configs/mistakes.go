@@ -3,7 +3,6 @@ package configs
 import (
 	"context"
 	"net/url"
-	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -12,7 +11,6 @@ import (
 // noteMistakes names the clients that a filter selects, and that do not get the configuration which they ask for.
 // They are only a hint, so a node that cannot tell fails no command.
 func (s session) noteMistakes(ctx context.Context, filter url.Values) {
-	filter.Set("kind", strings.Join([]string{apiv1.MistakeRefused, apiv1.MistakeMissing, apiv1.MistakeNamespace}, ","))
 	var found apiv1.Mistakes
 	if s.API.Get(ctx, api.Path("mistakes"), filter, &found) != nil {
 		return

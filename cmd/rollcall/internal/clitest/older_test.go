@@ -1,0 +1,26 @@
+package clitest_test
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+)
+
+func TestOlderNode_FailsNoCommandForLackOfMistakes(t *testing.T) {
+	onFirstDay(t, nil, func(d *firstDay) {
+		older := inFrontOf(d.T, d.Members()[0].HTTP, func(r *http.Request, pass func() *httptest.ResponseRecorder) (int, string) {
+			if strings.HasSuffix(r.URL.Path, "/mistakes") {
+				return http.StatusNotFound, `{"code":"not_found","message":"no such route"}`
+			}
+			response := pass()
+			return response.Code, response.Body.String()
+		})
+		d.T.Setenv(cli.EnvName("addr"), older)
+		for _, line := range []string{"configs set orders.yaml -f content", "configs listeners orders.yaml", "configs listeners --address 127.0.2.1", "doctor"} {
+			d.prints(line, 0, "!no such route")
+		}
+	})
+}

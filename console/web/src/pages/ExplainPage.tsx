@@ -93,9 +93,9 @@ function Answer({ port, healthyOnly, protocol, clusters, ...key }: Question) {
   const data = query.data && { ...query.data, ...(language.get() !== 'en' && explanationInChinese(query.data, asked)) };
   return (
     <Loaded query={{ ...query, data }}>
-      {({ returned, verdict, summary, facts, nearMisses, events, instance }) => (
+      {({ returned, verdict, summary, facts, nearMisses, events, instance, shared, awaited }) => (
         <>
-          <Notice tone={verdict === 'returned' ? 'good' : 'warn'}>
+          <Notice tone={verdict === 'returned' && !shared && !awaited ? 'good' : 'warn'}>
             <Text fw={600}>{returned ? t('Returned') : t('Not returned')}</Text>
             <UserText text={summary} max={1000} />
           </Notice>

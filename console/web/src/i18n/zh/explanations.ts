@@ -1,6 +1,7 @@
 // Chinese for the answers of /explain. What has an unknown verdict or check keeps its English text.
 import type { Schemas } from '../../api/client';
-import { duration, event, fields, origin, rule } from './sentences';
+import { mistakeInChinese } from './mistakes';
+import { duration, event, fields, origin, rule, sharedAddress } from './sentences';
 import states from './states';
 
 type Answer = Schemas['Explanation'];
@@ -180,7 +181,7 @@ function detailOf({ check, ok, detail }: Schemas['Fact'], answer: Answer, questi
       if (!instance) return `${addressOf(question)} 未注册`;
       if (instance.link) return `由链路 ${instance.link} 从另一集群复制而来`;
       return (
-        owners[instance.owner] +
+        (answer.awaited ? '在重连窗口内保留' : owners[instance.owner]) +
         (instance.registeredAt ? `，注册于 ${timeOf(instance.registeredAt)}${origin(instance.origin)}` : '')
       );
     case 'cluster':
@@ -195,6 +196,7 @@ function detailOf({ check, ok, detail }: Schemas['Fact'], answer: Answer, questi
       return count ? `${count} 个已按规则下线：${rulesOf(rules)}` : rulesOf(detail);
     }
     case 'healthy':
+      if (detail.endsWith('its client is connected')) return '健康，仅表示其客户端保持连接';
       return instance ? healthOf(answer, detail) : figure && `${figure} 个不健康`;
     case 'weight':
       return instance && valueOf(instance, check);
@@ -221,11 +223,40 @@ function detailOf({ check, ok, detail }: Schemas['Fact'], answer: Answer, questi
   }
 }
 
+const awaitedOf = ({ address, left }: Schemas['Awaited']) =>
+  `${address} 的连接已断开，仅在等待重连${left ? `，还会保留约 ${duration(left)}` : ''}`;
+
+/** The facts from the members' evidence have their fields in lists of the same order. */
+function evidenceOf(fact: Schemas['Fact'], { facts, refused, claims, shared, awaited }: Answer) {
+  const at = facts.filter(({ check }) => check === fact.check).indexOf(fact);
+  const client = ({ address, via }: { address: string; via?: string }) => (via ? `${address}（经由 ${via}）` : address);
+  const [mistake, claim, address, waiting] = [refused?.[at], claims?.[at], shared?.[at], awaited?.[at]];
+  switch (fact.check) {
+    case 'refused': {
+      const words = mistake && mistakeInChinese(mistake);
+      return words && `${[mistake.app, client(mistake)].filter(Boolean).join(' ')} ${words.summary}；${words.advice}`;
+    }
+    case 'claim':
+      return claim && `${client(claim)}，${claim.agent ?? ''}${claim.shown ? '' : '；排在更新的注册之后'}`;
+    case 'address':
+      return address && sharedAddress(address);
+    case 'reconnect':
+      return waiting && awaitedOf(waiting);
+  }
+}
+
 export const explanationInChinese = (answer: Answer, question: Question) => ({
   summary:
     summaryOf(answer, question)?.concat(
       sourceOf(answer) ? `实例列表借自 ${sourceOf(answer)}。` : '',
+      ...(answer.shared ?? [])
+        .slice(0, 1)
+        .map(({ total, address }) => `${total} 台主机注册了 ${address}，它不可能指向所有这些主机。`),
+      ...(answer.awaited ?? []).slice(0, 1).map((first) => `${awaitedOf(first)}。`),
       ...answer.facts.filter(({ check }) => check === 'mirror').map(({ detail }) => `${mirrorOf(detail)}。`),
     ) || answer.summary,
-  facts: answer.facts.map((fact) => ({ ...fact, detail: detailOf(fact, answer, question) || fact.detail })),
+  facts: answer.facts.map((fact) => ({
+    ...fact,
+    detail: evidenceOf(fact, answer) || detailOf(fact, answer, question) || fact.detail,
+  })),
 });

@@ -134,8 +134,11 @@ function whereOf(miss: Schemas['NearMiss']) {
   return `；它的实例位于${[...new Set(places)].join('、')}`;
 }
 
+export const sharedAddress = ({ total, address, hosts }: Schemas['SharedAddress']) =>
+  `${total} 台主机注册了 ${address}（${hosts.join('、')}）；请在每台主机上将 spring.cloud.nacos.discovery.ip 设为消费者可访问的地址，或设置元数据 rollcall.shared=true`;
+
 export function problem(found: Schemas['Problem']) {
-  const text = ownProblem(found);
+  const text = found.shared ? sharedAddress(found.shared) : ownProblem(found);
   return text && text + (found.borrowedFrom ? `；其实例列表借自 ${found.borrowedFrom}` : '');
 }
 

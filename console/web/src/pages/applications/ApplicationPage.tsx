@@ -40,6 +40,12 @@ const configColumns: Column<Schemas['ConfigKey']>[] = [
   { title: 'Namespace', brief: true, cell: (config) => <Place of={config} /> },
 ];
 
+const missingColumn = ({ missing = [] }: Application): Column<Schemas['ConfigKey']> => ({
+  title: 'Status',
+  brief: true,
+  cell: (config) => missing.some((key) => configLink(key) === configLink(config)) && t('does not exist'),
+});
+
 export function ApplicationPage() {
   const key = { namespace: useParam('namespace')[0], name: useParam('name')[0] };
   return <ApplicationView key={JSON.stringify(key)} {...key} />;
@@ -78,7 +84,7 @@ function ApplicationView({ namespace, name }: { namespace: string; name: string 
             >
               <DataTable
                 rows={application.listens}
-                columns={configColumns}
+                columns={[...configColumns, missingColumn(application)]}
                 rowKey={configLink}
                 empty="It listens to no configuration."
               />

@@ -36,7 +36,9 @@ function Clients() {
               <ClientTable
                 clients={list.items}
                 empty={
-                  filter.q ? undefined : 'No connections. Nacos 1.x clients use HTTP and appear with their services.'
+                  filter.q
+                    ? undefined
+                    : 'No connections. Nacos 1.x clients use HTTP and appear with their services. Later SDKs must reach the gRPC port, 1000 above the HTTP port.'
                 }
               />
               <Truncation list={list} command="clients" />

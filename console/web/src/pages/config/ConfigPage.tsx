@@ -12,6 +12,7 @@ import { explainOutage } from '../configs/outage';
 import { CloneDialog, DeleteDialog } from './dialogs';
 import { Grays } from './Grays';
 import { History } from './History';
+import { ListenerMistakes } from '../clients/Mistakes';
 import { Rollout } from './Rollout';
 import { Workbench } from './Workbench';
 
@@ -44,6 +45,7 @@ function ConfigView({ name, gray }: { name: ConfigKey; gray: string }) {
             <Workbench name={name} gray={gray} state={state} writable={writable} />
             <Grays name={name} grays={summary?.grays ?? []} writable={writable} />
             <Rollout name={name} />
+            <ListenerMistakes {...name} />
             <History name={name} state={state} />
           </>
         )}

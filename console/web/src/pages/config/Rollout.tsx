@@ -40,6 +40,12 @@ const columns: Column<Schemas['ConfigListener']>[] = [
   },
 ];
 
+/** A client that holds nothing because there is nothing is not called current. */
+const columnsOfMissing = columns.with(-1, {
+  title: 'Status',
+  cell: ({ current }) => <Status tone="warn">{current ? t('does not exist') : t('behind')}</Status>,
+});
+
 export function Unanswered({ members }: { members?: string[] }) {
   return (
     members && (
@@ -60,7 +66,7 @@ export function Rollout({ name }: { name: ConfigKey }) {
     listed.flatMap(({ gray }) => gray?.name ?? []),
     (gray) => gray,
   );
-  const progress = total > 0 && (
+  const progress = total > 0 && !query.data?.missing && (
     <>
       <Progress w={140} color="var(--good)" value={(100 * current) / total} aria-label={label} />
       <span role="status">{label}</span>
@@ -80,14 +86,14 @@ export function Rollout({ name }: { name: ConfigKey }) {
   return (
     <Panel title={t('Rollout')} actions={progress}>
       <Loaded query={query}>
-        {({ listeners, unanswered }) => (
+        {({ listeners, unanswered, missing }) => (
           <>
             <Box p={unanswered && 'sm'}>
               <Unanswered members={unanswered} />
             </Box>
             <DataTable
               rows={listeners}
-              columns={columns}
+              columns={missing ? columnsOfMissing : columns}
               rowKey={(listener) => String(listeners.indexOf(listener))}
               empty="No client listens to this configuration."
             />

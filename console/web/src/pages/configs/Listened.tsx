@@ -11,6 +11,7 @@ import { Truncation } from '../../ui/ListPanel';
 import { Place } from '../../ui/registry';
 import { Loaded, Notice, Status } from '../../ui/status';
 import { maxName, UserText } from '../../ui/text';
+import { ListenerMistakes } from '../clients/Mistakes';
 import { Unanswered } from '../config/Rollout';
 import { isAddress, parseAddresses } from '../config/rules';
 import { explainOutage } from './outage';
@@ -30,7 +31,12 @@ const columns: Column<ListenedConfig>[] = [
   {
     title: 'Status',
     brief: true,
-    cell: ({ current }) => <Status tone={current ? 'good' : 'warn'}>{current ? t('current') : t('behind')}</Status>,
+    cell: ({ current, missing }) =>
+      current && missing ? (
+        <Status tone="plain">{t('does not exist')}</Status>
+      ) : (
+        <Status tone={current ? 'good' : 'warn'}>{current ? t('current') : t('behind')}</Status>
+      ),
   },
 ];
 
@@ -45,23 +51,26 @@ export function Listened({ text }: { text: string }) {
 export function ListenedAt({ address, app }: { address: string; app?: string }) {
   const query = explainOutage(useApi('/configs/listeners', { address }));
   return (
-    <Panel title={t('What {address} listens to, in all namespaces', { address })}>
-      <Loaded query={query}>
-        {({ items, total, unanswered }) => (
-          <>
-            <Box p={unanswered && 'sm'}>
-              <Unanswered members={unanswered} />
-            </Box>
-            <DataTable
-              rows={items.filter((item) => !app || !item.app || item.app === app)}
-              columns={columns}
-              rowKey={(item) => String(items.indexOf(item))}
-              empty="It listens to no configuration."
-            />
-            <Truncation list={{ items, total }} />
-          </>
-        )}
-      </Loaded>
-    </Panel>
+    <>
+      <Panel title={t('What {address} listens to, in all namespaces', { address })}>
+        <Loaded query={query}>
+          {({ items, total, unanswered }) => (
+            <>
+              <Box p={unanswered && 'sm'}>
+                <Unanswered members={unanswered} />
+              </Box>
+              <DataTable
+                rows={items.filter((item) => !app || !item.app || item.app === app)}
+                columns={columns}
+                rowKey={(item) => String(items.indexOf(item))}
+                empty="It listens to no configuration."
+              />
+              <Truncation list={{ items, total }} />
+            </>
+          )}
+        </Loaded>
+      </Panel>
+      <ListenerMistakes address={address} />
+    </>
   );
 }

@@ -10,6 +10,7 @@ import { MirrorNotices } from '../../ui/mirrors';
 import { Doubts, ProblemList, problemTone } from '../../ui/problems';
 import { Loading, Notice, Status } from '../../ui/status';
 import { UserText } from '../../ui/text';
+import { Mistakes } from '../clients/Mistakes';
 import { allIsWell, failingNodes, type Answer } from './verdict';
 
 const bySeverity = ['down', 'misdirected', 'degraded', 'behind'];
@@ -52,6 +53,7 @@ export function Problems({ cluster }: { cluster: Answer<Schemas['Cluster']> }) {
           {pager(data.next, data.total)}
         </Panel>
       )}
+      <Mistakes found={data?.mistakes} />
       {troubles.length > 0 && <Notice tone="warn">{troubles.join(' ')}</Notice>}
       <Doubts incomplete={data?.incomplete} />
       {!error && (!data || (data.total === 0 && !cluster.data)) && <Loading />}

@@ -14,8 +14,8 @@ export const failingNodes = ({ unreachable, nodes }: Schemas['Cluster']) => [
 /** Whether the overview may be green: both answers are current, every member was heard, and nothing is wrong. */
 export function allIsWell(problems: Answer<Schemas['Problems']>, cluster: Answer<Schemas['Cluster']>) {
   if (problems.error || cluster.error || !problems.data || !cluster.data) return false;
-  const { total, unheard = [], incomplete = [], mirrors = [] } = problems.data;
+  const { total, unheard = [], incomplete = [], mirrors = [], mistakes } = problems.data;
   const { leader, leases } = cluster.data;
   const doubts = [...unheard, ...incomplete, ...failingNodes(cluster.data)];
-  return total + mirrors.length === 0 && doubts.length === 0 && leader !== '' && !leases.storm;
+  return total + mirrors.length === 0 && !mistakes && doubts.length === 0 && leader !== '' && !leases.storm;
 }

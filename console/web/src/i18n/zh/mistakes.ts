@@ -1,0 +1,71 @@
+// Chinese for the mistakes of clients. What has an unknown kind or cause keeps its English text.
+import type { Schemas } from '../../api/client';
+
+type Mistake = Schemas['Mistake'];
+
+const actions = {
+  register: '注册服务',
+  discover: '查询服务',
+  read_config: '读取配置',
+  write_config: '修改配置',
+  login: '登录',
+};
+
+const credentials = 'spring.cloud.nacos.username 和 spring.cloud.nacos.password';
+
+const settings = new Map([
+  ['namespace', 'spring.cloud.nacos.config.namespace'],
+  ['group', 'spring.cloud.nacos.config.group'],
+  ['name', 'spring.config.import 中的名称或 spring.cloud.nacos.config.name'],
+  ['extension', 'spring.config.import 中的扩展名或 spring.cloud.nacos.config.file-extension'],
+]);
+
+const label = (group = '', name = '') => (group === 'DEFAULT_GROUP' ? name : `${group}@@${name}`);
+
+function refusal({ cause, action, user, namespace, group, name }: Mistake) {
+  const isConfig = action.endsWith('_config');
+  const right = action === 'register' || action === 'write_config' ? 'w' : 'r';
+  const section = `spring.cloud.nacos.${isConfig ? 'config' : 'discovery'}`;
+  const restart = '请重启应用使其重新登录，或为它提供有效的令牌或访问密钥';
+  return new Map([
+    ['no_credentials', ['它没有发送凭据', `请设置 ${credentials}`]],
+    ['login_refused', [user ? `它以 ${user} 登录时被拒绝` : '它的登录被拒绝', `请更正 ${credentials}，或创建该账号`]],
+    ['bad_credentials', ['它的凭据未被接受', restart]],
+    ['expired', ['它的令牌已过期且没有续期', restart]],
+    ['clock', ['它的签名已过期', '请同步客户端的时钟']],
+    [
+      'forbidden',
+      [
+        `账号 ${user} 缺少对 ${namespace}:${group}:${isConfig ? 'config' : 'naming'}/${name} 的 ${right} 权限`,
+        `请用 rollcall accounts grant 添加权限，或更正 ${section}.namespace 或 ${section}.group`,
+      ],
+    ],
+  ]).get(cause ?? '');
+}
+
+/** What the client does, and what to change. */
+export function mistakeInChinese(mistake: Mistake): Pick<Mistake, 'summary' | 'advice'> {
+  const { kind, action, namespace, group, name, more, nearMiss, meantNamespace } = mistake;
+  const absent = `监听的配置 ${label(group, name)} 在命名空间 ${namespace} 中不存在`;
+  if (meantNamespace)
+    return {
+      summary: `${absent}。“${namespace}”是命名空间 ${meantNamespace} 的名称，而命令和客户端需要的是 ID`,
+      advice: `请将 spring.cloud.nacos.config.namespace 和 spring.cloud.nacos.discovery.namespace 设为 ${meantNamespace}`,
+    };
+  if (nearMiss) {
+    const wrong = nearMiss.differs.split(', ').map((part) => settings.get(part) ?? part);
+    return {
+      summary: `${absent}，但命名空间 ${nearMiss.namespace} 中有 ${label(nearMiss.group, nearMiss.dataId)}`,
+      advice: `请更正 ${wrong.join('，以及 ')}`,
+    };
+  }
+  const [why, advice] = (kind === 'refused' && refusal(mistake)) || [];
+  if (!why || !advice) return mistake;
+  const what = action === 'login' ? '' : ` ${label(group, name)}${more ? ` 等 ${more + 1} 项` : ''}`;
+  return { summary: `无法${actions[action]}${what}：${why}`, advice };
+}
+
+export const noteInChinese = (note: string) =>
+  note
+    .replace('more clients or names are affected than are listed', '受影响的客户端或名称多于所列')
+    .replace(/^the mistakes of clients at (.*) are not known: .*/, '$1 上客户端的错误未知：节点无响应，或版本较旧');

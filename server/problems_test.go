@@ -42,13 +42,14 @@ func TestViews_DeriveNothingFromHiddenServices(t *testing.T) {
 		}
 	}
 	for target, derived := range map[string][]string{
-		"/problems": {`"near_miss"`, `"denied"`, `"job"`, "report.yaml", `"no_failover"`},
+		"/problems": {`"near_miss"`, `"denied"`, `"job"`, "report.yaml", `"no_failover"`, "-refused"},
 		"/explain?group=MINE&service=" + twogroups.Stranded: {`"failover"`},
 		"/graph?group=MINE&service=base":                    {`"name":"middle"`, `"name":"web"`},
 		"/applications":                                     {`"name":"middle"`},
 		"/services?q=midle":                                 {`"suggestion"`},
 		"/applications?q=midle":                             {`"suggestion"`},
 		"/subscribers?group=MINE":                           {`"application":"middle"`},
+		"/mistakes":                                         {"-refused", `"read_config"`, `"namespace_name"`},
 	} {
 		for user, shown := range map[string]bool{twogroups.Auditor: true, twogroups.Reader: false} {
 			a := must(w.Call(http.MethodGet, "/api/v1"+target, "", "Authorization: Bearer "+w.Token(user)))

@@ -23,7 +23,7 @@ func ProblemKinds() []string {
 type Problem struct {
 	Kind string `json:"kind" enum:"down,misdirected,degraded,behind,no_failover"`
 	ServiceKey
-	Cause    string    `json:"cause" doc:"down: unhealthy, expired, disconnected, deregistered, disabled, standing_drain, source_down, mirror_empty, borrowing_ended, restored or below_minimum. misdirected: near_miss, denied or refused. degraded: failed or below_minimum. behind: as a subscriber's reason. no_failover: as in failover."`
+	Cause    string    `json:"cause" doc:"down: unhealthy, expired, disconnected, deregistered, disabled, standing_drain, source_down, mirror_empty, borrowing_ended, restored or below_minimum. misdirected: near_miss, denied, refused or shared_address. degraded: failed or below_minimum. behind: as a subscriber's reason. no_failover: as in failover."`
 	Since    time.Time `json:"since,omitzero" doc:"Absent if it is not known."`
 	Clusters string    `json:"clusters,omitempty" doc:"The clusters that misdirected consumers ask for."`
 	NearMiss *NearMiss `json:"nearMiss,omitempty" doc:"Where a service of that name, or of a similar one, has instances. It has no address."`
@@ -39,7 +39,8 @@ type Problem struct {
 	StandingDrain string `json:"standingDrain,omitempty" doc:"The names and reasons of the standing drains without which the service would not be down."`
 	BorrowedFrom  string `json:"borrowedFrom,omitempty" doc:"The source whose instances the consumers get now."`
 
-	Failover *Failover `json:"failover,omitempty" doc:"Why it would not fail over to the other site, or while it is down, why it does not."`
+	Failover *Failover      `json:"failover,omitempty" doc:"Why it would not fail over to the other site, or while it is down, why it does not."`
+	Shared   *SharedAddress `json:"shared,omitempty" doc:"For shared_address, the first such address."`
 
 	Consumers        int              `json:"consumers" doc:"The clients that are affected."`
 	Applications     []ApplicationRef `json:"applications" doc:"Their applications, those with the most clients first; at most 20."`
@@ -68,6 +69,8 @@ type Problems struct {
 	Counts  map[string]int `json:"counts" doc:"The problems of each kind, on all pages."`
 	Mirrors []Mirror       `json:"mirrors,omitempty" doc:"The mirrors that are not live, in the scope or among its fallbacks. They are on every page, and not in total or counts."`
 	Doubts
+
+	Mistakes *Mistakes `json:"mistakes,omitempty" doc:"The clients that were lately refused, or that give a namespace's name as an id. They are on every page, and not in total or counts."`
 }
 
 // The kinds of a WeakSpot.

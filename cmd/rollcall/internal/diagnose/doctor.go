@@ -63,6 +63,7 @@ warnings do not count.`,
 			checkPermissions(ctx, s.API, st, d.Nodes), checkServices(ctx, s.API), reachAll(ctx, s.API, d.Nodes))
 		findings = slices.Concat(findings, checkWebhooks(ctx, s.API), checkLinks(ctx, s.API, st.Links))
 		findings = append(findings, checkFailover(ctx, s.API, st.Links)...)
+		findings = append(findings, checkClients(ctx, s.API)...)
 		if err := s.Print(findings, func(t *output.Text) { renderFindings(t, findings) }); err != nil {
 			return err
 		}

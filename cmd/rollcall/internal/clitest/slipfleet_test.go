@@ -42,8 +42,7 @@ type layout struct{ group, cluster string }
 type shop struct {
 	*clitest.Shell
 	layout
-	node     *cluster.Member
-	accounts bool
+	node *cluster.Member
 
 	mu      sync.Mutex
 	weights map[string]map[string]float64 // that the consumers hold, by service and IP
@@ -52,7 +51,7 @@ type shop struct {
 
 // openShop must be called inside memnet.Test, in an empty directory.
 func openShop(t *testing.T, l layout, accounts bool) *shop {
-	s := &shop{layout: l, accounts: accounts, weights: map[string]map[string]float64{}, texts: map[string]string{}}
+	s := &shop{layout: l, weights: map[string]map[string]float64{}, texts: map[string]string{}}
 	s.group = cmp.Or(l.group, "DEFAULT_GROUP")
 	s.Shell = clitest.New(t, func() []*cobra.Command { return slices.Concat(commands(), admin.Commands()) })
 	s.write("password", shopPassword)
@@ -72,6 +71,9 @@ func openShop(t *testing.T, l layout, accounts bool) *shop {
 	}
 	for id, name := range displayNames {
 		s.Must("namespaces set " + id + " --name " + name)
+	}
+	if accounts { // those steps are judged by what a login may do, and each login is costly
+		return s
 	}
 	for _, text := range []string{oldText, presentText} {
 		s.write("orders.yaml", text)
@@ -111,12 +113,7 @@ func (s *shop) startApplications() {
 }
 
 func (s *shop) options(namespace, ip string) sdkmodel.Options {
-	o := sdkmodel.Options{SDK: sdkmodel.Java, Nodes: []string{"127.0.0.1:9848"}, Source: netip.MustParseAddr(ip), Namespace: namespace, Group: s.group, Observer: s}
-	if s.accounts {
-		o.Username = "admin"
-		o.Password = shopPassword
-	}
-	return o
+	return sdkmodel.Options{SDK: sdkmodel.Java, Nodes: []string{"127.0.0.1:9848"}, Source: netip.MustParseAddr(ip), Namespace: namespace, Group: s.group, Observer: s}
 }
 
 func (s *shop) provide(namespace, service string, in sdkmodel.Instance) {

@@ -72,7 +72,7 @@ var steps = []step{
 
 	{text: "tokens create deploy {namespace:prod} {word:rw}", accounts: true, took: func(s *shop, r clitest.Result) bool { return s.admits(strings.TrimSpace(r.Stdout)) }},
 	{text: "accounts bind {word:orders} {word:shop}", accounts: true, took: admitsOrders,
-		before: append(withUser, "accounts create ann", "accounts bind ann shop", "accounts grant shop prod:*:naming/* rw")},
+		before: append(withUser, "accounts bind admin shop", "accounts grant shop prod:*:naming/* rw")},
 	{text: "accounts grant {word:shop} '{namespace:prod}:*:{word:naming}/*' {word:rw}", accounts: true, took: admitsOrders, before: append(withUser, "accounts bind orders shop")},
 
 	{text: "overrides:\n  - {namespace: {namespace:prod}, service: {service:orders}, ip: {ip:10.0.1.6}, port: {port:8080}, weight: 0.1, reason: canary}", run: applyManifest, took: serves(1, 0.1, 1)},

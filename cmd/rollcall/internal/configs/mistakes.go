@@ -3,9 +3,11 @@ package configs
 import (
 	"context"
 	"net/url"
+	"slices"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 // noteMistakes names the clients that a filter selects, and that do not get the configuration which they ask for.
@@ -20,5 +22,18 @@ func (s session) noteMistakes(ctx context.Context, filter url.Values) {
 	}
 	if more := len(found.Items) - maxNamed; more > 0 {
 		s.Note("At least %d more are not named.", more)
+	}
+}
+
+// noteOtherGroups warns when a name without a group has made a new configuration, although another group has that dataId.
+func (s session) noteOtherGroups(ctx context.Context, steps []apiv1.ConfigStep) {
+	if len(steps) != 1 || steps[0].Outcome != apiv1.StepCreated || steps[0].Group != registry.DefaultGroup || s.group != "" {
+		return
+	}
+	k := steps[0].ConfigKey
+	all, _ := api.List[apiv1.ConfigSummary](ctx, s.API, api.Path("configs"), api.Query("namespace", k.Namespace, "search", k.DataID)) // the note is only advice
+	i := slices.IndexFunc(all, func(c apiv1.ConfigSummary) bool { return c.DataID == k.DataID && c.Group != k.Group })
+	if i >= 0 {
+		s.Note("Warning: this is a new configuration in %s, and %s is not changed. To change that one, name it with its group.", k.Group, name(all[i].ConfigKey))
 	}
 }

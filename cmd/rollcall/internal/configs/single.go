@@ -110,5 +110,6 @@ func (o *single) published(ctx context.Context, gray *apiv1.ConfigGray, result a
 		o.noteOne(result.ConfigPlan)
 	}
 	o.noteMistakes(ctx, query(k))
+	o.noteOtherGroups(ctx, result.Steps)
 	return o.awaitAll(ctx, []arrival{arrival{key: k}.with(gray)})
 }

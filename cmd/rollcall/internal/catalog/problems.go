@@ -44,12 +44,15 @@ is a problem, and 1 if there is none but some cannot be seen, as when a member d
 			return printWeakSpots(ctx, s, key.Namespace)
 		}
 		found, err := readProblems(ctx, s, withFlags(s, api.ServiceQuery(key.ServiceKey), "kind"))
+		if err != nil {
+			return err
+		}
 		total := countProblems(found)
-		if err == nil && total == 0 && len(found.Incomplete)+len(mistakesOf(found).Items) == 0 && key.Service != "" {
+		if total == 0 && len(found.Incomplete) == 0 && key.Service != "" {
 			err = mustBeKnown(ctx, s, key)
 		}
-		if err == nil {
-			err = printProblems(s, key.Namespace, found, found)
+		if err == nil || len(mistakesOf(found).Items) > 0 { // a refusal may be why the service is unknown
+			err = cmp.Or(printProblems(s, key.Namespace, found, found), err)
 		}
 		switch {
 		case err != nil:

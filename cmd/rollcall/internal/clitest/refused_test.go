@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
@@ -51,7 +52,7 @@ func TestRefused_AreNamedWithTheirCauseAfterTheyHaveExited(t *testing.T) {
 			`127.0.2.4 .*may not register orders: its login as reader was refused`,
 			`127.0.2.5 .*may not look up absent: its credentials are not accepted`,
 			`127.0.3.1 +shop .*may not register orders`, `127.0.3.2 .*reader lacks`, `127.0.3.3 .*orders.yaml`, `127.0.3.4 .*tax`, "!\x1b")
-		d.prints("problems orders", 0, "127.0.2.1", "127.0.2.2", "!absent")
+		d.prints("problems orders", cli.ExitNotFound, "127.0.2.1", "127.0.2.2", "!absent", "has no instances") // as without the refusals
 		d.prints("problems --kind down", 0, "!127.0.2")
 		d.prints("problems --kind refused -n test", 0, "No problems found")
 		d.prints("explain orders", 0, "does not exist", `refused +no +127.0.2.2 may not register orders`, "127.0.2.1", "!absent")

@@ -101,12 +101,16 @@ func renderApp(t *output.Text, a apiv1.ApplicationDetail) {
 	t.Row("Protocols:", strings.Join(a.Protocols, ", "))
 	renderUses(t, "PROVIDES", "INSTANCES", a.Provides)
 	renderUses(t, "SUBSCRIBES TO", "CLIENTS", a.Subscribes)
+	columns := 4
+	if len(a.Missing) == 0 { // a node of an earlier release names none, although some may not exist
+		columns = 3
+	}
 	if len(a.Listens) > 0 {
 		t.Line("")
-		t.Row("LISTENS TO", "GROUP", "NAMESPACE", "EXISTS")
+		t.Row([]any{"LISTENS TO", "GROUP", "NAMESPACE", "EXISTS"}[:columns]...)
 	}
 	for _, k := range a.Listens {
-		t.Row(k.DataID, k.Group, k.Namespace, !slices.Contains(a.Missing, k))
+		t.Row([]any{k.DataID, k.Group, k.Namespace, !slices.Contains(a.Missing, k)}[:columns]...)
 	}
 }
 

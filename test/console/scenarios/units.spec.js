@@ -167,6 +167,9 @@ test('the overview is green only with two current answers that leave no doubt', 
     ...all.map((f) => but(answer, f)),
   ];
   expect(allIsWell(calm, whole)).toBe(true);
+  const mistaken = (kind) => but(calm, { mistakes: { items: [{ kind }] } });
+  expect(allIsWell(mistaken('refused'), whole), 'anybody can cause a refusal').toBe(true);
+  expect(allIsWell(mistaken('namespace_name'), whole)).toBe(false);
   for (const problems of faults(calm, [{ total: 1 }, { unheard: ['n2'] }, { incomplete: ['too many'] }]))
     expect(allIsWell(problems, whole), JSON.stringify(problems)).toBe(false);
   const nodes = [{ nodes: [{ id: 'n1', ready: false }] }, { nodes: [{ id: 'n1', ready: true, diverged: true }] }];

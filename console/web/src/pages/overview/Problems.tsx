@@ -33,7 +33,12 @@ export function Problems({ cluster }: { cluster: Answer<Schemas['Cluster']> }) {
   const emptied = Boolean(cursor) && data?.items.length === 0;
   useEffect(() => void (emptied && rewind()), [emptied, rewind]);
   if (allIsWell(problems, cluster))
-    return <Notice tone="good">{t('No problems, and every member has reported.')}</Notice>;
+    return (
+      <>
+        <Notice tone="good">{t('No problems, and every member has reported.')}</Notice>
+        <Mistakes found={data?.mistakes} />
+      </>
+    );
   const error = problems.error ?? cluster.error;
   const troubles = cluster.data ? nodeTroubles(cluster.data) : [];
   const counts = Object.entries(data?.counts ?? {})

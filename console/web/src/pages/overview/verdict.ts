@@ -17,5 +17,7 @@ export function allIsWell(problems: Answer<Schemas['Problems']>, cluster: Answer
   const { total, unheard = [], incomplete = [], mirrors = [], mistakes } = problems.data;
   const { leader, leases } = cluster.data;
   const doubts = [...unheard, ...incomplete, ...failingNodes(cluster.data)];
-  return total + mirrors.length === 0 && !mistakes && doubts.length === 0 && leader !== '' && !leases.storm;
+  // Anybody can cause the other kinds of mistakes.
+  const misnamed = mistakes?.items.some(({ kind }) => kind === 'namespace_name');
+  return total + mirrors.length === 0 && !misnamed && doubts.length === 0 && leader !== '' && !leases.storm;
 }

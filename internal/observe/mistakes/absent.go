@@ -27,7 +27,7 @@ type Absent struct {
 
 // Listeners is a node's configuration service.
 type Listeners interface {
-	AbsentWatches(selects func(config.Key) bool, visit func(client config.Client, app string, absent, served []config.Key))
+	AbsentWatches(from func(config.Client) bool, selects func(config.Key) bool, visit func(client config.Client, app string, absent, served []config.Key) bool)
 }
 
 // AddAbsent adds this node's watches. It leaves out a name that the client gets in another group or with another extension,
@@ -37,24 +37,31 @@ func (r *Report) AddAbsent(q Question, listeners Listeners) {
 	if w == nil {
 		return
 	}
-	selects := func(k config.Key) bool {
-		return (w.Namespaces == nil || slices.Contains(w.Namespaces, k.Namespace)) && (w.Stem == "" || stem(k.DataID) == w.Stem)
+	namespaces := map[string]bool{}
+	for _, id := range w.Namespaces {
+		namespaces[id] = true
 	}
-	listeners.AbsentWatches(selects, func(from config.Client, app string, absent, served []config.Key) {
-		c := Client{Host: from.Address, Reported: from.Claimed, App: app}
-		if !c.isAt(w.Address) {
-			return
-		}
+	selects := func(k config.Key) bool {
+		return (w.Namespaces == nil || namespaces[k.Namespace]) && (w.Stem == "" || stem(k.DataID) == w.Stem)
+	}
+	var atAddress func(config.Client) bool
+	if w.Address != "" {
+		atAddress = func(c config.Client) bool { return Client{Host: c.Address, Reported: c.Claimed}.isAt(w.Address) }
+	}
+	listeners.AbsentWatches(atAddress, selects, func(from config.Client, app string, absent, served []config.Key) bool {
+		c := Client{Host: from.Address, Reported: from.Claimed, App: app}.kept()
 		got := newStems(served)
 		for _, k := range absent {
 			switch {
 			case got.whole[stem(k.DataID)]:
 			case len(r.Absent) >= maxAbsent:
 				r.Cut = true
+				return false
 			default:
-				r.Absent = append(r.Absent, Absent{c.kept(), k, got.resembles(k)})
+				r.Absent = append(r.Absent, Absent{c, k, got.resembles(k)})
 			}
 		}
+		return true
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 	"net"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -18,7 +19,7 @@ import (
 
 const maxDialled, dialsAtOnce, dialTimeout = 200, 50, 3 * time.Second
 
-// dialled are the explained instance, or else the enabled ones of the service.
+// dialled are the explained instance, or else the enabled ones of the service in the clusters that the consumer asks for.
 func dialled(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, e apiv1.Explanation) ([]apiv1.Instance, error) {
 	if e.Instance != nil {
 		return []apiv1.Instance{*e.Instance}, nil
@@ -28,6 +29,10 @@ func dialled(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, e apiv1
 	}
 	all, err := api.List[apiv1.Instance](ctx, s.API, api.Path("instances"), api.InstanceQuery(key))
 	all = slices.DeleteFunc(all, func(in apiv1.Instance) bool { return !in.Enabled || in.Port == 0 })
+	if clusters, _ := s.Cmd.Flags().GetString("clusters"); clusters != "" {
+		asked := strings.Split(clusters, ",")
+		all = slices.DeleteFunc(all, func(in apiv1.Instance) bool { return !slices.Contains(asked, in.Cluster) })
+	}
 	if len(all) > maxDialled {
 		return nil, cli.Usagef("--dial takes at most %d instances, and the service has %d: name an address", maxDialled, len(all))
 	}

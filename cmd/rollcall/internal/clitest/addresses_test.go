@@ -126,6 +126,8 @@ func TestExplain_DialsOnlyOnRequest(t *testing.T) {
 		d.prints("explain orders 127.17.0.2", 0, "--dial", "!dial +(yes|no)")
 		d.prints("explain orders 127.0.2.1 --dial", 0, "dial +yes +this machine reaches 127.0.2.1:8080", "!127.17")
 		d.prints("explain orders --dial", cli.ExitDiffers, "dial +no +this machine cannot reach 127.17.0.2:8080", "1 of 2", "spring.cloud.nacos.discovery.ip")
+		d.prints("explain orders --clusters eu,DEFAULT --dial", cli.ExitDiffers, "1 of 2")
+		d.prints("explain orders --clusters eu --dial", cli.ExitNotFound, "nothing was dialled")
 		d.prints("explain absent --dial", cli.ExitNotFound, "nothing was dialled")
 	})
 }

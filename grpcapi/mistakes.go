@@ -42,9 +42,7 @@ func (c *call) Rehearse(s mistakes.Subject) {
 	}
 }
 
-// Evidence is what the port knows of its clients' mistakes.
-func (s *Server) Evidence() mistakes.Port { return evidence{s} }
-
+// evidence is mistakes.Port.
 type evidence struct{ *Server }
 
 func (e evidence) IsOpen(connection string) bool { return e.conns.ByID(connection) != nil }

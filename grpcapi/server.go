@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"sync/atomic"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc"
@@ -141,8 +142,10 @@ func (s *Server) assemble() {
 		s.sessions.LogEnd(c.ID(), string(why))
 		s.sessions.Close(c.ID(), c.State().InstancesStay.Load())
 		s.watches.Leave(c)
+		o.Mistakes.Hear(mistaken(c).Host, time.Now())
 	}
 	s.conns = conn.New(c)
+	o.Mistakes.Attach(evidence{s})
 	if o.Access != nil {
 		s.conns.AskAccounts()
 	}

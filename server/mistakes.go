@@ -9,17 +9,9 @@ import (
 	"github.com/rollcall-io/rollcall/server/gather"
 )
 
-// evidence is nil without gRPC.
-func (n *Node) evidence() mistakes.Port {
-	if n.grpc == nil {
-		return nil
-	}
-	return n.grpc.Evidence()
-}
-
 func (n *Node) mistakesTopic() gather.Topic[mistakes.Question, mistakes.Report] {
 	return topicOf(n, "mistakes", func(q mistakes.Question) mistakes.Report {
-		report := n.mistakes.Report(q, n.evidence())
+		report := n.mistakes.Report(q)
 		report.AddAbsent(q, n.configs)
 		if q.Claims != nil {
 			report.Claims = n.claims(*q.Claims)
@@ -33,7 +25,7 @@ func (n *Node) claims(q mistakes.Claims) []mistakes.Claim {
 	proxies, _ := auth.ParseProxies(n.opts.TrustedProxies) // the node would not have started
 	// Only a trusted proxy is believed when it names another client.
 	isProxy := func(host string) bool { return proxies.Client(host, []string{"0.0.0.1"}) != host }
-	return mistakes.LocalClaims(q, n.evidence(), isProxy)
+	return n.mistakes.Claims(q, isProxy)
 }
 
 // windows are those of the sessions behind the instances of a service, which may be nil.
@@ -41,13 +33,13 @@ func (n *Node) windows(service *registry.Service) map[string]mistakes.Window {
 	if service == nil {
 		return nil
 	}
-	windows, port := map[string]mistakes.Window{}, n.evidence()
+	windows := map[string]mistakes.Window{}
 	for _, in := range service.Instances() {
 		session, found := n.state.Session(in.Session)
 		if !found {
 			continue
 		}
-		w := mistakes.Window{Ended: session.Node == n.raft.ID() && (port == nil || !port.IsOpen(session.ID))}
+		w := mistakes.Window{Ended: session.Node == n.raft.ID() && !n.mistakes.IsOpen(session.ID)}
 		left, silent, runs := n.sessions.Window(session)
 		if runs {
 			w.Left = left

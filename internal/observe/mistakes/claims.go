@@ -39,12 +39,12 @@ type Claim struct {
 	Shared, Copy bool `json:",omitempty"`
 }
 
-// LocalClaims lists those of one node. isProxy tells a trusted proxy. port is nil without gRPC.
-func LocalClaims(q Claims, port Port, isProxy func(host string) bool) (claims []Claim) {
-	if port == nil {
+// Claims lists those of this node. isProxy tells a trusted proxy.
+func (l *Log) Claims(q Claims, isProxy func(host string) bool) (claims []Claim) {
+	if l.port == nil {
 		return nil
 	}
-	port.Claims(q, func(c Claim, metadata registry.Metadata) {
+	l.port.Claims(q, func(c Claim, metadata registry.Metadata) {
 		c.Shared = topology.MarkedShared(metadata)
 		_, c.Copy = metadata.Get(registry.KeyMirror)
 		claims = append(claims, c)
@@ -55,7 +55,7 @@ func LocalClaims(q Claims, port Port, isProxy func(host string) bool) (claims []
 	// Workers that share a port may reach the nodes through different gateways, and then look like the first containers
 	// of different hosts. A gateway also carries other clients.
 	first, carriesOthers := map[string]string{}, map[string]bool{}
-	port.Connections(func(c Client, _ *Rehearsal) {
+	l.port.Connections(func(c Client, _ *Rehearsal) {
 		first[c.Host] = cmp.Or(first[c.Host], c.Reported)
 		carriesOthers[c.Host] = carriesOthers[c.Host] || first[c.Host] != c.Reported
 	})
@@ -96,8 +96,10 @@ func SharedAddresses(all []Claim) (shared []topology.SharedAddress) {
 		}
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(byKey), compareKeys) {
-		hosts := oneOfEachHost(byKey[key])
-		if len(hosts) > 1 && !marked[key] && !mayBeShared(key) {
+		if marked[key] || mayBeShared(key) { // these can have thousands of claims, and each pair would be compared
+			continue
+		}
+		if hosts := oneOfEachHost(byKey[key]); len(hosts) > 1 {
 			shared = append(shared, topology.SharedAddress{Key: key, Hosts: hostNames(hosts), Age: hosts[1].Age})
 		}
 	}

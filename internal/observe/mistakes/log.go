@@ -47,6 +47,7 @@ type Log struct {
 	accounts  Accounts
 	rehearses bool
 	seed      maphash.Seed
+	port      Port // nil without gRPC
 	// Tokens have a table of their own, since a correct fleet has many that are about to be renewed.
 	refusals, tokens *table
 	logins           *table
@@ -63,6 +64,16 @@ func NewLog(accounts Accounts, rehearses bool) *Log {
 	return &Log{accounts: accounts, rehearses: rehearses, seed: maphash.MakeSeed(), refusals: newTable(keep), tokens: newTable(keep),
 		logins: newTable(keep)}
 }
+
+// Attach adds the node's gRPC port. It must precede any other use.
+func (l *Log) Attach(port Port) {
+	if l != nil {
+		l.port = port
+	}
+}
+
+// IsOpen reports whether this node has a gRPC connection.
+func (l *Log) IsOpen(connection string) bool { return l.port != nil && l.port.IsOpen(connection) }
 
 // Rehearses reports whether calls should be noted although nobody checks them.
 func (l *Log) Rehearses() bool { return l != nil && l.rehearses }
@@ -102,8 +113,8 @@ func (l *Log) judgeError(shown Shown, err error) (cause, user string) {
 	return cause, l.accounts.Claimed(shown)
 }
 
-// Report is this node's. port is nil without gRPC.
-func (l *Log) Report(q Question, port Port) (out Report) {
+// Report is this node's.
+func (l *Log) Report(q Question) (out Report) {
 	for _, t := range []*table{l.refusals, l.tokens} {
 		cut := t.each(func(r record, seen span) {
 			if r.token == 0 || seen.last.Sub(seen.first) >= renewal {
@@ -112,9 +123,9 @@ func (l *Log) Report(q Question, port Port) (out Report) {
 		})
 		out.Cut = out.Cut || cut && t == l.refusals
 	}
-	if q.Rehearsal && l.rehearses && port != nil {
-		port.Connections(func(c Client, r *Rehearsal) { l.judge(c, r, &out) })
+	if q.Rehearsal && l.rehearses && l.port != nil {
+		l.port.Connections(func(c Client, r *Rehearsal) { l.judge(c, r, &out) })
 	}
-	l.addLogins(q, port, &out)
+	l.addLogins(q, &out)
 	return out
 }

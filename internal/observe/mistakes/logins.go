@@ -35,7 +35,7 @@ func (l *Log) LoggedIn(c Client, peer, user string) {
 	l.logins.add(record{Client: c.kept(), User: user})
 }
 
-// Hear notes that a host has opened a gRPC connection or sent a request. It takes no lock and allocates nothing.
+// Hear notes that a host has opened or closed a gRPC connection, or sent a request. It takes no lock and allocates nothing.
 func (l *Log) Hear(host string, at time.Time) {
 	if l == nil {
 		return
@@ -46,7 +46,7 @@ func (l *Log) Hear(host string, at time.Time) {
 	}
 }
 
-func (l *Log) addLogins(q Question, port Port, out *Report) {
+func (l *Log) addLogins(q Question, out *Report) {
 	if q.Logins {
 		l.logins.each(func(r record, seen span) {
 			if age := time.Since(seen.last); age >= patience {
@@ -58,8 +58,8 @@ func (l *Log) addLogins(q Question, port Port, out *Report) {
 		return
 	}
 	connected := map[string]bool{}
-	if port != nil {
-		port.Connections(func(c Client, _ *Rehearsal) {
+	if l.port != nil {
+		l.port.Connections(func(c Client, _ *Rehearsal) {
 			connected[c.Host] = true
 			connected[c.Reported] = true
 		})

@@ -150,3 +150,16 @@ func TestDoctor_NamesAHostThatLogsInAndNeverConnects(t *testing.T) {
 		d.prints("doctor", 0, "!127.0.2")
 	})
 }
+
+func TestDoctor_DoesNotNameAClientThatRenewsItsTokenAndThenStops(t *testing.T) {
+	onFirstDay(t, demandAccounts, func(d *firstDay) {
+		d.as("admin")
+		replaced := d.spring("127.0.2.1", "")
+		d.pass(time.Minute)
+		d.login("127.0.2.1", "admin")
+		d.pass(30 * time.Second)
+		replaced.Close()
+		d.pass(30 * time.Second)
+		d.prints("doctor", 0, "!127.0.2.1")
+	})
+}

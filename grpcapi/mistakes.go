@@ -81,3 +81,9 @@ func (e evidence) Connections(visit func(mistakes.Client, *mistakes.Rehearsal)) 
 		visit(mistaken(c), &c.State().Rehearsal)
 	}
 }
+
+func (e evidence) Readers(visit func(mistakes.Client, *mistakes.Reads)) {
+	for _, c := range e.conns.All() {
+		visit(mistaken(c), &c.State().Reads)
+	}
+}

@@ -143,6 +143,7 @@ func (s *Server) assemble() {
 		s.sessions.Close(c.ID(), c.State().InstancesStay.Load())
 		s.watches.Leave(c)
 		o.Mistakes.Hear(mistaken(c).Host, time.Now())
+		o.Mistakes.Disconnected(mistaken(c), &c.State().Reads)
 	}
 	s.conns = conn.New(c)
 	o.Mistakes.Attach(evidence{s})

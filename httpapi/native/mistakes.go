@@ -17,7 +17,7 @@ type mistakeQuery struct {
 	Scope
 	DataID  string   `query:"dataId" maxLength:"512" doc:"Only about this configuration, and the listeners that probably mean it."`
 	Address string   `query:"address" maxLength:"256" doc:"Only the clients at this IP, as they give it or as they connect."`
-	Kinds   []string `query:"kind" enum:"refused,unprepared,missing_config,namespace_name,unconnected" maxItems:"8" doc:"By default refused and namespace_name, and with dataId or address also missing_config."`
+	Kinds   []string `query:"kind" enum:"refused,unprepared,missing_config,namespace_name,unconnected,unwatched" maxItems:"8" doc:"By default refused and namespace_name, and with dataId or address also missing_config and unwatched."`
 }
 
 func (a *API) listMistakes(c *rest.Call, q *mistakeQuery) (apiv1.Mistakes, error) {
@@ -25,7 +25,7 @@ func (a *API) listMistakes(c *rest.Call, q *mistakeQuery) (apiv1.Mistakes, error
 	if len(kinds) == 0 {
 		kinds = []string{apiv1.MistakeRefused, apiv1.MistakeNamespace}
 		if q.DataID != "" || q.Address != "" {
-			kinds = append(kinds, apiv1.MistakeMissing)
+			kinds = append(kinds, apiv1.MistakeMissing, apiv1.MistakeUnwatched)
 		}
 	}
 	search := a.mistakeSearch(c, q.Scope, kinds...)
@@ -113,13 +113,25 @@ func (a *API) addEvidence(c *rest.Call, out *apiv1.Explanation, q explain.Questi
 		return
 	}
 	search := a.mistakeSearch(c, Scope{key.Namespace, key.Group(), key.FullName()}, apiv1.MistakeRefused)
-	report := a.mistakeReport(c, mistakes.Question{Claims: &mistakes.Claims{Service: key, IP: q.IP}})
-	if service := a.State.Service(key); service != nil && (in != nil || q.IP == "") {
+	question := mistakes.Question{Claims: &mistakes.Claims{Service: key, IP: q.IP}}
+	service := a.State.Service(key)
+	if service == nil || service.Len() == 0 {
+		question.Reads = mistakes.ReadsOf(key.FullName())
+	}
+	report := a.mistakeReport(c, question)
+	if service != nil && (in != nil || q.IP == "") {
 		addClaims(out, service, in, report)
 	}
 	refused := search.Find(report).Items
 	out.Refused = refused[:min(len(refused), maxEvidence)]
 	for _, m := range out.Refused {
 		out.Facts = append(out.Facts, apiv1.Fact{Check: "refused", Detail: m.Sentence() + "; " + m.Advice})
+	}
+	if len(refused) > 0 { // that is the better explanation
+		return
+	}
+	unregistered := search.Unregistered(report.Readers)
+	for _, detail := range unregistered[:min(len(unregistered), maxEvidence)] {
+		out.Facts = append(out.Facts, apiv1.Fact{Check: "registration", Detail: detail})
 	}
 }

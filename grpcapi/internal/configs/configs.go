@@ -122,10 +122,11 @@ func (c *call) query() (*payload.Payload, error) {
 		reader.Tag = c.Tag
 	}
 	content, stored, err := entry.Read(c.ctx, &reader)
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
-	case content == nil:
+	}
+	c.client.conn.State().Reads.Note(c.Key(), content != nil)
+	if content == nil {
 		return configmsg.Failed(c.in.Type, configmsg.ErrorAbsent, "config data not exist"), nil
 	}
 	quoted, err := c.quotes.lend(c.ctx, content, c.memory)

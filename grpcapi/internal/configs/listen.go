@@ -25,6 +25,9 @@ func (c *call) listen() (*payload.Payload, error) {
 		c.unwatch(listener)
 		return configmsg.Changed(nil), nil
 	}
+	for _, w := range c.Watches {
+		c.client.conn.State().Reads.Watch(w.Key())
+	}
 	who, err := c.prove(c.Watches[0].Tenant, "")
 	if err != nil {
 		c.opts.Gate.RefusedListener(c.client.gray.Address)

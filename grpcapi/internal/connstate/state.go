@@ -22,6 +22,8 @@ type State struct {
 	Arrival stamps.Arrival
 	// Rehearsal stays empty unless accounts are only prepared.
 	Rehearsal mistakes.Rehearsal
+	// Reads are those of configurations.
+	Reads mistakes.Reads
 
 	mu        sync.Mutex
 	endpoints []Endpoint

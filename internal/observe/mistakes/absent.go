@@ -3,6 +3,7 @@ package mistakes
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
@@ -17,12 +18,14 @@ type Watches struct {
 	Namespaces    []string
 }
 
-// Absent is a client's watch of a key that does not exist.
+// Absent is a client's watch or read of a key that does not exist.
 type Absent struct {
 	Client
 	Key config.Key
 	// Spare says that the client gets the same name with or without a profile, as orders.yaml beside orders-dev.yaml.
 	Spare bool `json:",omitempty"`
+	// readAt is zero for a watch.
+	readAt time.Time
 }
 
 // Listeners is a node's configuration service.
@@ -58,7 +61,7 @@ func (r *Report) AddAbsent(q Question, listeners Listeners) {
 				r.Cut = true
 				return false
 			default:
-				r.Absent = append(r.Absent, Absent{c, k, got.resembles(k)})
+				r.Absent = append(r.Absent, Absent{Client: c, Key: k, Spare: got.resembles(k)})
 			}
 		}
 		return true

@@ -34,7 +34,11 @@ type Search struct {
 
 // Question is what the members must be asked.
 func (s *Search) Question() Question {
-	return Question{Rehearsal: s.wants(apiv1.MistakeUnprepared), Watches: s.watches(), Logins: s.wants(apiv1.MistakeUnconnected) && s.Admin}
+	q := Question{Rehearsal: s.wants(apiv1.MistakeUnprepared), Watches: s.watches(), Logins: s.wants(apiv1.MistakeUnconnected) && s.Admin}
+	if s.Configs != nil && (s.wants(apiv1.MistakeMissing) || s.wants(apiv1.MistakeUnwatched)) {
+		q.Reads = &Watches{Stem: stem(s.DataID), Address: s.Address}
+	}
+	return q
 }
 
 func (s *Search) wants(kind string) bool { return slices.Contains(s.Kinds, kind) }
@@ -69,7 +73,11 @@ func extends(stem, name string) bool { return stem == name || strings.HasPrefix(
 
 // Find judges the reports of all members.
 func (s *Search) Find(r Report) (out apiv1.Mistakes) {
-	all := slices.Concat(s.refused(r.Refusals), s.missing(r.Absent), s.unconnected(r))
+	absent := r.Absent
+	if s.wants(apiv1.MistakeMissing) {
+		absent = slices.Concat(absent, absentReads(r.Readers))
+	}
+	all := slices.Concat(s.refused(r.Refusals), s.missing(absent), s.unwatched(r.Readers), s.unconnected(r))
 	sortFairly(all)
 	out.Items = append([]apiv1.Mistake{}, all[:min(len(all), maxListed)]...)
 	if len(all) > maxListed || r.Cut && len(all) > 0 {

@@ -50,7 +50,7 @@ type Log struct {
 	port      Port // nil without gRPC
 	// Tokens have a table of their own, since a correct fleet has many that are about to be renewed.
 	refusals, tokens *table
-	logins           *table
+	logins, reads    *table
 	// heard is the second in which a host was last heard, by its hash.
 	heard [heardSlots]atomic.Uint32
 }
@@ -62,7 +62,7 @@ func NewLog(accounts Accounts, rehearses bool) *Log {
 		keep = keepRehearsed
 	}
 	return &Log{accounts: accounts, rehearses: rehearses, seed: maphash.MakeSeed(), refusals: newTable(keep), tokens: newTable(keep),
-		logins: newTable(keep)}
+		logins: newTable(keep), reads: newTable(keepRefused)}
 }
 
 // Attach adds the node's gRPC port. It must precede any other use.
@@ -125,6 +125,9 @@ func (l *Log) Report(q Question) (out Report) {
 	}
 	if q.Rehearsal && l.rehearses && l.port != nil {
 		l.port.Connections(func(c Client, r *Rehearsal) { l.judge(c, r, &out) })
+	}
+	if q.Reads != nil {
+		out.Readers = l.readers(*q.Reads)
 	}
 	l.addLogins(q, &out)
 	return out

@@ -129,8 +129,9 @@ func (s *Search) nearest(a Absent) miss {
 	return best
 }
 
+// kind makes no problem of a read, whose record outlasts the application.
 func (m miss) kind() string {
-	if m.meant.ID != "" {
+	if m.meant.ID != "" && m.readAt.IsZero() {
 		return apiv1.MistakeNamespace
 	}
 	return apiv1.MistakeMissing
@@ -183,7 +184,12 @@ var configSettings = map[string]string{
 func (m miss) mistake() apiv1.Mistake {
 	asked := Config(m.Key, false)
 	out := m.describe(m.kind(), asked)
-	out.Summary = fmt.Sprintf("listens to %s in namespace %s, which does not exist", asked.label(), asked.Namespace)
+	out.Last = m.readAt
+	verb := "listens to"
+	if !m.readAt.IsZero() {
+		verb = "has read"
+	}
+	out.Summary = fmt.Sprintf("%s %s in namespace %s, which does not exist", verb, asked.label(), asked.Namespace)
 	differs := differences(m.Key, m.near)
 	if m.near != (config.Key{}) {
 		out.NearMiss = &apiv1.ConfigNearMiss{ConfigKey: apiv1.ConfigKey(m.near), Differs: strings.Join(differs, ", ")}

@@ -20,6 +20,8 @@ type Question struct {
 	Rehearsal bool `json:",omitempty"`
 	// Watches, unless nil, asks for those of keys that do not exist.
 	Watches *Watches `json:",omitempty"`
+	// Reads, unless nil, asks for the Readers of such keys, which may exist.
+	Reads *Watches `json:",omitempty"`
 	// Claims, unless nil, also asks for the Windows of its service.
 	Claims *Claims `json:",omitempty"`
 	// Logins asks for them, and Hosts for their Silences.
@@ -31,6 +33,7 @@ type Question struct {
 type Report struct {
 	Refusals []Refusal `json:",omitempty"`
 	Absent   []Absent  `json:",omitempty"`
+	Readers  []Reader  `json:",omitempty"`
 	Claims   []Claim   `json:",omitempty"`
 	// Windows are by session.
 	Windows map[string]Window `json:",omitempty"`
@@ -56,6 +59,7 @@ type Window struct {
 func (r *Report) Add(other Report) {
 	r.Refusals = append(r.Refusals, other.Refusals...)
 	r.Absent = append(r.Absent, other.Absent...)
+	r.Readers = append(r.Readers, other.Readers...)
 	r.Claims = append(r.Claims, other.Claims...)
 	r.Logins = append(r.Logins, other.Logins...)
 	r.Cut = r.Cut || other.Cut
@@ -77,6 +81,7 @@ func (r *Report) Add(other Report) {
 // Port is what a node's gRPC port knows of its connections. No method blocks.
 type Port interface {
 	Connections(visit func(Client, *Rehearsal))
+	Readers(visit func(Client, *Reads))
 	IsOpen(connection string) bool
 	// Claims calls visit, which must not block, for those that a question selects.
 	Claims(q Claims, visit func(Claim, registry.Metadata))

@@ -15,6 +15,8 @@ type record struct {
 	Cause, User string
 	// token is the hash of a login token that an SDK may yet renew, or else 0.
 	token uint64
+	// found says that a read has got a content.
+	found bool
 }
 
 type span struct{ first, last time.Time }

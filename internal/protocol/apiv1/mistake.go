@@ -9,6 +9,7 @@ const (
 	MistakeMissing     = "missing_config"
 	MistakeUnconnected = "unconnected"
 	MistakeNamespace   = "namespace_name"
+	MistakeUnwatched   = "unwatched"
 )
 
 // What the client of a Mistake asks for.
@@ -32,7 +33,7 @@ const (
 
 // Mistake is a client that is set up wrongly.
 type Mistake struct {
-	Kind  string `json:"kind" enum:"refused,unprepared,missing_config,namespace_name,unconnected" doc:"unconnected: it has logged in and done nothing since, as when its gRPC port is blocked; for administrators. unprepared: it would be refused once accounts are on. missing_config: it listens to a configuration that does not exist, and a similar one does. namespace_name: it gives a namespace's name as an id; only this kind is a problem."`
+	Kind  string `json:"kind" enum:"refused,unprepared,missing_config,namespace_name,unconnected,unwatched" doc:"unconnected: it has logged in and done nothing since, as when its gRPC port is blocked; for administrators. unprepared: it would be refused once accounts are on. missing_config: it listens to a configuration that does not exist, and a similar one does; with last, it has only read it. unwatched: it has read a configuration, and does not listen to it. namespace_name: it gives a namespace's name as an id; only this kind is a problem."`
 	Cause string `json:"cause,omitempty" doc:"no_credentials, login_refused, bad_credentials, expired, clock or forbidden."`
 
 	Address string `json:"address" doc:"As the client gives it, or else that of its connection."`
@@ -48,7 +49,7 @@ type Mistake struct {
 	More      int    `json:"more,omitempty" doc:"How many other names it is refused for the same cause."`
 
 	NearMiss       *ConfigNearMiss `json:"nearMiss,omitempty"`
-	MeantNamespace string          `json:"meantNamespace,omitempty" doc:"For namespace_name, the id that it should give."`
+	MeantNamespace string          `json:"meantNamespace,omitempty" doc:"The id that it should give in place of a namespace's name."`
 
 	Last    time.Time `json:"last,omitzero" doc:"When it last happened."`
 	Summary string    `json:"summary" doc:"What the client does, without its address."`

@@ -29,7 +29,7 @@ func newListeners() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "listeners [NAME]", Aliases: []string{"rollout"}, Short: "Show which clients, on any node, hold which revision",
 		Long: "Show the clients that listen to a configuration: the revision that each holds, the one that it is served,\n" +
-			"and the rule by which it gets a gray content. A client that only reads is not listed.\n" +
+			"and the rule by which it gets a gray content. A client that only reads gets no row, but may be named in a note.\n" +
 			"With --address instead of NAME, list the configurations that the clients there listen to, in all namespaces unless -n is given.",
 		Example: "  rollcall configs listeners shop.yaml -n prod\n  rollcall configs listeners --address 10.0.0.7",
 	}

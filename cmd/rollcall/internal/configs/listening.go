@@ -3,6 +3,7 @@ package configs
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
@@ -21,7 +22,7 @@ func (s session) printListening(ctx context.Context, address string) error {
 		return err
 	}
 	s.noteUnanswered(found.Unanswered)
-	defer s.noteMistakes(ctx, api.Query("address", address, "namespace", namespace, "group", s.group))
+	defer s.noteMistakesAt(ctx, address, namespace, found.Total > 0)
 	if found.Total > len(found.Items) {
 		s.Note("Only the first %d of %d are listed.", len(found.Items), found.Total)
 	}
@@ -40,4 +41,13 @@ func (s session) printListening(ctx context.Context, address string) error {
 			t.Row(w.Namespace, name(w.ConfigKey), apps.of(w.App, address, w.DataID), w.Node, currency(w.Current, w.Missing))
 		}
 	})
+}
+
+// noteMistakesAt also says what to check if no node knows anything of an address.
+func (s session) noteMistakesAt(ctx context.Context, address, namespace string, listens bool) {
+	kinds := []string{apiv1.MistakeRefused, apiv1.MistakeNamespace, apiv1.MistakeMissing, apiv1.MistakeUnwatched, apiv1.MistakeUnconnected}
+	named := s.noteMistakes(ctx, api.Query("address", address, "namespace", namespace, "group", s.group, "kind", strings.Join(kinds, ",")))
+	if !named && !listens && namespace == "" {
+		s.Note("If an application has started there, check its spring.config.import and spring.cloud.nacos.config.server-addr, and that it reaches the gRPC port (9848 by default).")
+	}
 }

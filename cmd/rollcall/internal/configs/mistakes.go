@@ -6,23 +6,29 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
 // noteMistakes names the clients that a filter selects, and that do not get the configuration which they ask for.
-// They are only a hint, so a node that cannot tell fails no command.
-func (s session) noteMistakes(ctx context.Context, filter url.Values) {
+// They are only a hint, so a node that cannot tell fails no command. It reports whether there are any.
+func (s session) noteMistakes(ctx context.Context, filter url.Values) bool {
 	var found apiv1.Mistakes
 	if s.API.Get(ctx, api.Path("mistakes"), filter, &found) != nil {
-		return
+		return false
 	}
 	for _, m := range found.Items[:min(len(found.Items), maxNamed)] {
-		s.Note("%s. To fix it, %s.", m.Sentence(), m.Advice)
+		when := ""
+		if !m.Last.IsZero() {
+			when = " (" + output.Age(m.Last) + " ago)"
+		}
+		s.Note("%s%s. To fix it, %s.", m.Sentence(), when, m.Advice)
 	}
 	if more := len(found.Items) - maxNamed; more > 0 {
 		s.Note("At least %d more are not named.", more)
 	}
+	return len(found.Items) > 0
 }
 
 // noteOtherGroups warns when a name without a group has made a new configuration, although another group has that dataId.

@@ -24,6 +24,7 @@ export default {
   'No content': '无内容',
   'The editor could not be loaded. Reload the page.': '编辑器加载失败，请刷新页面。',
   'does not exist': '不存在',
+  'not listening': '未监听',
   'Mistakes of clients': '客户端的设置错误',
   'The first {n} are shown.': '仅显示前 {n} 条。',
   'This configuration does not exist yet.': '该配置尚不存在。',

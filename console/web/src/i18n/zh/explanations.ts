@@ -213,6 +213,13 @@ function detailOf({ check, ok, detail }: Schemas['Fact'], answer: Answer, questi
         /^(.*) has been connected to (\S+) for (\S+) without an instance;/.exec(detail) ?? [];
       return client && `${client} 已连接到 ${node} ${age}，但没有注册任何实例；也可能是该主机上的其他进程`;
     }
+    case 'registration': {
+      const [, client, name, ended] = /^(.*) has read the configuration (\S+), (and disconnected)?/.exec(detail) ?? [];
+      const rest = ended
+        ? '但在监听之前就断开了连接；请检查它的日志和 spring.cloud.nacos.discovery.server-addr'
+        : '但没有注册该服务；如果它已启动完毕，请检查 spring-boot-starter-web 及内嵌服务器、Spring Cloud Alibaba 与 Spring Boot 的版本是否匹配，以及 spring.cloud.nacos.discovery.namespace 和 .group';
+      return client && `${client} 读取过配置 ${name}，${rest}`;
+    }
     case 'edit': {
       const [, list, ago, who, left] =
         /^(.*), last changed (\S+) ago(.*?)(?:; it applies if the instance returns within (\S+))?$/.exec(detail) ?? [];

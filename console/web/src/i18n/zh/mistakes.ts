@@ -45,8 +45,14 @@ function refusal({ cause, action, user, namespace, group, name }: Mistake) {
 
 /** What the client does, and what to change. */
 export function mistakeInChinese(mistake: Mistake): Pick<Mistake, 'summary' | 'advice'> {
-  const { kind, action, namespace, group, name, more, nearMiss, meantNamespace } = mistake;
-  const absent = `监听的配置 ${label(group, name)} 在命名空间 ${namespace} 中不存在`;
+  const { kind, action, namespace, group, name, more, last, nearMiss, meantNamespace } = mistake;
+  if (kind === 'unwatched')
+    return {
+      summary: `读取过配置 ${label(group, name)}，但没有监听它，因此收不到变更`,
+      advice:
+        '请从 spring.config.import 中去掉 refreshEnabled=false，在 shared-configs 中设置 refresh: true，或让每个 CommandLineRunner 都能返回',
+    };
+  const absent = `${last ? '读取' : '监听'}的配置 ${label(group, name)} 在命名空间 ${namespace} 中不存在`;
   if (meantNamespace)
     return {
       summary: `${absent}。“${namespace}”是命名空间 ${meantNamespace} 的名称，而命令和客户端需要的是 ID`,

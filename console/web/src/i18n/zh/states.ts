@@ -38,6 +38,7 @@ export default {
   enabled: '启用',
   connection: '连接',
   claim: '注册来源',
+  registration: '注册',
   reconnect: '重连',
   address: '地址',
   threshold: '保护阈值',

@@ -19,10 +19,11 @@ function MistakeItem({ mistake }: { mistake: Schemas['Mistake'] }) {
   const { kind, address, via, app, namespace, last, nearMiss } = mistake;
   const { summary, advice } = language.get() === 'en' ? mistake : mistakeInChinese(mistake);
   const tone = kind === 'namespace_name' ? 'bad' : 'warn';
+  const lack = kind === 'unwatched' ? t('not listening') : t('does not exist');
   return (
     <li data-tone={tone}>
       <Group gap="2px 10px" mb={3}>
-        <Status tone={tone}>{kind === 'refused' ? t('refused') : t('does not exist')}</Status>
+        <Status tone={tone}>{kind === 'refused' ? t('refused') : lack}</Status>
         {app && <UserText text={app} />}
         <HostAnchor address={address} />
         {via && (

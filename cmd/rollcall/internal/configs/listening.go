@@ -48,6 +48,6 @@ func (s session) noteMistakesAt(ctx context.Context, address, namespace string, 
 	kinds := []string{apiv1.MistakeRefused, apiv1.MistakeNamespace, apiv1.MistakeMissing, apiv1.MistakeUnwatched, apiv1.MistakeUnconnected}
 	named := s.noteMistakes(ctx, api.Query("address", address, "namespace", namespace, "group", s.group, "kind", strings.Join(kinds, ",")))
 	if !named && !listens && namespace == "" {
-		s.Note("If an application has started there, check its spring.config.import and spring.cloud.nacos.config.server-addr, and that it reaches the gRPC port (9848 by default).")
+		s.Note("If an application there lacks one, check its spring.config.import and spring.cloud.nacos.config.server-addr, and that it reaches the gRPC port (9848 by default).")
 	}
 }

@@ -21,9 +21,9 @@ func (s session) noteMistakes(ctx context.Context, filter url.Values) bool {
 	for _, m := range found.Items[:min(len(found.Items), maxNamed)] {
 		when := ""
 		if !m.Last.IsZero() {
-			when = " (" + output.Age(m.Last) + " ago)"
+			when = " Last seen " + output.Age(m.Last) + " ago."
 		}
-		s.Note("%s%s. To fix it, %s.", m.Sentence(), when, m.Advice)
+		s.Note("%s.%s To fix it, %s.", m.Sentence(), when, m.Advice)
 	}
 	if more := len(found.Items) - maxNamed; more > 0 {
 		s.Note("At least %d more are not named.", more)

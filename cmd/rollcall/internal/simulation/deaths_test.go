@@ -157,11 +157,11 @@ func (w *world) keepsSession(a *app, at seat, end judge.Span) (may, known bool) 
 	replaces := a.sdk == sdkmodel.Python || a.sdk == sdkmodel.Java
 	reconnected := replaces && !a.hostDied && (lately.Contains(at.From) && (at.From.Sub(a.began) > time.Second || w.hadPredecessor(a)) ||
 		slices.ContainsFunc(a.repeats, func(r repeat) bool { return overlap(r.Span, lately) }))
-	leaderless := w.readers.leaderless(at.node, judge.Span{From: end.From.Add(-settle - time.Second), To: end.To})
-	if known || reconnected || leaderless > 2 {
+	before := judge.Span{From: end.From.Add(-settle - time.Second), To: end.To}
+	if known || reconnected || w.readers.leaderless(at.node, before) > 2 {
 		return true, true
 	}
-	may = may || leaderless > 0 || meets(w.timeline.outages(), end) || meets(w.timeline.moves, moved)
+	may = may || w.readers.sawElection(at.node, before) || meets(w.timeline.outages(), end) || meets(w.timeline.moves, moved)
 	return may, !may
 }
 

@@ -154,6 +154,23 @@ func (rs *readers) leaderless(node int, s judge.Span) (count int) {
 	return count
 }
 
+// sawElection reports whether a node knew no leader at some probe of a span, or learned of another term between two.
+// It can be out of touch for over 2 s and still name the old leader at each probe.
+func (rs *readers) sawElection(node int, s judge.Span) bool {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
+	terms := map[uint64]bool{}
+	for _, p := range rs.probes {
+		if s.Contains(p.At) && strings.HasPrefix(p.Node, nodeID(node)+" ") {
+			terms[p.Term] = true
+			if p.Leader == "" || len(terms) > 1 {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 func request(ctx context.Context, client *http.Client, method string, node int, target string) (status int, body string, err error) {
 	req, err := http.NewRequestWithContext(ctx, method, "http://"+httpAddr(node)+target, nil)
 	if err != nil {

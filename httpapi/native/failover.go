@@ -54,11 +54,21 @@ func (h troubles) checkFailover(c *rest.Call, _ *struct{}) (apiv1.FailoverFindin
 		}
 	}
 	for _, alike := range apiv1.ByCause(lost) {
-		p := alike[0]
-		names := rest.Map(alike, func(p apiv1.Problem) string { return topology.Label(keyOf(p.ServiceKey)) })
-		out.Findings = append(out.Findings, apiv1.FailoverFinding{Problem: fmt.Sprintf("%s in %s: %s", firstOf(names), p.Namespace, p.Summary), Advice: remedy(p)})
+		out.Findings = append(out.Findings, lossFinding(sites, alike))
 	}
-	if ids := unmirrored(sites, &s.clients); len(ids) > 0 {
+	ids := unmirrored(sites, &s.clients)
+	for _, m := range sites.Mirrors {
+		if i := slices.Index(ids, m.Source); i >= 0 {
+			ids = slices.Delete(ids, i, i+1)
+			out.Findings = append(out.Findings, apiv1.FailoverFinding{
+				Problem: fmt.Sprintf("namespace %s has consumers, but only %s fails over to the mirror %s of the other site's %[1]s",
+					m.Source, firstOf(sites.Fallbacks.BorrowingNamespaces(m.Namespace)), m.Namespace),
+				Advice: "only if " + m.Source + " is meant to call those providers too, add the mirror to its fallback",
+				Mirror: m.Namespace, Scopes: []string{m.Source},
+			})
+		}
+	}
+	if len(ids) > 0 {
 		out.Findings = append(out.Findings, apiv1.FailoverFinding{
 			Problem: "namespaces with consumers but no mirror do not fail over to another site: " + firstOf(ids),
 			Advice:  "if their services run in both sites, add them to mirror and lend in both, and give them a fallback; see docs/sites.md",
@@ -75,17 +85,31 @@ func firstOf(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-func remedy(p apiv1.Problem) string {
-	f := p.Failover
-	if f.Cause == apiv1.FailoverDrained || f.Cause == apiv1.FailoverIsolated {
-		return "rollcall overrides -n " + f.Mirror + " lists the drains in the mirror; undrain those that are no longer wanted"
+// lossFinding is about problems with one cause. A deliberate isolation gets no advice.
+func lossFinding(sites planner.Sites, alike []apiv1.Problem) apiv1.FailoverFinding {
+	p := alike[0]
+	names := rest.Map(alike, func(p apiv1.Problem) string { return topology.Label(keyOf(p.ServiceKey)) })
+	f := apiv1.FailoverFinding{Problem: fmt.Sprintf("%s in %s: %s", firstOf(names), p.Namespace, p.Summary), Mirror: p.Failover.Mirror}
+	const otherwise = "unless the site is to be isolated, which a standing drain of the mirror with --reason says, "
+	switch p.Failover.Cause {
+	case apiv1.FailoverIsolated:
+	case apiv1.FailoverDrained:
+		f.Advice = otherwise + "end the drain"
+		f.DrainedIP = p.Failover.DrainedIP
+		if loss := sites.Loss(keyOf(p.ServiceKey)); loss != nil {
+			for _, r := range loss.HeldBy {
+				f.Drains = append(f.Drains, apiv1.DrainSelector{Namespace: r.Namespace, Group: r.Group, Service: r.Service, Select: r.Terms})
+			}
+		}
+	case apiv1.FailoverGroupRule:
+		f.Advice = otherwise + "add the mirror to the group's fallback"
+		scopes := rest.Map(alike, func(p apiv1.Problem) string { return p.Namespace + "/" + p.Group })
+		f.Scopes = slices.Compact(slices.Sorted(slices.Values(scopes)))
+	default:
+		f.Advice = otherwise + "add the mirror to the fallback"
+		f.Scopes = []string{p.Namespace}
 	}
-	scope := p.Namespace
-	if f.Cause == apiv1.FailoverGroupRule {
-		scope += " -g GROUP"
-	}
-	return fmt.Sprintf("add the mirror to the fallback, as in rollcall namespaces set %s --fallback %s; to isolate it on purpose, give it a standing drain with --reason",
-		scope, strings.Join(append(slices.Clone(f.Sources), f.Mirror), ","))
+	return f
 }
 
 // unmirrored are the namespaces without a mirror in which a service with instances of its own has consumers.

@@ -21,7 +21,7 @@ var outageTexts = map[string]string{
 	outbox.ByRestore:        "a restore removed its instances",
 	fallback.BorrowingEnded: "it has no serving instance, and no longer borrows any",
 	causeSourceDown:         "it has no serving instance, and the source of its fallback has lost its last one",
-	causeMirrorEmpty:        "no instance serves here, and none is left in the mirror of the other cluster",
+	causeMirrorEmpty:        "no instance serves here or in the mirror of the other cluster",
 }
 
 // summary says what is wrong, without the service, the time and the consumers.

@@ -35,7 +35,12 @@ type FailoverFindings struct {
 // FailoverFinding is one cause, with the services or namespaces that it affects.
 type FailoverFinding struct {
 	Problem string `json:"problem"`
-	Advice  string `json:"advice"`
+	Advice  string `json:"advice,omitempty"`
+
+	Mirror    string          `json:"mirror,omitempty" doc:"The mirror that would get no calls. The fields below say how to repair that."`
+	Scopes    []string        `json:"scopes,omitempty" doc:"Each NAMESPACE or NAMESPACE/GROUP whose fallback lacks the mirror."`
+	Drains    []DrainSelector `json:"drains,omitempty" doc:"The standing drains to end."`
+	DrainedIP string          `json:"drainedIP,omitempty" doc:"The address to undrain in the mirror."`
 }
 
 // ByCause puts the lost failovers of a namespace that have the same cause together. Each other problem stays alone.

@@ -41,21 +41,31 @@ type Loss struct {
 type Sites struct {
 	State
 	Mirrors mirror.Mirrors
-	// owners are the namespaces that each mirror belongs to, sorted.
+	// owners are the namespaces that each mirror belongs to.
 	owners map[string][]string
 }
 
 // NewSites needs only the namespaces and sources of the mirrors. A mirror belongs to the namespaces whose fallbacks name
-// it, or if none does, to the one with the id of its source.
+// it. It also belongs to the one with the id of its source, unless one of those runs any of its services: that one is then
+// the source's counterpart in this site.
 func NewSites(state State, mirrors mirror.Mirrors) Sites {
 	s := Sites{State: state, Mirrors: mirrors, owners: map[string][]string{}}
 	for _, m := range mirrors {
-		s.owners[m.Namespace] = state.Fallbacks.BorrowingNamespaces(m.Namespace)
-		if len(s.owners[m.Namespace]) == 0 && !mirrors.Has(m.Source) {
-			s.owners[m.Namespace] = []string{m.Source}
+		owners := state.Fallbacks.BorrowingNamespaces(m.Namespace)
+		isCounterpart := func(id string) bool { return s.runsNamesake(id, m.Namespace) }
+		if !mirrors.Has(m.Source) && !slices.Contains(owners, m.Source) && !slices.ContainsFunc(owners, isCounterpart) {
+			owners = append(owners, m.Source)
 		}
+		s.owners[m.Namespace] = owners
 	}
 	return s
+}
+
+// runsNamesake reports whether a namespace has a service of its own that a mirror has too.
+func (s Sites) runsNamesake(namespace, mirror string) bool {
+	return slices.ContainsFunc(s.Services(namespace), func(own *registry.Service) bool {
+		return !own.OnlyBorrows() && s.Service(registry.ServiceKey{Namespace: mirror, Grouped: own.Key.Grouped}) != nil
+	})
 }
 
 // HasMirror reports whether any mirror belongs to a namespace.

@@ -185,6 +185,12 @@ func newPermission(verb, method, short, done, unchanged string) *cobra.Command {
 		Example:           "  rollcall accounts " + verb + " shop 'prod:*:naming/orders' rw",
 		ValidArgsFunction: cli.Positional(roleNames(), cli.Words(), cli.Words("r", "w", "rw")),
 	}), func(ctx context.Context, s *cli.Session, args []string) error {
+		namespace, _, _ := strings.Cut(args[1], ":")
+		if method == http.MethodPut && !strings.Contains(namespace, "*") {
+			if err := s.NoteNamespaceNames(ctx, namespace); err != nil {
+				return err
+			}
+		}
 		var result apiv1.Granted
 		r := write(method, "permission", nil, "role", args[0], "resource", args[1], "action", args[2], "reason", s.Reason())
 		if err := s.API.Do(ctx, r, &result); err != nil {

@@ -36,12 +36,16 @@ func newBind() *cobra.Command {
 		if err == nil {
 			noteSimilarRole(ctx, s, args[1])
 		}
-		if err == nil && outside.ResemblesAdmin(args[1]) {
+		if err == nil && resemblesAdmin(args[1]) {
 			s.Note("Warning: %s is an ordinary role and makes nobody an administrator. If you meant %s, run: %s && %s", args[1], account.RoleAdmin,
 				s.CommandLine("accounts", "bind", args[0], account.RoleAdmin), s.CommandLine("accounts", "unbind", args[0], args[1]))
 		}
 		return err
 	})
+}
+
+func resemblesAdmin(role string) bool {
+	return outside.ResemblesAdmin(role) || role != account.RoleAdmin && cli.Resembles(role, account.RoleAdmin)
 }
 
 // noteSimilarRole warns of a role without permissions whose name resembles that of one with some.
@@ -69,7 +73,7 @@ func newUnbind() *cobra.Command {
 		if err := s.API.Do(ctx, write(http.MethodDelete, "role", nil, "user", args[0], "role", args[1], "reason", s.Reason()), &result); err != nil {
 			return err
 		}
-		if !result.Changed && outside.ResemblesAdmin(args[1]) {
+		if !result.Changed && resemblesAdmin(args[1]) {
 			defer s.Note("Warning: %s is an ordinary role, so an administrator stays one. If you meant %s, run: %s", args[1], account.RoleAdmin,
 				s.CommandLine("accounts", "unbind", args[0], account.RoleAdmin))
 		}

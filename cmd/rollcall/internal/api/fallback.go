@@ -2,8 +2,10 @@ package api
 
 import (
 	"context"
+	"fmt"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
@@ -37,4 +39,50 @@ func (c *Client) OwnServices(ctx context.Context, namespaces ...string) (keys []
 		keys = append(keys, s.ServiceKey)
 	}
 	return keys, err
+}
+
+// NamespacesOf has the namespace of each source of a fallback.
+func NamespacesOf(sources []string) (ids []string) {
+	for _, source := range sources {
+		id, _, _ := strings.Cut(source, "/")
+		ids = append(ids, id)
+	}
+	return ids
+}
+
+// Namespaces are all that the caller may read.
+type Namespaces []apiv1.Namespace
+
+// Has reports whether one has an id.
+func (all Namespaces) Has(id string) bool {
+	return slices.ContainsFunc(all, func(n apiv1.Namespace) bool { return n.ID == id })
+}
+
+// Sources are those that a namespace, or a group in it, falls back to. A group without a rule has that of its namespace.
+func (all Namespaces) Sources(namespace, group string) (sources []string) {
+	for _, n := range all {
+		for _, f := range n.Fallbacks { // that of the namespace comes first
+			if n.ID == namespace && (f.Group == "" || f.Group == group) {
+				sources = f.Sources
+			}
+		}
+	}
+	return sources
+}
+
+// ReplacedMirror is the warning for new sources that lack a live mirror of the present ones, and name a namespace that
+// does not exist. Otherwise it is "".
+func (all Namespaces) ReplacedMirror(namespace, group string, sources []string, exists func(id string) bool) string {
+	mirrors := MirrorsAmong(all)
+	wanted := NamespacesOf(sources)
+	present := NamespacesOf(all.Sources(namespace, group))
+	lost := slices.IndexFunc(present, func(id string) bool {
+		return mirrors[id] != nil && mirrors[id].State == apiv1.MirrorLive && !slices.Contains(wanted, id)
+	})
+	unknown := slices.IndexFunc(wanted, func(id string) bool { return !exists(id) })
+	if lost < 0 || unknown < 0 {
+		return ""
+	}
+	return fmt.Sprintf("Warning: the fallback of %s would replace the live mirror %s by %s, which does not exist here, so its services would no longer fail over.",
+		strings.TrimSuffix(namespace+"/"+group, "/"), present[lost], wanted[unknown])
 }

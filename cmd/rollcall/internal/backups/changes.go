@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/backups/outline"
@@ -46,6 +47,29 @@ func someServices(keys []apiv1.ServiceKey) string {
 		names[i] = registry.NewServiceKey(k.Namespace, k.Group, k.Service).String()
 	}
 	return cli.SomeOf(names, len(names), ", ")
+}
+
+// warnOfEndedFailovers names the services that borrow now and may be left without a provider, and how to get their fallbacks back.
+func warnOfEndedFailovers(s *cli.Session, c outline.Changes) {
+	warn := func(keys []registry.ServiceKey, text string) {
+		names := make([]string, len(keys))
+		for i, k := range keys {
+			names[i] = k.String()
+		}
+		if len(names) > 0 {
+			s.Note("Warning: %s: %s", text, cli.SomeOf(names, len(names), ", "))
+		}
+	}
+	warn(c.Failovers.Displaced, "the backup's ephemeral instances, whose providers may be gone, would replace the working failover of these services until they time out")
+	warn(c.Failovers.Emptied, "these services borrow now, and would have no serving instance afterwards, because the backup lacks or changes their fallback or its source")
+	warn(c.Failovers.Expiring, "these services borrow now, and would lose their fallback or its source. The backup's ephemeral instances would count as "+
+		"this cluster's own, also in a linked one, until they time out. Unless providers register here, no instance would then serve")
+	stranded := slices.Concat(c.Failovers.Emptied, c.Failovers.Expiring)
+	for _, f := range c.Fallbacks {
+		if slices.ContainsFunc(stranded, f.Scope.Covers) {
+			s.Note("to get the present fallback back, run after the restore: %s", s.FallbackCommand(f.Scope.Namespace, f.Scope.Group, f.From))
+		}
+	}
 }
 
 // listChanges names each thing that would be lost or changed, and counts what would only be added.

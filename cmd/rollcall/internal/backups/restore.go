@@ -189,7 +189,7 @@ func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error 
 	}
 	r.onlyExact = now.Level < command.LevelLiveClients
 	exact := r.exact || r.onlyExact
-	changes, err := changesOf(ctx, s, b.outline, outline.Restore{Exact: exact, KeepAccounts: r.keepAccounts, NowMs: now.Created.UnixMilli()})
+	changes, err := changesOf(ctx, s, b.outline, outline.Restore{Exact: exact, KeepAccounts: r.keepAccounts, NowMs: now.Created.UnixMilli(), Saved: b.state})
 	if err != nil {
 		return fmt.Errorf("nothing was restored, because the present state could not be compared: %w", err)
 	}
@@ -200,6 +200,7 @@ func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error 
 		fmt.Fprint(s.Cmd.ErrOrStderr(), "\n", listChanges(changes), "\n")
 	}
 	r.warn(s, now, b, changes)
+	warnOfEndedFailovers(s, changes)
 	warnOfLostTokens(ctx, s, changes.LostTokens)
 	if exact {
 		return s.Confirm("Replace everything in the cluster by the backup?")

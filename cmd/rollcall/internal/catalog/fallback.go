@@ -28,6 +28,8 @@ type fallbackChange struct {
 	Wait *apiv1.Rollout `json:"wait,omitempty"`
 
 	plan *plans.Plan
+	// lostMirror is a warning, or "".
+	lostMirror string
 }
 
 func setFallback(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
@@ -43,9 +45,13 @@ func setFallback(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) err
 	if err != nil {
 		return err
 	}
-	if err := s.NoteNamespaceNames(ctx, append(c.Unknown, c.Namespace)...); err != nil {
+	var all api.Namespaces
+	all, err = api.List[apiv1.Namespace](ctx, s.API, api.Path("namespaces"), nil)
+	if err != nil {
 		return err
 	}
+	s.NoteNamesAmong(all, slices.DeleteFunc(append(slices.Clone(c.Unknown), c.Namespace), func(id string) bool { return id == "public" }))
+	c.lostMirror = all.ReplacedMirror(c.Namespace, c.Group, c.Sources, all.Has)
 	c.plan = plans.From(s, apiv1.DrainPlan{ListSwitches: c.ListSwitches, Judgement: c.Judgement, Incomplete: c.Incomplete})
 	if dryRun, _ := s.Cmd.Flags().GetBool("dry-run"); dryRun {
 		return printDryRun(s, c.plan, c.FallbackPlan, func(t *output.Text) { renderLines(t, c.planLines(plans.MostNamed)) })
@@ -95,6 +101,9 @@ func (c *fallbackChange) planLines(limit int) []string {
 	}
 	for _, source := range c.Unknown {
 		lines = append(lines, "Warning: the source "+source+" has no service of its own; check its spelling.")
+	}
+	if c.lostMirror != "" {
+		lines = append(lines, c.lostMirror)
 	}
 	return lines
 }

@@ -42,10 +42,11 @@ func keepMirror(ctx context.Context, s *cli.Session, id string) error {
 	if span == 0 {
 		return s.Done(kept, "Mirror %s is not kept beyond its ttl", id)
 	}
+	err = s.Done(kept, "Keeping mirror %s until %s, even if its source cannot be read", id, output.Cell(kept.KeptUntil))
 	s.Note("Its instances may go away meanwhile. Once its loan has expired, the other cluster does not wait for the consumers here " +
 		"while it cannot reach this one, so ask its operators to stop no providers.")
 	noteUnkept(s, mirrors, id)
-	return s.Done(kept, "Keeping mirror %s until %s, even if its source cannot be read", id, output.Cell(kept.KeptUntil))
+	return err
 }
 
 // noteUnkept names the other mirrors that are about to be emptied, since a site often has several.

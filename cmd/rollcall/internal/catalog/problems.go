@@ -112,6 +112,7 @@ func listProblems(ctx context.Context, s *cli.Session, scope apiv1.ServiceKey, k
 func printProblems(s *cli.Session, namespace string, found apiv1.Problems, value any) error {
 	defer noteDoubts(s, found.Doubts)
 	defer noteMistakeDoubts(s, found)
+	defer noteExpiries(s, found.Mirrors)
 	mistakes := mistakesOf(found).Items
 	if len(found.Items)+len(found.Mirrors)+len(mistakes) == 0 && s.Format == output.Table {
 		s.Note("No problems found%s.", inNamespace(namespace))
@@ -155,6 +156,14 @@ func joined(alike []apiv1.Problem) (all apiv1.Problem, services string) {
 		}
 	}
 	return all, cli.SomeOf(names, len(names), ", ")
+}
+
+func noteExpiries(s *cli.Session, mirrors []apiv1.Mirror) {
+	for _, m := range mirrors {
+		if advice := s.KeepAdvice(m); advice != "" {
+			s.Note("The %s", advice)
+		}
+	}
 }
 
 func mirrorCause(m apiv1.Mirror) string {

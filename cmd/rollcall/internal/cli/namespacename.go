@@ -33,11 +33,14 @@ func (s *Session) NoteNamesAmong(all []apiv1.Namespace, ids []string) {
 			continue
 		}
 		exists := slices.ContainsFunc(all, func(n apiv1.Namespace) bool { return n.ID == id })
+		onlyBorrows := slices.ContainsFunc(all, func(n apiv1.Namespace) bool { return n.ID == id && len(n.Fallbacks) > 0 && n.Instances+n.Configs == 0 })
 		for _, n := range all {
 			if n.ID != id && strings.EqualFold(n.Name, id) {
 				s.Note("%q is the name of the namespace with the id %s. Commands and clients take the id.", n.Name, n.ID)
 			} else if !exists && Resembles(id, n.ID) {
 				s.Note("There is no namespace %q so far. Did you mean %s?", id, n.ID)
+			} else if onlyBorrows && n.Instances > 0 && Resembles(id, n.ID) { // the same typo in namespaces set has made it
+				s.Note("Namespace %q has a fallback, but no instance of its own. Did you mean %s?", id, n.ID)
 			}
 		}
 	}

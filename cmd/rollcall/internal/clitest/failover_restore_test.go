@@ -130,3 +130,53 @@ func TestRestore_LeavesNothingOutBelowLevel21(t *testing.T) {
 		s.Must("backup verify --live east.rcbak")
 	})
 }
+
+func TestRestore_NamesTheServicesThatLoseTheirFallback(t *testing.T) {
+	withConsumers(t, func(t *testing.T, s twoSites) {
+		s.Must("namespaces set public --fallback none -y")
+		s.Must("register pay 127.1.0.9:80 --persistent")
+		s.east.Must(t, http.MethodPut, "/nacos/v1/ns/operator/switches", "entry=check&value=false")
+		s.Must("backup save east.rcbak")
+		s.Must("namespaces set public --fallback west -y")
+		s.Must("deregister pay 127.1.0.1")
+		s.Must("deregister pay 127.1.0.9")
+		const warning = "would have no serving instance afterwards.*: "
+		s.says("backup restore east.rcbak", cli.ExitFailure, warning+"public/DEFAULT_GROUP@@tax\n")
+
+		s.Must("drain --all -y") // which the restore keeps
+		s.says("backup restore east.rcbak -y --context east", 0,
+			warning+"public/DEFAULT_GROUP@@pay, public/DEFAULT_GROUP@@tax\n.*rollcall namespaces set public --fallback west --context=east\n")
+		s.gets(s.east, "pay", "")
+		s.gets(s.east, "tax", "")
+	})
+}
+
+// The restore ends the fallback, so without the backup's instances the list would be empty at once.
+func TestRestore_SaysThatTheOtherSitesInstancesBecomeItsOwn(t *testing.T) {
+	withConsumers(t, func(t *testing.T, s twoSites) {
+		provider := grpcclient.Dial(t, s.west.Node.GRPC().Addr().String())
+		provider.OK("InstanceRequest", grpcclient.InstanceBody("cart", "registerInstance", "127.2.0.7", 80))
+		s.Until("instances -n west", clitest.Prints("cart"))
+		s.Must("backup save west.rcbak --context west")
+		s.says("backup restore west.rcbak --allow-foreign -y", 0,
+			"would lose their fallback.*this cluster's own.*: public/DEFAULT_GROUP@@cart, public/DEFAULT_GROUP@@tax\n.*namespaces set public --fallback west\n")
+		s.gets(s.east, "cart", "127.2.0.7")
+		time.Sleep(3 * time.Minute)
+		s.gets(s.east, "cart", "")
+		s.Must("namespaces set public --fallback west -y")
+		s.gets(s.east, "cart", "127.2.0.7")
+	})
+}
+
+func TestRestore_KeepsAFailoverWhoseSourceTheBackupAlsoNames(t *testing.T) {
+	withConsumers(t, func(t *testing.T, s twoSites) {
+		s.Must("backup save east.rcbak")
+		s.Must("namespaces set public --fallback west,spare -y")
+		s.Must("deregister pay 127.1.0.1")
+		s.says("backup restore east.rcbak --exact", cli.ExitFailure, "would replace the working failover.*: public/DEFAULT_GROUP@@pay\n")
+		s.neverSays("backup restore east.rcbak", "Warning")
+		s.says("backup restore east.rcbak -y", 0, "not restore +the ephemeral instances of public/DEFAULT_GROUP@@pay(?s:.*)"+leftOut)
+		s.gets(s.east, "pay", "127.2.0.1")
+		s.Must("backup verify --live east.rcbak")
+	})
+}

@@ -208,6 +208,7 @@ func TestFailover_ADisplayNameIsNoID(t *testing.T) {
 		s.says("doctor", 0, "warn +link l lends prod, which "+hint)
 		s.says("doctor", 0, "warn +link l mirrors prod, which "+hint)
 		s.says("doctor", 0, "warn +link l lends namespace typo, which does not exist")
+		s.says("doctor", 0, "rollcall namespaces set "+id+" --fallback other-prod")
 		for _, section := range []string{
 			"standingDrains: [{namespace: prod, select: [all]}]",
 			"fallbacks: [{namespace: prod, sources: [other-prod]}]",

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
@@ -52,10 +53,10 @@ func expiredLoan(l apiv1.Loan) string {
 	return fmt.Sprintf("link %s: the loan of namespace %s has expired, so waits leave the other cluster out if it is silent", l.Link, l.Namespace)
 }
 
-// checkLinks has no finding for a cluster without links. state may be nil.
-func checkLinks(ctx context.Context, c *api.Client, state *apiv1.Links) []finding {
+// checkLinks has no finding for a cluster without links. state may be nil. idle are the findings of idleMirrors.
+func checkLinks(ctx context.Context, s *cli.Session, state *apiv1.Links, idle []finding) []finding {
 	var tried apiv1.LinkFindings
-	err := c.Do(ctx, survey("links/check"), &tried)
+	err := s.API.Do(ctx, survey("links/check"), &tried)
 	switch {
 	case api.IsNotFound(err): // an earlier release
 		return nil
@@ -66,8 +67,7 @@ func checkLinks(ctx context.Context, c *api.Client, state *apiv1.Links) []findin
 	case state == nil:
 		state = new(apiv1.Links)
 	}
-	findings := slices.Concat(mergeLinkFindings(tried), checkLinkTokens(tried.Tokens, time.Now()), judgeLinks(state),
-		unusedMirrors(ctx, c, state.Mirrors), drainedMirrors(ctx, c, state.Mirrors))
+	findings := slices.Concat(mergeLinkFindings(tried), checkLinkTokens(tried.Tokens, time.Now()), judgeLinks(s, state), idle)
 	if len(findings) == 0 {
 		return []finding{{linksCheck, "", passed, "every member reaches the other cluster of " + strings.Join(tried.Links, ", "), ""}}
 	}
@@ -106,7 +106,7 @@ func mergeFinding(findings []finding, next finding) []finding {
 	return findings
 }
 
-func judgeLinks(state *apiv1.Links) (findings []finding) {
+func judgeLinks(s *cli.Session, state *apiv1.Links) (findings []finding) {
 	for _, m := range state.Mirrors {
 		result := failed
 		switch m.State {
@@ -116,56 +116,11 @@ func judgeLinks(state *apiv1.Links) (findings []finding) {
 			result = warned
 		}
 		detail := fmt.Sprintf("link %s: mirror %s is %s: %s", m.Link, m.Namespace, m.Condition(), m.Problem)
-		advice := ""
-		if m.State == apiv1.MirrorStale && m.KeptUntil.IsZero() {
-			advice = "it is emptied after its ttl; if its providers still run, keep it with rollcall namespaces set " + m.Namespace + " --keep-for 4h"
-		}
-		findings = append(findings, finding{linksCheck, "", result, strings.TrimSuffix(detail, ": "), advice})
+		findings = append(findings, finding{linksCheck, "", result, strings.TrimSuffix(detail, ": "), s.KeepAdvice(m)})
 	}
 	for _, l := range state.Loans {
 		if l.Expired {
 			findings = append(findings, finding{linksCheck, "", warned, expiredLoan(l), "run rollcall doctor in the other cluster"})
-		}
-	}
-	return findings
-}
-
-func unusedMirrors(ctx context.Context, c *api.Client, mirrors []apiv1.Mirror) (findings []finding) {
-	if len(mirrors) == 0 {
-		return nil
-	}
-	var namespaces apiv1.Page[apiv1.Namespace]
-	err := c.Do(ctx, local("namespaces", "limit", "10000"), &namespaces)
-	if err != nil || namespaces.Next != "" { // a rule may be among those that are missing
-		return nil
-	}
-	used := map[string]bool{}
-	for _, n := range namespaces.Items {
-		for _, f := range n.Fallbacks {
-			for _, source := range f.Sources {
-				id, _, _ := strings.Cut(source, "/")
-				used[id] = true
-			}
-		}
-	}
-	for _, m := range mirrors {
-		if !used[m.Namespace] && m.State != apiv1.MirrorConnecting { // its source may be mistyped
-			findings = append(findings, finding{linksCheck, "", warned, "no fallback uses mirror " + m.Namespace + ", so no consumer fails over to it",
-				fmt.Sprintf("add it to a fallback, as in rollcall namespaces set %s --fallback %s", m.Source, m.Namespace)})
-		}
-	}
-	return findings
-}
-
-// drainedMirrors finds the drain that was set while a site was lost, and then forgotten.
-func drainedMirrors(ctx context.Context, c *api.Client, mirrors []apiv1.Mirror) (findings []finding) {
-	for _, m := range mirrors {
-		var rules apiv1.Page[apiv1.CountedDrain]
-		if m.State != apiv1.MirrorLive || c.Do(ctx, local("standing-drains", "namespace", m.Namespace), &rules) != nil {
-			continue
-		}
-		if slices.ContainsFunc(rules.Items, func(r apiv1.CountedDrain) bool { return r.Name == "all" }) {
-			findings = append(findings, finding{linksCheck, "", warned, "mirror " + m.Namespace + " is drained, so no consumer fails over to it", "rollcall undrain --all -n " + m.Namespace})
 		}
 	}
 	return findings

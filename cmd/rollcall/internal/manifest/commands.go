@@ -277,7 +277,7 @@ func apply(ctx context.Context, s *cli.Session, changes []change) (int, error) {
 		if q := c.request.Query; c.Action == remove && api.KeepsRole(err) {
 			s.Note("The binding is removed, but %s keeps the role %s through a group.", q.Get("user"), q.Get("role"))
 		} else if gone := c.Action == remove && api.IsNotFound(err); err != nil && !gone {
-			return i, fmt.Errorf("%s %s %s: %w\nRun apply again to continue", c.Action, c.Kind, c.Name, err)
+			return i, fmt.Errorf("%s %s %s: %w\n%s", c.Action, c.Kind, c.Name, err, nextStep(err))
 		}
 		if _, waits := c.request.Body.(apiv1.ImportedUser); waits {
 			s.Note("User %s cannot log in until the nodes sign people in through LDAP: see docs/ldap.md", c.Name)
@@ -289,4 +289,14 @@ func apply(ctx context.Context, s *cli.Session, changes []change) (int, error) {
 		}
 	}
 	return len(changes), nil
+}
+
+// nextStep follows the failure of a change. Repeating helps if the cluster was unavailable, or has changed since it was read.
+func nextStep(err error) string {
+	refusals := []int{http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden, http.StatusConflict, http.StatusRequestEntityTooLarge}
+	refusal, is := errors.AsType[*api.Error](err)
+	if is && slices.Contains(refusals, refusal.Status) && refusal.Code != apiv1.CodeExists {
+		return "The cluster refuses this change. Remove the cause or correct the file; apply then continues from here"
+	}
+	return "Run apply again to continue"
 }

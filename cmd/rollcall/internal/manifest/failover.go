@@ -1,50 +1,24 @@
 package manifest
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/registry"
 )
-
-// sourceNamespaces are those of a fallback's sources.
-func (f *fallbackEntry) sourceNamespaces() (ids []string) {
-	for _, source := range f.Sources {
-		id, _, _ := strings.Cut(source, "/")
-		ids = append(ids, id)
-	}
-	return ids
-}
 
 // replacedMirrors warns of each fallback that would lose a live mirror and gain a namespace that does not exist, as
 // one from the other site's export does.
 func (m *manifest) replacedMirrors(l *live) (warnings []string) {
+	exists := func(id string) bool { return l.hasNamespace(id) || m.makes(id) }
 	for _, f := range m.Fallbacks {
-		wanted, present := f.sourceNamespaces(), l.sourcesFor(f.scope())
-		lost := slices.IndexFunc(present, func(id string) bool {
-			return l.mirrors[id] != nil && l.mirrors[id].State == apiv1.MirrorLive && !slices.Contains(wanted, id)
-		})
-		unknown := slices.IndexFunc(wanted, func(id string) bool { return !l.hasNamespace(id) && !m.makes(id) })
-		if lost >= 0 && unknown >= 0 {
-			warnings = append(warnings, fmt.Sprintf("Warning: the fallback of %s would replace the live mirror %s by %s, which does not exist here, "+
-				"so its services would no longer fail over. Is the file another site's?", f.scope(), present[lost], wanted[unknown]))
+		if warning := api.Namespaces(l.namespaces).ReplacedMirror(f.scope().Namespace, f.scope().Group, f.Sources, exists); warning != "" {
+			warnings = append(warnings, warning+" Is the file another site's?")
 		}
 	}
 	return warnings
-}
-
-// sourcesFor has the namespaces that a scope falls back to now. A group without a rule has that of its namespace.
-func (l *live) sourcesFor(s fallback.Scope) []string {
-	for _, scope := range []fallback.Scope{s, {Namespace: s.Namespace}} {
-		if i := slices.IndexFunc(l.Fallbacks, func(f fallbackEntry) bool { return f.scope() == scope }); i >= 0 {
-			return l.Fallbacks[i].sourceNamespaces()
-		}
-	}
-	return nil
 }
 
 // makes reports whether the file creates a namespace, or something in it that could be borrowed. A drain or a quota is not.
@@ -74,7 +48,7 @@ func (m *manifest) noteDisplayNames(s *cli.Session, l *live, scope string) {
 	}
 	for _, entry := range m.Fallbacks {
 		ids = append(ids, entry.Namespace)
-		ids = append(ids, entry.sourceNamespaces()...)
+		ids = append(ids, api.NamespacesOf(entry.Sources)...)
 	}
 	slices.Sort(ids)
 	ids = slices.DeleteFunc(slices.Compact(ids), func(id string) bool { return id == scope || id == registry.DefaultNamespace })

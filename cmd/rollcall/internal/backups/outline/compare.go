@@ -7,6 +7,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec/lineage"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -16,6 +18,8 @@ type Restore struct {
 	Exact, KeepAccounts bool
 	// NowMs is the cluster's time. Overrides that have ended by then do not count.
 	NowMs int64
+	// Saved has the backup's services. Without it, Changes has no Failovers.
+	Saved fallback.Finder
 }
 
 // Changes are what a restore would do. The lists are sorted.
@@ -30,6 +34,7 @@ type Changes struct {
 	EndedDrains, RevivedDrains []registry.InstanceKey
 	Standing                   StandingDrains
 	Fallbacks                  []FallbackChange
+	Failovers                  EndedFailovers
 	// LostTokens are API tokens that would stop working.
 	LostTokens []string
 	// Others names each further part of the state that differs.
@@ -69,6 +74,9 @@ func (c *Changes) Skips() bool {
 type comparison struct {
 	// lasting are the services with an enabled persistent instance that the backup has too.
 	lasting map[registry.ServiceKey]bool
+	// rules and drains are the fallbacks and standing drains afterwards.
+	rules  fallback.Rules
+	drains standing.Rules
 
 	Restore
 	Changes
@@ -101,6 +109,9 @@ func Compare(live, backup *Outline, r Restore) Changes {
 	c.other("ephemeral instances", c.neverAdded())
 	c.other("overrides", c.overrides())
 	c.standingDrains()
+	if r.Saved != nil {
+		c.endedFailovers()
+	}
 	c.Refusal = c.fitsMirrors()
 	if r.Exact {
 		c.replacedDrains()

@@ -1,6 +1,7 @@
 package outline
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
@@ -23,10 +24,16 @@ func (o *Outline) Fallbacks() map[string][]string {
 	return all
 }
 
+func (o *Outline) fallbackRules() fallback.Rules {
+	return fallback.NewRules(slices.Collect(maps.Values(o.fallbacks)))
+}
+
 func (c *comparison) fallbacks() {
 	if c.backup.globals.Level < command.LevelFallbacks {
+		c.rules = c.live.fallbackRules()
 		return
 	}
+	c.rules = c.backup.fallbackRules()
 	for _, scope := range keysOf(c.live.fallbacks, c.backup.fallbacks) {
 		if from, to := c.live.fallbacks[scope].Names(), c.backup.fallbacks[scope].Names(); !slices.Equal(from, to) {
 			c.Fallbacks = append(c.Fallbacks, FallbackChange{scope, from, to})
@@ -43,7 +50,7 @@ func (c *comparison) keepsBorrowing(k registry.ServiceKey) bool {
 	}
 	lender := c.live.services[source]
 	stays := c.live.mirrors[source.Namespace] != "" || lender != nil && len(lender.inUse) > 0 || c.lasting[source]
-	return stays && !slices.ContainsFunc(c.Fallbacks, func(f FallbackChange) bool { return f.Scope.Covers(k) })
+	return stays && slices.Contains(slices.Collect(c.rules.Sources(k)), source)
 }
 
 func (c *comparison) failedOver() {

@@ -17,6 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
+	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -53,6 +54,8 @@ type Outline struct {
 	// sources are those of the services that borrow, and stale the mirrors whose source cannot be read.
 	sources map[registry.ServiceKey]registry.ServiceKey
 	stale   map[string]bool
+	// serving are the services with an instance that serves, drains apart. The value says that one of those is ephemeral.
+	serving map[registry.ServiceKey]bool
 
 	texts intern.Table
 }
@@ -100,7 +103,7 @@ func Read(file io.Reader) (*Outline, error) {
 		ephemeral: map[registry.InstanceKey]bool{}, edits: map[registry.InstanceKey]overlay{}, overrides: map[registry.InstanceKey]overlay{},
 		contents: map[config.Key]map[string]checksum{}, mappings: map[config.Key]string{}, texts: intern.New(),
 		fallbacks: map[fallback.Scope]*fallback.Rule{}, mirrors: map[string]string{}, tokens: map[string]token{},
-		sources: map[registry.ServiceKey]registry.ServiceKey{}, stale: map[string]bool{},
+		sources: map[registry.ServiceKey]registry.ServiceKey{}, stale: map[string]bool{}, serving: map[registry.ServiceKey]bool{},
 	}
 	unpacker := &codec.Unpacker{Level: header.Level}
 	for {
@@ -202,6 +205,9 @@ func (o *Outline) addInstance(k registry.InstanceKey, in *registry.Instance) {
 		if s.healthy = s.healthy || in.Healthy; in.Ephemeral {
 			s.inUse[k.Cluster] = true
 		}
+	}
+	if outbox.Usable(in) {
+		o.serving[k.Service] = o.serving[k.Service] || in.Ephemeral
 	}
 	if in.Ephemeral {
 		o.ephemeral[k] = in.Session != ""

@@ -19,6 +19,7 @@ type StandingDrains struct {
 func (c *comparison) standingDrains() {
 	live, now := c.live.standing, c.live.globals.LastTime
 	next := standing.Restore{Live: live, Saved: c.backup.standing, Exact: c.Exact, SameOrigin: c.sameOrigin, Now: now}.Rules()
+	c.drains = next
 	for _, r := range live {
 		if next.Get(&r.Selector) == nil {
 			c.Standing.Ended = append(c.Standing.Ended, r)

@@ -23,8 +23,12 @@ func absentReads(readers []Reader) (all []Absent) {
 			}
 		}
 	}
+	stemsOf := map[Client]stems{} // many connections can be of one client
+	for c, keys := range served {
+		stemsOf[c] = newStems(keys)
+	}
 	for _, reader := range readers {
-		got := newStems(served[reader.Client])
+		got := stemsOf[reader.Client]
 		c := reader.Client
 		c.Agent = "" // as in a watch, so that the two make one mistake
 		for _, r := range reader.Reads {

@@ -40,3 +40,17 @@ func BenchmarkNote(b *testing.B) {
 		r.Note(k, true)
 	}
 }
+
+func TestAbsentReads_GrowLinearlyWithTheConnectionsOfOneClient(t *testing.T) {
+	allocations := func(connections int) float64 {
+		readers := make([]Reader, connections)
+		for i := range readers {
+			readers[i] = Reader{Client: Client{Host: "10.0.0.1"}, Reads: []Read{{Key: numbered(i), Found: true}}}
+		}
+		return testing.AllocsPerRun(1, func() { absentReads(readers) })
+	}
+	few := allocations(maxReaders / 10)
+	if many := allocations(maxReaders); many > 20*few {
+		t.Errorf("ten times the connections take %.0f allocations in place of %.0f", many, few)
+	}
+}

@@ -55,3 +55,14 @@ func TestHints_KeepForPrintsItsResultFirst(t *testing.T) {
 		}
 	})
 }
+
+func TestHints_ASecondConfigurationIsNoSlipIfItsGroupIsNamed(t *testing.T) {
+	onFirstDay(t, nil, func(d *firstDay) {
+		for name, want := range map[string]string{
+			"a.yaml": "SHOP/a.yaml is not changed", "DEFAULT_GROUP/b.yaml": "!Warning", "DEFAULT_GROUP@@c.yaml": "!Warning",
+		} {
+			d.Must("configs set SHOP/" + strings.TrimLeft(strings.TrimPrefix(name, "DEFAULT_GROUP"), "/@") + " -f content")
+			d.prints("configs set "+name+" -f content", 0, want)
+		}
+	})
+}

@@ -8,7 +8,6 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // noteMistakes names the clients that a filter selects, and that do not get the configuration which they ask for.
@@ -33,10 +32,13 @@ func (s session) noteMistakes(ctx context.Context, filter url.Values) bool {
 
 // noteOtherGroups warns when a name without a group has made a new configuration, although another group has that dataId.
 func (s session) noteOtherGroups(ctx context.Context, steps []apiv1.ConfigStep) {
-	if len(steps) != 1 || steps[0].Outcome != apiv1.StepCreated || steps[0].Group != registry.DefaultGroup || s.group != "" {
+	if len(steps) != 1 || steps[0].Outcome != apiv1.StepCreated || s.group != "" {
 		return
 	}
 	k := steps[0].ConfigKey
+	if s.Cmd.Flags().Arg(0) != k.DataID { // NAME has a group
+		return
+	}
 	all, _ := api.List[apiv1.ConfigSummary](ctx, s.API, api.Path("configs"), api.Query("namespace", k.Namespace, "search", k.DataID)) // the note is only advice
 	i := slices.IndexFunc(all, func(c apiv1.ConfigSummary) bool { return c.DataID == k.DataID && c.Group != k.Group })
 	if i >= 0 {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/system/clock"
@@ -150,6 +151,7 @@ func (n *Naming) call(w *wish, wanted bool) (response []byte, on *link, err erro
 
 // Settled reports whether the client is connected and a node has confirmed all its registrations and
 // subscriptions on that connection. It also returns the index of the node, and the time of the last confirmation.
+// For Go it is enough that the node has promised to complete a repeated registration.
 func (n *Naming) Settled() (node int, since time.Time, ok bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -252,8 +254,18 @@ func (n *Naming) repeat(w *wish, began time.Time) {
 		if !w.subscribes {
 			defer n.repeated(w.service, w.instances, began)
 		}
-		_ = n.send(w, !n.SDK.dropsRedoneLists)
+		on, _ := n.current()
+		err := n.send(w, !n.SDK.dropsRedoneLists)
+		if n.SDK.redoEvery == 0 && leftToNode(err) { // Go does not repeat it, and so never hears that it has succeeded
+			n.update(w, func(kept *wish) { kept.on = on })
+		}
 	}
+}
+
+// leftToNode reports whether a node has refused a registration only for now, and completes it by itself.
+func leftToNode(err error) bool {
+	refusal, refused := errors.AsType[*light.Refusal](err)
+	return refused && !refusal.Generic && strings.Contains(refusal.Error(), "goes on trying")
 }
 
 // redoInRounds keeps the times of a loop that has run since last, but sleeps through the rounds without work.

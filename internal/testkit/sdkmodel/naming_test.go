@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
 
@@ -177,5 +178,22 @@ func TestKeep_IsBackFromASilentNodeWithinTheSumOfItsTimers(t *testing.T) {
 		if worst > bound || worst < bound*3/4 {
 			t.Errorf("%s took %s at worst, want nearly %s", sdk.Name, worst, bound)
 		}
+	}
+}
+
+func TestSettled_GoLeavesARefusedRedoToANodeThatGoesOnTrying(t *testing.T) {
+	for message, want := range map[string]bool{"disk is nearly full; this node goes on trying while the connection lives": true, "no permission": false} {
+		forSDKs(t, map[*SDK]string{&Go: "1.1s Instance"}, func(t *testing.T, o Options, j *journal) {
+			first := serve(t, addrs[0], j)
+			refusal := fmt.Appendf(nil, `{"resultCode":500,"errorCode":500,"message":%q}`, message)
+			serve(t, addrs[1], j).respond("Instance", &payload.Payload{Type: "InstanceResponse", Body: refusal})
+			c := startRegistered(t, o, j)
+			first.Stop()
+			time.Sleep(time.Minute)
+			if _, _, settled := c.Settled(); settled != want {
+				t.Errorf("after %q it is settled: %t", message, settled)
+			}
+			j.drop("Check", "list", "Subscribe")
+		})
 	}
 }

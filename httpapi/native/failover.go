@@ -151,7 +151,7 @@ func (h troubles) misnamedInLinks(c *rest.Call) []apiv1.FailoverFinding {
 		links = append(links, loan.Link)
 	}
 	slices.Sort(links)
-	configs := namespaces{h.API}.configCounts(c)
+	configs := namespaces(h).configCounts(c)
 	for _, name := range slices.Compact(links) {
 		for _, lent := range h.Links.End(name, func(string) bool { return true }).Lends {
 			_, created := form.NamespaceRecord(h.State.Namespaces(), lent)

@@ -133,7 +133,7 @@ func TestSawElection_AlsoBetweenTwoProbes(t *testing.T) {
 		return judge.Probe{Node: node + " since 0", At: time.Unix(second, 0), Leader: "n1", Term: term}
 	}
 	rs := &readers{probes: []judge.Probe{probe("n2", 36, 2), probe("n3", 36, 2), probe("n2", 39, 3), probe("n2", 40, 3)}}
-	if !rs.sawElection(1, seconds(30, 50)) || rs.sawElection(1, seconds(38, 50)) || rs.sawElection(2, seconds(30, 50)) {
+	if !rs.sawElection(1, seconds(38, 50)) || rs.sawElection(1, seconds(40, 50)) || rs.sawElection(2, seconds(30, 50)) {
 		t.Error("only n2 has seen an election, before second 39")
 	}
 }

@@ -154,19 +154,20 @@ func (rs *readers) leaderless(node int, s judge.Span) (count int) {
 	return count
 }
 
-// sawElection reports whether a node knew no leader at some probe of a span, or learned of another term between two.
-// It can be out of touch for over 2 s and still name the old leader at each probe.
+// sawElection reports whether a probe of a span shows a node without a leader, or in another term than its last probe did.
+// It can be out of touch for over 2 s and still name a leader at each probe.
 func (rs *readers) sawElection(node int, s judge.Span) bool {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
-	terms := map[uint64]bool{}
+	var last uint64
 	for _, p := range rs.probes {
-		if s.Contains(p.At) && strings.HasPrefix(p.Node, nodeID(node)+" ") {
-			terms[p.Term] = true
-			if p.Leader == "" || len(terms) > 1 {
-				return true
-			}
+		if !strings.HasPrefix(p.Node, nodeID(node)+" ") {
+			continue
 		}
+		if s.Contains(p.At) && (p.Leader == "" || last != 0 && p.Term != last) {
+			return true
+		}
+		last = p.Term
 	}
 	return false
 }

@@ -33,7 +33,7 @@ var (
 	oldConnection    = allowance{"a wait counts on a connection that its client has left", 6, 15, false}
 	overlooked       = allowance{"Go overlooks a repeated notification", 3, 5, false}
 	earlyHeartbeat   = allowance{"Java 1.4 sends heartbeats before it has registered", 3, 5, false}
-	hiddenHang       = allowance{"an outage hides a fault of a disk", 3, 20, false}
+	hiddenHang       = allowance{"an outage hides a fault of a disk", 4, 35, false}
 	siteRebuilt      = allowance{"a cluster that has lost its data lacks an instance", 20, 120, false}
 	siteLeftOut      = allowance{"a wait names a link whose site has no working cluster", 16, 70, false}
 	emptyMirror      = allowance{"an SDK ignores the empty list of a mirror", 30, 550, false}

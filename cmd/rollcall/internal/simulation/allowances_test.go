@@ -35,7 +35,7 @@ var (
 	earlyHeartbeat   = allowance{"Java 1.4 sends heartbeats before it has registered", 3, 5, false}
 	hiddenHang       = allowance{"an outage hides a fault of a disk", 4, 35, false}
 	siteRebuilt      = allowance{"a cluster that has lost its data lacks an instance", 20, 120, false}
-	siteLeftOut      = allowance{"a wait names a link whose site has no working cluster", 16, 70, false}
+	siteLeftOut      = allowance{"a wait names a link whose site has no working cluster", 30, 70, false}
 	emptyMirror      = allowance{"an SDK ignores the empty list of a mirror", 30, 550, false}
 
 	slowMember     = allowance{"a read misses a publish on a slow member", 4, 15, true}

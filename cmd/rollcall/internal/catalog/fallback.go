@@ -47,7 +47,7 @@ func setFallback(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) err
 	}
 	var all api.Namespaces
 	all, err = api.List[apiv1.Namespace](ctx, s.API, api.Path("namespaces"), nil)
-	if err != nil {
+	if err != nil && api.Status(err) == 0 { // after a refusal, only the hints are lost
 		return err
 	}
 	s.NoteNamesAmong(all, slices.DeleteFunc(append(slices.Clone(c.Unknown), c.Namespace), func(id string) bool { return id == "public" }))

@@ -58,4 +58,7 @@ func noteIdleOverrides(ctx context.Context, s *cli.Session, keys []apiv1.Instanc
 	if absent > cli.MaxNamed {
 		s.Note("Warning: %d of the first %d new overrides have no instance now.", absent, min(len(keys), mostExplained))
 	}
+	if len(keys) > mostExplained {
+		s.Note("Only the first %d of %d new overrides were checked for an instance.", mostExplained, len(keys))
+	}
 }

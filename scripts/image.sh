@@ -12,6 +12,16 @@ builder=${ROLLCALL_BUILDER:-golang:1.26}
 version=${ROLLCALL_VERSION:-$(cat cmd/rollcall/VERSION)}
 labels=(--build-arg "VERSION=$version" --build-arg "REVISION=$(git rev-parse HEAD 2>/dev/null || true)")
 
+# find_builder fails if there is no builder image. It pulls the default one even if it is here, because its tag
+# moves with each patch release of Go. One that $ROLLCALL_BUILDER names may exist only on this machine.
+find_builder() {
+  if ! docker image inspect "$builder" >/dev/null 2>&1; then
+    docker pull "$builder"
+  elif [ -z "${ROLLCALL_BUILDER:-}" ]; then
+    docker pull "$builder" || echo "warning: $builder cannot be pulled; the copy on this machine may lack security fixes of Go" >&2
+  fi
+}
+
 source_image() {
   docker build -f deploy/docker/Dockerfile --build-arg "BUILDER=$builder" "${labels[@]}" -t "$image" .
 }
@@ -20,15 +30,18 @@ prebuilt_image() {
   rm -rf bin/image
   mkdir -p bin/image/data bin/image/secret
   echo "building the binary with $(go env GOVERSION)"
+  scripts/gopatch.sh
   GOOS=linux ROLLCALL_VERSION=$version scripts/build.sh bin/image/rollcall
   docker build -f deploy/docker/Dockerfile.prebuilt "${labels[@]}" -t "$image" .
 }
 
 case "${1:-auto}" in
-  source) source_image ;;
+  source)
+    find_builder
+    source_image ;;
   prebuilt) prebuilt_image ;;
   auto)
-    if docker image inspect "$builder" >/dev/null 2>&1 || docker pull "$builder"; then
+    if find_builder; then
       source_image
     else
       echo "$builder cannot be pulled: building the binary on this machine instead"

@@ -95,3 +95,4 @@ fi
 (cd "$out" && sha256sum rollcall_* | tee SHA256SUMS)
 mv "$out" "$dest"
 echo "made $dest"
+scripts/gopatch.sh

@@ -53,7 +53,8 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version-file: go.mod
+          go-version: "1.26" # go.mod would select 1.26.0, without the later security fixes
+          check-latest: true
       - name: Provide Compose under the name that the scripts call
         run: |
           printf '#!/bin/sh\nexec docker compose "$@"\n' >"$RUNNER_TEMP/docker-compose"

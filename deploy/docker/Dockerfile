@@ -1,9 +1,9 @@
 # The image: one static binary, nothing else, run by a user without rights.
 #
-#   docker build -f deploy/docker/Dockerfile --build-arg VERSION=1.2.3 -t rollcall .
+#   docker build --pull -f deploy/docker/Dockerfile --build-arg VERSION=1.2.3 -t rollcall .
 #
-# builds it from source in BUILDER. Where that cannot be pulled, scripts/image.sh takes
-# Dockerfile.prebuilt, which needs no other image.
+# builds it from source in BUILDER; --pull takes the newest patch release of Go. Where that
+# cannot be pulled, scripts/image.sh takes Dockerfile.prebuilt, which needs no other image.
 ARG BUILDER=golang:1.26
 
 FROM ${BUILDER} AS build

@@ -14,6 +14,9 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
+	"github.com/rollcall-io/rollcall/internal/observe/problems"
+	"github.com/rollcall-io/rollcall/internal/observe/topology"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
@@ -56,7 +59,23 @@ func (s *Server) configEndpoints() []rest.Endpoint {
 	if s.opts.Configs.Service == nil || len(s.opts.Native) == 0 {
 		return nil
 	}
-	return nativeconfigs.Endpoints(s.configCallers(), s.opts.Reader, s.opts.Configs.lent)
+	return nativeconfigs.Endpoints(s.configCallers(), s.opts.Reader, s.opts.Configs.lent, s.suspects())
+}
+
+// suspectRoster is what a Roster may offer besides: the registry, in which a plan looks for the instances of listeners.
+type suspectRoster interface {
+	Registry() (topology.State, problems.Timeline)
+}
+
+func (s *Server) suspects() nativeconfigs.Suspects {
+	roster, can := s.opts.Configs.Roster.(suspectRoster)
+	if !can {
+		return nil
+	}
+	return func(mayRead func(registry.ServiceKey) bool) *problems.Suspects {
+		state, timeline := roster.Registry()
+		return &problems.Suspects{View: topology.NewView(state, mayRead), Timeline: timeline}
+	}
 }
 
 func (s *Server) newConfigAPI() *configapi.API {

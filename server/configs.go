@@ -9,6 +9,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
+	"github.com/rollcall-io/rollcall/internal/observe/problems"
+	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server/gather"
@@ -60,6 +62,11 @@ type configRoster struct{ n *Node }
 func (r configRoster) Listeners(ctx context.Context, q configservice.ListenerQuery) ([]configservice.Listening, []string) {
 	byNode, unanswered := r.n.configListenersTopic().From(ctx, q, r.n.otherMembers())
 	return slices.Concat(byNode...), unanswered
+}
+
+// Registry lets the plan of a gray release find the instances of its canaries.
+func (r configRoster) Registry() (topology.State, problems.Timeline) {
+	return r.n.state, r.n.state.Inspector()
 }
 
 // wideRoles are the roles with a permission that names no kind and so covers configurations too.

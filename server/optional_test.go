@@ -9,6 +9,8 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/observe/problems"
+	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/anycluster"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/registry"
@@ -38,6 +40,11 @@ var _ interface {
 var _ interface {
 	Unreachable(context.Context, []string) []string
 } = (*linker.Linker)(nil)
+
+// For the canaries in the plans of httpapi.
+var _ interface {
+	Registry() (topology.State, problems.Timeline)
+} = configRoster{}
 
 // For the restores of package backup.
 var _ interface {

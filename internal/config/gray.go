@@ -3,6 +3,7 @@ package config
 import (
 	"cmp"
 	"net/netip"
+	"slices"
 	"strings"
 )
 
@@ -76,6 +77,23 @@ func (g Gray) Matches(c *Client) bool {
 		}
 	}
 	return true
+}
+
+// MaxGrayRule bounds a rule, in bytes.
+const MaxGrayRule = maxGrayRule
+
+// Addresses are those that the rule of a beta lists, each once and sorted. Other kinds have none.
+func (g Gray) Addresses() (addresses []netip.Addr) {
+	if g.Kind() != ByAddress {
+		return nil
+	}
+	for item := range strings.SplitSeq(g.Rule, ",") {
+		if listed, err := listedAddress(item); err == nil {
+			addresses = append(addresses, listed.Unmap())
+		}
+	}
+	slices.SortFunc(addresses, netip.Addr.Compare)
+	return slices.Compact(addresses)
 }
 
 func listsAddress(list, address string) bool {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configgate"
@@ -29,6 +30,8 @@ type client struct {
 	app  string
 	// warned logs the first key that a listen leaves out.
 	warned sync.Once
+	// read is set by the first query.
+	read atomic.Bool
 
 	mu       sync.Mutex
 	listener *configservice.Listener // nil before the first listen
@@ -68,8 +71,9 @@ func (h *Handler) clientOf(c *conn.Conn) *client {
 	return h.clients[c]
 }
 
-// listenerAt returns the connection's listener, nil once it has left.
-func (c *client) listenerAt(g *configgate.Gate) *configservice.Listener {
+// listenerAt returns the connection's listener, nil once it has left. An application that starts reads its configurations
+// before it listens, whereas an SDK that reconnects only sends the checksums that it has; first are the watches that tell.
+func (c *client) listenerAt(g *configgate.Gate, first []configservice.Watch) *configservice.Listener {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.left {
@@ -78,6 +82,9 @@ func (c *client) listenerAt(g *configgate.Gate) *configservice.Listener {
 	if c.listener == nil {
 		c.listener = g.Listen(c.gray, c)
 		c.listener.SetApp(c.app)
+		if !c.read.Load() && slices.ContainsFunc(first, func(w configservice.Watch) bool { return w.MD5 != "" }) {
+			c.listener.SetResumed()
+		}
 	}
 	return c.listener
 }

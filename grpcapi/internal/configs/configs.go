@@ -117,6 +117,7 @@ func (c *call) query() (*payload.Payload, error) {
 	if err != nil {
 		return nil, cmp.Or(c.opts.Gate.Available(), err)
 	}
+	c.client.read.Store(true)
 	reader := c.client.gray
 	if c.Tag != "" {
 		reader.Tag = c.Tag

@@ -17,7 +17,7 @@ const noticeCost = 2 << 10
 // Forbidden and malformed names are left out. SDKs send all their keys in one request, so a failure would
 // silence the rest; and to report such a key as changed would make them read and listen in a loop.
 func (c *call) listen() (*payload.Payload, error) {
-	listener := c.client.listenerAt(c.opts.Gate)
+	listener := c.client.listenerAt(c.opts.Gate, c.Watches)
 	if listener == nil {
 		return nil, conn.ErrEnded
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 // Binder binds the configuration service to the proven caller of a request. It is safe for concurrent use.
@@ -21,12 +22,13 @@ type call struct {
 	Request *request.Context
 	configs configservice.Access
 	etag    interface{ SetETag(revision uint64) }
+	mayRead func(registry.ServiceKey) bool
 }
 
 // bound gives a handler the service as the caller may use it.
 func bound[I, O any](b Binder, h func(*call, *I) (O, error)) func(*rest.Call, *I) (O, error) {
 	return func(c *rest.Call, in *I) (O, error) {
-		out, err := h(&call{c.Context, c.Request, b.Bind(c.Request), c}, in)
+		out, err := h(&call{c.Context, c.Request, b.Bind(c.Request), c, c.MayRead}, in)
 		return out, forbidden(c.Request, err)
 	}
 }
@@ -34,7 +36,7 @@ func bound[I, O any](b Binder, h func(*call, *I) (O, error)) func(*rest.Call, *I
 // boundStream is bound for a handler that writes its own response.
 func boundStream[I any](b Binder, h func(*call, *I) error) func(*rest.Call, *I) error {
 	return func(c *rest.Call, in *I) error {
-		return forbidden(c.Request, h(&call{c.Context, c.Request, b.Bind(c.Request), c}, in))
+		return forbidden(c.Request, h(&call{c.Context, c.Request, b.Bind(c.Request), c, c.MayRead}, in))
 	}
 }
 

@@ -21,11 +21,12 @@ const maxChanges = 6*config.MaxWrite + 2<<20
 type handlers struct {
 	namespaces Namespaces
 	lent       func(namespace string) bool
+	suspects   Suspects
 }
 
-// Endpoints returns the routes. lent reports whether a linked cluster may mirror a namespace.
-func Endpoints(b Binder, namespaces Namespaces, lent func(namespace string) bool) []rest.Endpoint {
-	h := handlers{namespaces, lent}
+// Endpoints returns the routes. lent reports whether a linked cluster may mirror a namespace. suspects may be nil.
+func Endpoints(b Binder, namespaces Namespaces, lent func(namespace string) bool, suspects Suspects) []rest.Endpoint {
+	h := handlers{namespaces, lent, suspects}
 	plan := rest.Post("/configs/plan", "planConfigChanges", "Show what changes would do and whom they would reach, without making them", request.Shared)
 	change := rest.Post("/configs/changes", "changeConfigs", "Publish, delete, promote, roll back or clone configurations, all or none", request.UserWrite)
 	export := rest.Get("/configs/export", "exportConfigs", "Download configurations as a zip in Nacos' format", request.Shared)

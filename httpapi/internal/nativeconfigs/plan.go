@@ -17,10 +17,11 @@ const stepBytes, warningBytes = 4 << 10, 1 << 10
 
 // planning is the changes of one request on a state that holds every acknowledged write.
 type planning struct {
-	c       *call
-	state   configservice.View
-	planner *configplan.Planner
-	targets *targets
+	c        *call
+	state    configservice.View
+	planner  *configplan.Planner
+	targets  *targets
+	suspects Suspects
 	// dry says that nothing will be committed, so the permission to read is enough.
 	dry   bool
 	steps []*configplan.Step
@@ -38,7 +39,7 @@ func (h handlers) planning(c *call, o configplan.Options, dry bool) (*planning, 
 	if err != nil {
 		return nil, err
 	}
-	return &planning{c: c, state: state, planner: planner, targets: h.newTargets(state), dry: dry}, nil
+	return &planning{c: c, state: state, planner: planner, targets: h.newTargets(state), suspects: h.suspects, dry: dry}, nil
 }
 
 func (h handlers) plan(c *call, in *changeInput) (apiv1.ConfigPlan, error) {

@@ -27,8 +27,12 @@ func (p *planning) countListeners() {
 		if err != nil {
 			continue
 		}
+		asked := time.Now()
 		watches, unanswered := entry.Listeners(p.c, true)
 		s.Count(rest.Map(configservice.Clients(watches), func(l configservice.Listening) config.Client { return l.Client }))
+		if s.Trial() != nil {
+			p.judgeCanaries(s, watches, asked, len(unanswered) > 0)
+		}
 		p.unanswered = slices.Compact(slices.Sorted(slices.Values(append(p.unanswered, unanswered...))))
 	}
 }

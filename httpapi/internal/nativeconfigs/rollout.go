@@ -7,13 +7,15 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/config/configplan"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 type rolloutInput struct {
 	Ref
-	Limit int `query:"limit" default:"1000" minimum:"1" maximum:"100000"`
+	Limit int    `query:"limit" default:"1000" minimum:"1" maximum:"100000"`
+	Share string `query:"share" doc:"A count such as 1, or a percentage such as 25%: also choose that many of the addresses for a beta, or fail with 409."`
 }
 
 func (h handlers) rollout(c *call, in *rolloutInput) (apiv1.ConfigRollout, error) {
@@ -35,7 +37,22 @@ func (h handlers) rollout(c *call, in *rolloutInput) (apiv1.ConfigRollout, error
 	for _, l := range all {
 		out.Current += number(l.Current)
 	}
-	return out, nil
+	if in.Share != "" {
+		out.Chosen, err = choose(in, stored, apiv1.ConfigRollout{Total: len(all), Listeners: all, Unanswered: unanswered})
+	}
+	return out, err
+}
+
+func choose(in *rolloutInput, stored *config.Config, whole apiv1.ConfigRollout) ([]string, error) {
+	share, err := configplan.ParseShare(in.Share)
+	if err != nil {
+		return nil, err
+	}
+	rule := ""
+	if beta := stored.Content(config.BetaName); beta != nil {
+		rule = beta.Gray.Rule
+	}
+	return share.Choose(in.key(), rule, whole)
 }
 
 func number(b bool) int {

@@ -87,6 +87,7 @@ type Step struct {
 	before, after *config.Config
 	listeners     *apiv1.ConfigReach
 	kept          map[string]int
+	canaries      *apiv1.ConfigCanaries
 }
 
 // Changes reports whether the step changes what is stored.

@@ -24,6 +24,7 @@ func (s *Step) Describe(t Translator) apiv1.ConfigStep {
 		return out
 	}
 	out.MD5, out.Listeners, out.Stays = s.MD5, s.listeners, s.Stays()
+	out.Canaries = s.canaries
 	if s.Gray.Name != "" {
 		out.Gray = new(apiv1.ConfigGray(s.Gray))
 	}

@@ -86,7 +86,9 @@ type Listener struct {
 	connection bool
 	// reminded is set from a reminder until the next listen, under the service's lock.
 	reminded bool
-	memory   listenerMemory
+	// resumed is Span.Resumed, under the service's lock.
+	resumed bool
+	memory  listenerMemory
 }
 
 // listenerClient is who listens. Only app changes, under the service's lock.
@@ -104,6 +106,13 @@ func (l *Listener) SetApp(name string) {
 	l.service.mu.Lock()
 	defer l.service.mu.Unlock()
 	l.client.app = name
+}
+
+// SetResumed notes that the client has only reconnected, and has not just started.
+func (l *Listener) SetResumed() {
+	l.service.mu.Lock()
+	defer l.service.mu.Unlock()
+	l.resumed = true
 }
 
 func (s *Service) listen(client config.Client, n Notifier, connection bool) *Listener {

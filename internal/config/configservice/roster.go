@@ -60,6 +60,8 @@ type Span struct {
 	// ended without an open notification.
 	Left       bool `json:"left,omitempty"`
 	Connection bool `json:"connection,omitempty"`
+	// Resumed says that a connection continues an earlier one of its process. Earlier releases never set it.
+	Resumed bool `json:"resumed,omitempty"`
 }
 
 // endedListener is what is remembered of a long poll or a connection.
@@ -129,7 +131,7 @@ func (s *Service) Listeners(q ListenerQuery) (found []Listening) {
 	now := time.Now()
 	for w := range s.watchers[q.Key] {
 		l := w.listener
-		found = append(found, listening(l.client, w.Watch, &Span{Began: now.Sub(l.began), Connection: l.connection}))
+		found = append(found, listening(l.client, w.Watch, &Span{Began: now.Sub(l.began), Connection: l.connection, Resumed: l.resumed}))
 	}
 	if !q.Ended {
 		return found
@@ -138,7 +140,7 @@ func (s *Service) Listeners(q ListenerQuery) (found []Listening) {
 	for _, p := range s.ended.listeners {
 		for _, w := range p.watches {
 			if w.DataID == q.Key.DataID && w.Key() == q.Key {
-				found = append(found, listening(p.client, w.Watch, &Span{now.Sub(p.began), max(now.Sub(p.ended), 1), w.left, p.connection}))
+				found = append(found, listening(p.client, w.Watch, &Span{Began: now.Sub(p.began), Ended: max(now.Sub(p.ended), 1), Left: w.left, Connection: p.connection}))
 			}
 		}
 	}

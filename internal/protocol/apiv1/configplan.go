@@ -17,6 +17,7 @@ const (
 	WarnLaterChange      = "later-change"
 	WarnSimilarNamespace = "similar-namespace"
 	WarnNoListener       = "no-listener"
+	WarnLostCanary       = "lost-canary"
 	WarnSyntax           = "syntax"
 	WarnType             = "type"
 	WarnNote             = "note"
@@ -24,7 +25,7 @@ const (
 
 // ConfigWarning is something that the author of a change should know.
 type ConfigWarning struct {
-	Code     string `json:"code" enum:"later-change,similar-namespace,no-listener,syntax,type,note" doc:"later-change: a promotion undoes a formal change that is newer than the gray content. similar-namespace: the namespace is new and differs from an existing one only in case. no-listener: a gray rule reaches no listener. syntax: applications may fail to load the content. type: the type contradicts the dataId's extension. note: for information, also with strict."`
+	Code     string `json:"code" enum:"later-change,similar-namespace,no-listener,lost-canary,syntax,type,note" doc:"later-change: a promotion undoes a formal change that is newer than the gray content. similar-namespace: the namespace is new and differs from an existing one only in case. no-listener: a gray rule reaches no listener. lost-canary: no listener holds the gray text that would reach more clients, or some are lost; see canaries. syntax: applications may fail to load the content. type: the type contradicts the dataId's extension. note: for information, also with strict."`
 	Message  string `json:"message"`
 	Line     int    `json:"line,omitempty"`
 	Column   int    `json:"column,omitempty"`
@@ -45,6 +46,29 @@ type ConfigReach struct {
 	Reached int `json:"reached" doc:"Those that are served the new content afterwards, or that lose the deleted one."`
 }
 
+// The values of ConfigLoss.Cause.
+const (
+	LossAbsent    = "absent"
+	LossUnseen    = "unseen"
+	LossRestarted = "restarted"
+	LossBehind    = "behind"
+	LossInstance  = "instance"
+)
+
+// ConfigLoss is a canary that does not show that a gray text works.
+type ConfigLoss struct {
+	Address string `json:"address"`
+	Cause   string `json:"cause" enum:"absent,unseen,restarted,behind,instance" doc:"absent: it does not listen. unseen: the same, while a member does not respond. restarted: its process has started since it got the text. behind: it holds another text. instance: an instance of its application has left or become unhealthy."`
+	Service string `json:"service,omitempty" doc:"That of the instance."`
+}
+
+// ConfigCanaries says how the clients of a gray content have fared with its text.
+type ConfigCanaries struct {
+	Holders int          `json:"holders" doc:"The listeners that hold the text."`
+	Lost    int          `json:"lost" doc:"The addresses that count as lost."`
+	Losses  []ConfigLoss `json:"losses,omitempty" doc:"The first ten of those."`
+}
+
 // ConfigStep is what one change would do, or in a result what it did.
 type ConfigStep struct {
 	ConfigKey
@@ -60,6 +84,7 @@ type ConfigStep struct {
 	Hidden   bool           `json:"hidden,omitempty" doc:"The caller may change the configuration but not read it, so the step says nothing about what is stored."`
 
 	Listeners *ConfigReach    `json:"listeners,omitempty" doc:"Counted in a plan only."`
+	Canaries  *ConfigCanaries `json:"canaries,omitempty" doc:"In a plan only: of a promotion, or of a beta that is published again with the same text."`
 	Stays     []ConfigStay    `json:"stays,omitempty" doc:"Gray contents whose clients do not get the change."`
 	Warnings  []ConfigWarning `json:"warnings,omitempty"`
 }

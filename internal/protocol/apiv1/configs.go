@@ -186,6 +186,7 @@ type ConfigRollout struct {
 	Missing    bool             `json:"missing,omitempty" doc:"The configuration does not exist."`
 	Listeners  []ConfigListener `json:"listeners" doc:"Those that are behind first, up to the limit."`
 	Unanswered []string         `json:"unanswered,omitempty" doc:"Members that did not respond; their listeners are missing."`
+	Chosen     []string         `json:"chosen,omitempty" doc:"With the parameter share: the addresses for the rule of a beta."`
 }
 
 // MaxConfigCopies is how many of the Copies of a ConfigHold one node names.

@@ -148,6 +148,7 @@ export const test = base.extend({
   openCluster: ({}, use) => withCluster({ size: 1, auth: false }, use),
 
   // Starts count listeners of a configuration, from 127.0.0.11 on, and returns a function that says what they hold.
+  // Its method close ends the listener with an index.
   async listen({ cluster }, use) {
     const all = [];
     await use(async (key, count) => {
@@ -157,7 +158,7 @@ export const test = base.extend({
       );
       all.push(...started);
       await expect.poll(async () => (await cluster.call('GET /config/rollout', key)).current).toBe(count);
-      return () => started.map(({ held }) => held);
+      return Object.assign(() => started.map(({ held }) => held), { close: (i) => started[i].close() });
     });
     all.forEach((listener) => listener.close());
   },

@@ -71,3 +71,61 @@ test('the plan says who gets a change, and asks before an idle rule, an undone c
   await ui.shoot('type-contradicts');
   await ui.consent('Publish with a type that contradicts the name');
 });
+
+test('a share is chosen with a button, and a promotion asks about a lost canary', async ({
+  ui,
+  page,
+  cluster,
+  listen,
+}) => {
+  const key = { namespace: 'shares', dataId: 'orders.yaml' };
+  await cluster.publish({ ...key, content: 'size: 1\n' });
+  const held = await listen(key, 10);
+  const next = 'size: 10\n';
+  const holders = () => held().filter((text) => text === next).length;
+  const speak = (language) => page.evaluate((to) => localStorage.setItem('rollcall-language', to), language);
+  const path = `/config?${new URLSearchParams(key)}`;
+  await ui.open(path);
+  await ui.append('size', '0');
+  await ui.openDialog('Review and publish');
+  await ui.field('Publish to').selectOption('addresses');
+  for (const [button, reached] of [
+    ['10%', 1],
+    ['50%', 5],
+    ['One listener', 1],
+  ]) {
+    await ui.button(button).click();
+    await expect(ui.plan).toContainText(`Listeners that get this change: ${reached} of 10.`);
+  }
+  await ui.shoot('share-en');
+  await ui.confirm();
+  await expect.poll(holders).toBe(1);
+  await expect(ui.panel('Rollout')).toContainText('10 of 10 current');
+
+  await ui.openDialog('Promote');
+  await expect(ui.plan).toContainText('Listeners that hold the gray text: 1.');
+  await expect(ui.submitButton).toBeEnabled();
+  await ui.cancel();
+
+  const canary = held().indexOf(next);
+  const address = `127.0.0.${11 + canary}`;
+  held.close(canary);
+  await expect.poll(async () => (await cluster.call('GET /config/rollout', key)).total).toBe(9);
+  await speak('zh-CN');
+  await ui.open(path);
+  await ui.openDialog('全量发布');
+  await expect(ui.dialog).toContainText(`已失去 1 个灰度实例，可能由该灰度内容导致。 ${address} 已不再监听。`);
+  await expect(ui.submitButton).toBeDisabled();
+  await ui.shoot('lost-canary-zh');
+
+  await speak('en');
+  await ui.open(path);
+  await ui.openDialog('Promote');
+  await expect(ui.plan).toContainText('Listeners that hold the gray text: 0.');
+  await expect(ui.plan).toContainText(`${address} does not listen any more.`);
+  await ui.shoot('lost-canary-en');
+  await ui.consent('Go on although the canaries do not show that the text works');
+  expect(holders()).toBe(1);
+  await ui.confirm();
+  await expect.poll(holders).toBe(10);
+});

@@ -48,6 +48,8 @@ func mistypings(kind, right string) map[string]string {
 		return map[string]string{"unit": right[:len(right)-1]}
 	case "number":
 		return map[string]string{"comma": strings.Replace(right+",", ".1,", ",1", 1)}
+	case "share":
+		return map[string]string{"percent": strings.TrimSuffix(right, "%") + "0", "fraction": "0.25"}
 	case "key":
 		return map[string]string{"case": "O" + right[1:], "spelling": right[:1] + right, "extension": strings.Replace(right, ".yaml", ".yml", 1)}
 	case "file":

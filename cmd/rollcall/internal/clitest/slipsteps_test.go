@@ -35,6 +35,10 @@ func holds(ofCanary, ofOther string) func(*shop, clitest.Result) bool {
 	return func(s *shop, _ clitest.Result) bool { return s.holds(ofCanary, ofOther) }
 }
 
+func oneHolds(s *shop, _ clitest.Result) bool {
+	return s.holds(newText, presentText) || s.holds(presentText, newText)
+}
+
 func borrows(want bool) func(*shop, clitest.Result) bool {
 	return func(s *shop, _ clitest.Result) bool { return s.borrows() == want }
 }
@@ -65,6 +69,9 @@ var steps = []step{
 
 	{text: "configs set {key:orders.yaml} -f {file:orders.yaml} -n {namespace:prod}", took: holds(newText, newText), anew: "key namespace group"},
 	{text: "configs set {key:orders.yaml} -f {file:orders.yaml} -n {namespace:prod} --gray-ips {ip:10.0.0.5} --reason 'larger pages' --wait", took: holds(newText, presentText)},
+	{text: "configs set {key:orders.yaml} -f {file:orders.yaml} -n {namespace:prod} --gray-share {share:1} --strict --wait", took: oneHolds},
+	{text: "configs set {key:orders.yaml} -f {file:orders.yaml} -n {namespace:prod} --gray-share {share:25%} --strict --wait", before: inGray, took: holds(newText, presentText)},
+	{text: "configs promote {key:orders.yaml} -n {namespace:prod} --strict --wait", before: inGray, took: holds(newText, newText)},
 	{text: "configs delete {key:orders.yaml} --gray {word:beta} -n {namespace:prod}", before: inGray, took: holds(presentText, presentText)},
 	{text: "configs promote {key:orders.yaml} -n {namespace:prod} --wait", before: inGray, took: holds(newText, newText)},
 	{text: "configs rollback {key:orders.yaml} -n {namespace:prod} --wait", took: holds(oldText, oldText), anew: "repetition"},
@@ -145,7 +152,7 @@ var changingLine = regexp.MustCompile("(?m)(?:^|`)rollcall ((?:drain|undrain|set
 func shape(line string) string {
 	var kept []string
 	for i, word := range strings.Fields(line) {
-		chooses := slices.Contains([]string{"--ip", "-m", "--undo", "--clear", "none", "--min-instances"}, word)
+		chooses := slices.Contains([]string{"--ip", "-m", "--undo", "--clear", "none", "--min-instances", "--gray-share"}, word)
 		isCommand := i == 0 || i == 1 && slices.Contains([]string{"configs", "accounts"}, kept[0])
 		if chooses || isCommand {
 			kept = append(kept, word)

@@ -54,6 +54,9 @@ func (s session) noteStep(subject string, step apiv1.ConfigStep) {
 	if subject != "" {
 		subject += ": "
 	}
+	if step.Canaries != nil {
+		s.Note("%sThe gray text is held by %s.", subject, output.Count(step.Canaries.Holders, "listener"))
+	}
 	for _, stay := range step.Stays {
 		whom := "its clients"
 		if step.Listeners != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/config/configplan"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/text/input"
 )
@@ -19,6 +20,7 @@ func newSet() *cobra.Command {
 		Long: "Publish the exact bytes of a UTF-8 file. Attributes that you do not name stay as they are.\n" +
 			"YAML, JSON and XML must parse. A gray content reaches only some clients, until promote or delete --gray ends it.",
 		Example: `  rollcall configs set shop.yaml -f shop.yaml --strict --wait
+  rollcall configs set shop.yaml -f next.yaml --gray-share 25% --strict --wait
   rollcall configs set shop.yaml -f next.yaml --gray-ips 10.0.0.7,10.0.0.8
   rollcall configs set shop.yaml -f next.yaml --gray east --gray-labels zone=east`,
 	})
@@ -28,6 +30,7 @@ func newSet() *cobra.Command {
 	f.String("description", "", "a description")
 	f.String("app", "", "the application's `name`")
 	f.String("tags", "", "labels for searches, separated by commas")
+	shareText := f.String("gray-share", "", "only for this `count` or percentage of the addresses that listen now, such as 1 or 25%; the gray content is named beta")
 	f.String("gray-ips", "", "only for clients at these IP `addresses`; the gray content is named beta")
 	f.String("gray-tag", "", "only for clients with this `tag`; the gray content is named tag_TAG")
 	f.String("gray-labels", "", "only for clients with all these `key=value` labels; needs --gray")
@@ -35,12 +38,23 @@ func newSet() *cobra.Command {
 	ifRevision := f.Uint64("if-revision", 0, "publish only over this `revision`; 0 only creates")
 	addDryRun(cmd)
 	addChecks(cmd)
+	f.Lookup("strict").Usage += "; with --gray-share, also exit with 7 if canaries of the same text are lost"
 	addAllow(cmd, apiv1.WarnSimilarNamespace)
 	addWait(cmd)
 	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
 		c, err := publishOf(f, k)
 		if err != nil {
 			return err
+		}
+		share, err := configplan.ParseShare(*shareText)
+		switch {
+		case !f.Changed("gray-share"):
+		case c.Gray != nil:
+			return cli.Usagef("--gray-share chooses the clients itself, so it does not go with --gray-ips, --gray-tag or --gray-labels")
+		case *shareText == "":
+			return cli.Usagef("--gray-share is empty; nothing was published")
+		case err != nil:
+			return cli.Usagef("--gray-share: %v", err)
 		}
 		if *file == "" {
 			return cli.Usagef("set needs -f FILE, or -f - for standard input")
@@ -50,6 +64,9 @@ func newSet() *cobra.Command {
 		}
 		if c.Content, err = s.readContent(ctx, *file); err != nil {
 			return err
+		}
+		if f.Changed("gray-share") {
+			return s.publishShare(ctx, c, share)
 		}
 		o, err := s.prepare(ctx, c)
 		if err != nil {

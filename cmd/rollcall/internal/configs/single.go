@@ -68,6 +68,7 @@ func (o *single) run(ctx context.Context) (apiv1.ConfigResult, error) {
 	if planned := o.step(); err == nil && len(result.Steps) == 1 && planned.Listeners != nil {
 		done := &result.Steps[0]
 		done.Listeners, done.Warnings, result.Unanswered = planned.Listeners, planned.Warnings, o.planned.Unanswered
+		done.Canaries = planned.Canaries
 		if done.Gray != nil {
 			done.Stays = planned.Stays
 		}

@@ -171,8 +171,10 @@ func newPromote() *cobra.Command {
 	cmd := cli.AddReason(&cobra.Command{
 		Use: "promote NAME [GRAY]", Short: "Give a gray content to all clients",
 		Long: "Make a gray content the formal one and end the gray release, in one step. GRAY is needed only if there are several.\n" +
-			"If the formal content has changed since the gray text was written, this would undo that change: it asks first.",
+			"If the formal content has changed since the gray text was written, this would undo that change: it asks first.\n" +
+			"It warns if no listener holds the text or canaries are lost, and then asks on a terminal.",
 	})
+	cmd.Flags().Bool("strict", false, "change nothing and exit with 7 if no listener holds the text or canaries are lost, also with --yes")
 	addDryRun(cmd)
 	addAllow(cmd, apiv1.WarnLaterChange)
 	cli.AddYes(cmd)
@@ -196,6 +198,9 @@ func newPromote() *cobra.Command {
 		o, err := s.prepare(ctx, c)
 		if err == nil && stopsFor(o.step(), apiv1.WarnLaterChange) && !s.given("dry-run") {
 			err = o.confirmUndoing(ctx)
+		}
+		if err == nil {
+			err = o.confirmCanaries(args[0])
 		}
 		if err != nil {
 			return err

@@ -71,6 +71,9 @@ function Details({ entry }: { entry: Entry }) {
         <Stack gap={2}>
           <UserText text={replacementOf(step)} max={maxName} />
           {reach && <b>{reach}</b>}
+          {step.canaries && (
+            <b>{t('Listeners that hold the gray text: {n}.', { n: formatCount(step.canaries.holders) })}</b>
+          )}
         </Stack>
       )}
       {entry.ends?.map((version) => (

@@ -37,10 +37,25 @@ export function stayOf(stay: Schemas['ConfigStay'], counted: boolean) {
 export const endOf = ({ gray }: Schemas['ConfigVersion']) =>
   t('Gray release {name} ({audience}) ends too.', { name: gray?.name ?? '', audience: gray ? audienceOf(gray) : '' });
 
+const lossPhrases = {
+  absent: '{address} does not listen any more.',
+  unseen: '{address} does not listen at the nodes that respond.',
+  restarted: '{address} has restarted since it got the text.',
+  behind: '{address} has not taken the text.',
+  instance: '{address} has lost its instance of {service}.',
+} as const;
+
+function lossesOf({ lost, losses = [] }: Schemas['ConfigCanaries']) {
+  if (lost === 0) return t('No listener holds the gray text, so nothing shows that it works.');
+  const named = losses.map(({ cause, address, service = '' }) => t(lossPhrases[cause], { address, service }));
+  return [t('Lost canaries: {n}. The gray text may be the cause.', { n: formatCount(lost) }), ...named].join(' ');
+}
+
 /** A warning in the user's language, as far as the step has the facts. */
-export function warningOf(warning: Warning, { dataId, replaces }: Step) {
+export function warningOf(warning: Warning, { dataId, replaces, canaries }: Step) {
   const { code, line } = warning;
   if (code === 'no-listener') return t('This rule reaches no listener, so nobody would try the gray content.');
+  if (code === 'lost-canary' && canaries) return lossesOf(canaries);
   if (code === 'type' && !line)
     return t('The type contradicts the name, which says {type}.', { type: typeOfName(dataId) });
   // The later change may be older than the present revision, if that repeats it. Only the message names it then.

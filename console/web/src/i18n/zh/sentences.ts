@@ -242,6 +242,20 @@ export const switches = table({
 
 /** These have no fields beside them, so they are known by their wording. */
 const patterns: [RegExp, string][] = [
+  [/^no client listens to (\S+), so there is none to choose$/, '没有客户端监听 $1，无法选择'],
+  [/^no listener of (\S+) can be chosen.*/, '$1 没有可选的监听者：它们已使用其他灰度内容，或没有 IP 地址'],
+  [
+    /^no address can leave the beta while (.*) does not respond.*/,
+    '$1 无响应，看不到其监听者，因此不能从 beta 中移除地址',
+  ],
+  [
+    /^(\d+) addresses do not fit into a rule of (\d+) KiB.*/,
+    '$1 个地址超出规则的 $2 KiB 上限：请缩小比例，或按标签选择',
+  ],
+  [
+    /^a share of (\S+) would reach every listener that it can \((\d+)\).*/,
+    '选择 $1 会覆盖全部 $2 个可选监听者，起不到灰度验证的作用',
+  ],
   [/^(\S+) of (.+?) is served again: /, '$2 的 $1 已重新提供服务：'],
   [/^(\S+) of (.+?) is served: it is borrowed from (.+), so.*/, '$2 的 $1 仍在提供服务：它借自 $3，请在来源处下线'],
   [/^(\S+) of (.+?) is served: .*/, '$2 的 $1 仍在提供服务：它已注册且已启用'],

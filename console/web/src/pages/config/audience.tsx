@@ -1,10 +1,13 @@
-import { Chip, Group, NativeSelect, TextInput } from '@mantine/core';
+import { Button, Chip, Group, NativeSelect, TextInput } from '@mantine/core';
+import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
+import { api, bodyOf, withQuery } from '../../api/client';
 import type { ConfigKey } from '../../api/configs';
 import { maxRows, useApi } from '../../api/queries';
 import { useFields } from '../../change/fields';
 import { t } from '../../i18n';
 import { revealControls } from '../../i18n/format';
+import { ErrorNotice } from '../../ui/status';
 import { Hint, UserText } from '../../ui/text';
 import { isAddress, parseAddresses, spellLabels } from './rules';
 import { grayKind } from './words';
@@ -82,23 +85,38 @@ interface ChoiceProps {
   onChange: (addresses: string[]) => void;
 }
 
-/** The addresses that listen to a configuration now. */
+/** The addresses that listen to a configuration now. The node chooses a share of them as the command line does. */
 function ListenerChoice({ config, chosen, onChange }: ChoiceProps) {
   const listeners = useApi('/config/rollout', { ...config, limit: maxRows }).data?.listeners ?? [];
   const apps = new Map(listeners.filter(({ address }) => isAddress(address)).map(({ address, app }) => [address, app]));
   const sorted = [...apps].sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }));
+  const choice = useMutation({
+    mutationFn: (share: string) => bodyOf(api.GET('/config/rollout', withQuery({ ...config, limit: 1, share }))),
+    onSuccess: ({ chosen = [] }) => onChange(chosen),
+  });
   return (
     apps.size > 0 && (
-      <Group role="group" aria-label={t('Listeners')} gap={6} mah={96} style={{ overflowY: 'auto' }}>
-        <Hint>{t('Listeners')}</Hint>
-        <Chip.Group multiple value={chosen} onChange={onChange}>
-          {sorted.map(([address, app]) => (
-            <Chip key={address} value={address} size="xs" variant="outline" pos="relative">
-              <UserText text={app ? `${address} ${app}` : address} max={50} />
-            </Chip>
+      <>
+        <Group role="group" aria-label={t('Choose a share')} gap={6}>
+          <Hint>{t('Choose a share')}</Hint>
+          {['1', '10%', '50%'].map((share) => (
+            <Button key={share} size="compact-xs" variant="default" onClick={() => choice.mutate(share)}>
+              {share === '1' ? t('One listener') : share}
+            </Button>
           ))}
-        </Chip.Group>
-      </Group>
+        </Group>
+        <ErrorNotice error={choice.error} />
+        <Group role="group" aria-label={t('Listeners')} gap={6} mah={96} style={{ overflowY: 'auto' }}>
+          <Hint>{t('Listeners')}</Hint>
+          <Chip.Group multiple value={chosen} onChange={onChange}>
+            {sorted.map(([address, app]) => (
+              <Chip key={address} value={address} size="xs" variant="outline" pos="relative">
+                <UserText text={app ? `${address} ${app}` : address} max={50} />
+              </Chip>
+            ))}
+          </Chip.Group>
+        </Group>
+      </>
     )
   );
 }

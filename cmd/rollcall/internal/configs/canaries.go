@@ -1,0 +1,109 @@
+package configs
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/config/configplan"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+)
+
+// publishShare publishes a content as a beta for some of the clients that listen now.
+func (s session) publishShare(ctx context.Context, c apiv1.ConfigChange, share configplan.Share) error {
+	k := keyOf(c)
+	history, err := api.List[apiv1.ConfigVersion](ctx, s.API, api.Path("config", "history"), query(k))
+	if err != nil {
+		return err
+	}
+	rollout, err := s.rollout(ctx, k, allListeners)
+	if err != nil {
+		return err
+	}
+	beta, rule := present(history)[config.BetaName], ""
+	if beta.Gray != nil {
+		rule = beta.Gray.Rule
+	}
+	addresses, err := share.Choose(config.Key(k), rule, rollout)
+	if err != nil {
+		s.noteMistakes(ctx, query(k))
+		return cli.Exitf(cli.ExitDiffers, "%v. Nothing was published", err)
+	}
+	chosen := config.Beta(strings.Join(addresses, ","))
+	c.Gray = new(apiv1.ConfigGray(chosen))
+	if c.IfRevision == nil {
+		c.IfRevision = &beta.Revision
+	}
+	o, err := s.prepare(ctx, c)
+	if err != nil {
+		return err
+	}
+	if beta.MD5 == config.MD5(c.Content) {
+		if err := o.checkWidening(config.Beta(rule), chosen); err != nil {
+			return err
+		}
+	}
+	return o.publish(ctx, c.Gray, "Published")
+}
+
+// checkWidening guards a share of a text that a beta has already. A share that is no wider never replaces or drops a
+// lost canary, even without --strict: each retry of a pipeline's step would otherwise try the text on one more replica.
+func (o *single) checkWidening(before, after config.Gray) error {
+	lost, err := o.checkCanaries(config.BetaName)
+	old, chosen := before.Addresses(), after.Addresses()
+	if err != nil || len(chosen) > len(old) {
+		return err
+	}
+	added := 0
+	for _, address := range chosen {
+		if !slices.Contains(old, address) {
+			added++
+		}
+	}
+	if added > 0 || lost && len(chosen) < len(old) {
+		return o.stopAtCanaries(config.BetaName, "this share is no wider, and would only hide that canaries are lost")
+	}
+	return nil
+}
+
+// checkCanaries prints the plan, and reports whether it warns of the canaries of a gray content. With --strict that is
+// an error, as is a plan that has not judged them.
+func (o *single) checkCanaries(gray string) (lost bool, err error) {
+	step := o.step()
+	switch {
+	case step.Outcome == apiv1.StepRefused && o.given("strict"):
+		return false, withForceAdvice(refusalOf(step))
+	case step.Outcome == apiv1.StepRefused: // the commit says why
+		return false, nil
+	}
+	o.tell()
+	lost = slices.ContainsFunc(step.Warnings, func(w apiv1.ConfigWarning) bool { return w.Code == apiv1.WarnLostCanary })
+	switch {
+	case step.Canaries == nil && o.given("strict"):
+		return false, cli.Exitf(cli.ExitDiffers, "the node runs a release that cannot check canaries, so nothing was changed. "+
+			"Upgrade it, or check them with rollcall configs listeners and leave out --strict")
+	case step.Canaries == nil:
+		o.Note("Warning: the node runs a release that cannot check canaries. rollcall configs listeners shows who holds the gray content.")
+	case lost && o.given("strict"):
+		return true, o.stopAtCanaries(gray, "--strict goes on only while all canaries hold the text")
+	}
+	return lost, nil
+}
+
+func (o *single) stopAtCanaries(gray, why string) error {
+	k := keyOf(o.change)
+	return cli.Exitf(cli.ExitDiffers, "nothing was changed: %s.\nCheck the canaries' logs. Then publish a corrected text, "+
+		"or end the gray release and begin again: rollcall configs delete %s --gray %s -n %s", why, name(k), gray, k.Namespace)
+}
+
+// confirmCanaries asks only on a terminal, so that scripts without --strict go on after the warning.
+func (o *single) confirmCanaries(gray string) error {
+	lost, err := o.checkCanaries(gray)
+	if err != nil || !lost || o.given("dry-run") || !cli.IsTerminal(o.Cmd.InOrStdin()) {
+		return err
+	}
+	return o.Confirm("Give this text to all clients all the same?")
+}

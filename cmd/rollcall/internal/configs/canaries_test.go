@@ -1,0 +1,286 @@
+package configs
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/http/httputil"
+	"net/netip"
+	"net/url"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
+	"github.com/rollcall-io/rollcall/server"
+	"github.com/rollcall-io/rollcall/test/cluster"
+)
+
+// The steps of the guide's pipeline.
+const (
+	firstStep  = "configs set orders.yaml -f $DIR/next --gray-share 1 --strict --wait"
+	secondStep = "configs set orders.yaml -f $DIR/next --gray-share 25% --strict --wait"
+	lastStep   = "configs promote orders.yaml --strict --wait"
+)
+
+// replicas are ten applications that listen to orders.yaml, each at an address of its own.
+type replicas struct {
+	shell
+	sdk     sdkmodel.SDK
+	running map[string]sdkmodel.Configuration
+
+	mu   sync.Mutex
+	held map[string]string // also of those that have been killed
+}
+
+func withReplicas(t *testing.T, sdk sdkmodel.SDK, play func(*replicas)) {
+	memnet.Test(t, func(t *testing.T) {
+		c := cluster.Start(t, 1, func(o *server.Options) {
+			o.HTTPAddr = "127.0.0.1:8848"
+			o.GRPCAddr = "127.0.0.1:9848"
+		})
+		plain := clitest.New(t, func() []*cobra.Command { return []*cobra.Command{Command()} })
+		t.Setenv(cli.EnvName("addr"), c.Members()[0].HTTP)
+		r := &replicas{shell: shell{plain, c.Members(), "public"}, sdk: sdk, running: map[string]sdkmodel.Configuration{}, held: map[string]string{}}
+		time.Sleep(time.Second)
+		r.set("orders.yaml", "v: 1")
+		r.write("next", "v: 2")
+		for i := range 10 {
+			r.start(fmt.Sprint("10.0.0.", i+1))
+		}
+		time.Sleep(10 * time.Second)
+		play(r)
+	})
+}
+
+func (r *replicas) options(ip string) sdkmodel.Options {
+	node := "127.0.0.1:9848"
+	if r.sdk.HTTP() {
+		node = "127.0.0.1:8848"
+	}
+	return sdkmodel.Options{SDK: r.sdk, Nodes: []string{node}, Source: netip.MustParseAddr(ip)}
+}
+
+// start reads and then listens, as an application does.
+func (r *replicas) start(ip string) {
+	client := sdkmodel.StartConfiguration(r.options(ip))
+	r.T.Cleanup(client.Close)
+	r.running[ip] = client
+	if _, err := client.Read(group, "orders.yaml"); err != nil {
+		r.T.Fatal(err)
+	}
+	client.Listen(group, "orders.yaml", func(text string) {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.held[ip] = text
+	})
+}
+
+// holders checks how many replicas got a text, and returns their addresses.
+func (r *replicas) holders(text string, want int) (ips []string) {
+	r.T.Helper()
+	time.Sleep(10 * time.Second)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, ip := range slices.Sorted(maps.Keys(r.held)) {
+		if r.held[ip] == text {
+			ips = append(ips, ip)
+		}
+	}
+	if len(ips) != want {
+		r.T.Fatalf("%q is held by %v, want %d", text, ips, want)
+	}
+	return ips
+}
+
+func (r *replicas) firstCanary() string {
+	r.T.Helper()
+	r.Must(firstStep)
+	return r.holders("v: 2", 1)[0]
+}
+
+// stops checks that no step of the pipeline goes on.
+func (r *replicas) stops(cause string) {
+	r.T.Helper()
+	for _, line := range []string{firstStep, secondStep, lastStep, lastStep + " --yes", lastStep + " --dry-run"} {
+		r.prints(line, cli.ExitDiffers, cause, "nothing was changed")
+	}
+	r.Exec(strings.Replace(firstStep, " --strict", "", 1))
+	r.holders("v: 2", 1)
+}
+
+func TestShare_ReachesOneThreeAndTen(t *testing.T) {
+	for _, sdk := range []sdkmodel.SDK{sdkmodel.Java, sdkmodel.Java1, sdkmodel.Go, sdkmodel.Python} {
+		withReplicas(t, sdk, func(r *replicas) {
+			canary := r.firstCanary()
+			time.Sleep(2 * time.Minute)
+			r.prints(firstStep, 0, "(no change)", canary)
+			r.prints(secondStep, 0, "reaches 3 of 10 listeners")
+			if wider := r.holders("v: 2", 3); !slices.Contains(wider, canary) {
+				r.T.Errorf("%v lacks the first canary %s", wider, canary)
+			}
+			r.prints(lastStep, 0, "held by 3 listeners")
+			r.holders("v: 2", 10)
+		})
+	}
+}
+
+func TestShare_AKilledCanaryStopsThePipeline(t *testing.T) {
+	for _, sdk := range []sdkmodel.SDK{sdkmodel.Java, sdkmodel.Java1} {
+		withReplicas(t, sdk, func(r *replicas) {
+			canary := r.firstCanary()
+			r.running[canary].Close()
+			time.Sleep(time.Second)
+			r.stops(canary + " does not listen any more")
+			r.start("10.0.0.11")
+			time.Sleep(2 * time.Minute)
+			r.stops(canary + " does not listen any more")
+
+			r.write("next", "v: 3")
+			r.Must(firstStep)
+			r.holders("v: 3", 1)
+			r.Must(secondStep)
+			r.running[r.holders("v: 3", 3)[0]].Close()
+			time.Sleep(time.Second)
+			r.prints("configs set orders.yaml -f $DIR/next --gray-share 2", cli.ExitDiffers, "no wider")
+			r.prints("configs set orders.yaml -f $DIR/next --gray-share 4", 0, "Warning: the gray content beta has lost canaries")
+			r.holders("v: 3", 5)
+		})
+	}
+}
+
+func TestShare_ACrashLoopStopsThePipeline(t *testing.T) {
+	for _, sdk := range []sdkmodel.SDK{sdkmodel.Java, sdkmodel.Java1} {
+		withReplicas(t, sdk, func(r *replicas) {
+			canary := r.firstCanary()
+			for range 3 {
+				r.running[canary].Close()
+				time.Sleep(10 * time.Second)
+				r.start(canary)
+				time.Sleep(10 * time.Second)
+			}
+			r.stops(canary + " has restarted")
+			r.write("next", "v: 3")
+			r.Must(firstStep)
+			r.Must(secondStep)
+			r.holders("v: 3", 3)
+		})
+	}
+}
+
+func TestShare_AReconnectIsNoRestart(t *testing.T) {
+	withReplicas(t, sdkmodel.Java, func(r *replicas) {
+		r.firstCanary()
+		r.nodes[0].Stop()
+		r.nodes[0].Start()
+		time.Sleep(time.Minute)
+		r.Must(secondStep)
+		r.holders("v: 2", 3)
+	})
+}
+
+func TestShare_ACanaryWithoutItsInstanceStopsThePipeline(t *testing.T) {
+	withReplicas(t, sdkmodel.Java, func(r *replicas) {
+		providers := map[string]sdkmodel.Discovery{}
+		register := func(ip, service string, port int) {
+			if err := providers[ip+service].Register(service, sdkmodel.Instance{IP: ip, Port: port}); err != nil {
+				r.T.Fatal(err)
+			}
+		}
+		for ip := range r.running {
+			for i, service := range []string{"orders", "neighbour"} {
+				providers[ip+service] = sdkmodel.StartDiscovery(r.options(ip))
+				r.T.Cleanup(providers[ip+service].Close)
+				register(ip, service, 8080+i)
+			}
+		}
+		canary := r.firstCanary()
+		providers[canary+"neighbour"].Close()
+		time.Sleep(time.Minute)
+		r.Must(secondStep + " --dry-run")
+
+		if err := providers[canary+"orders"].Deregister("orders", sdkmodel.Instance{IP: canary, Port: 8080}); err != nil {
+			r.T.Fatal(err)
+		}
+		r.stops(canary + " has lost its instance of orders")
+
+		r.write("next", "v: 3")
+		r.Must(firstStep)
+		r.prints(secondStep, cli.ExitDiffers, "has lost its instance")
+		register(canary, "orders", 8080)
+		r.Must(secondStep)
+		r.holders("v: 3", 3)
+	})
+}
+
+func TestPromote_WithoutStrictOnlyWarns(t *testing.T) {
+	withReplicas(t, sdkmodel.Java, func(r *replicas) {
+		r.set("orders.yaml --gray-tag blue", "v: 2")
+		r.prints(lastStep, cli.ExitDiffers, "held by 0 listeners", "no listener holds the gray content tag_blue")
+		r.holders("v: 2", 0)
+		r.prints("configs promote orders.yaml", 0, "Warning: no listener holds")
+		r.holders("v: 2", 10)
+	})
+}
+
+func TestShare_RefusesWhatIsNoTrial(t *testing.T) {
+	withReplicas(t, sdkmodel.Java, func(r *replicas) {
+		const set = "configs set orders.yaml -f $DIR/next --gray-share="
+		for _, share := range []string{"", "0", "0%", "-1", "101%", "0.25", "half", "1 --gray-tag blue"} {
+			r.Fails(set+share, cli.ExitUsage, "--gray-share")
+		}
+		for _, share := range []string{"10", "25", "95%"} {
+			r.Fails(set+share, cli.ExitDiffers, "would reach every listener")
+		}
+		r.Fails("configs set order.yaml -f $DIR/next --gray-share 1", cli.ExitDiffers, "no client listens")
+		r.holders("v: 2", 0)
+		r.Must(set + "100%")
+		r.holders("v: 2", 10)
+	})
+}
+
+// A node of 1.2.0 plans, but does not judge canaries.
+func TestStrict_NeedsANodeThatJudges(t *testing.T) {
+	withReplicas(t, sdkmodel.Java, func(r *replicas) {
+		node, err := url.Parse(r.nodes[0].HTTP)
+		if err != nil {
+			r.T.Fatal(err)
+		}
+		forward := httputil.NewSingleHostReverseProxy(node)
+		forward.Transport = memnet.Client().Transport
+		forward.ModifyResponse = func(response *http.Response) error {
+			if response.Request.URL.Path != "/api/v1/configs/plan" {
+				return nil
+			}
+			defer response.Body.Close()
+			var plan apiv1.ConfigPlan
+			if err := json.NewDecoder(response.Body).Decode(&plan); err != nil {
+				return err
+			}
+			plan.Steps[0].Canaries = nil
+			plan.Steps[0].Warnings = nil
+			body, err := json.Marshal(plan)
+			response.Header.Del("Content-Length")
+			response.Body = io.NopCloser(bytes.NewReader(body))
+			return err
+		}
+		older := memnet.NewServer(forward)
+		defer older.Close()
+		r.T.Setenv(cli.EnvName("addr"), older.URL)
+		r.running[r.firstCanary()].Close()
+		time.Sleep(time.Second)
+		r.stops("cannot check canaries")
+		r.prints("configs promote orders.yaml", 0, "Warning: the node runs a release that cannot check canaries")
+	})
+}

@@ -133,6 +133,9 @@ endpoint-test: ## Java clients with only an endpoint, while all nodes are replac
 sites-test: ## two linked sites under Java consumers: evacuations, and a kept mirror; FLAGS='-rounds 30'
 	test/compat/run sites $(FLAGS)
 
+gray-test: ## gray shares and lost canaries under ten Java applications, and a share with each SDK
+	test/compat/run gray
+
 unserved-test: ## Java 3.2's errors for features that are not served
 	test/compat/run unserved
 

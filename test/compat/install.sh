@@ -61,8 +61,17 @@ framework_agent() { # folder of its sources and pom.xml
   echo "$work/java-$1:$jars/*"
 }
 
-dubbo_example() { # folder
-  cp -R ../../examples/dubbo/. "$1" && (cd "$1" && mvn -B -ntp -q compile dependency:copy-dependencies)
+maven_example() { # name, folder
+  cp -R "../../examples/$1/." "$2" && (cd "$2" && mvn -B -ntp -q compile dependency:copy-dependencies)
+}
+
+dubbo_example() { maven_example dubbo "$1"; }
+
+# spring_example prints the class path of the Spring Cloud example.
+spring_example() {
+  local example
+  example=$(once spring-cloud-classes "$(git ls-files -co --exclude-standard ../../examples/spring-cloud)" maven_example spring-cloud) || return 1
+  echo "$example/target/classes:$example/target/dependency/*"
 }
 
 # dubbo_agent prints the class path of the agent beside the Dubbo example, whose build test/examples/run shares.

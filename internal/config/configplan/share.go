@@ -64,7 +64,7 @@ func (s Share) Choose(k config.Key, presentRule string, r apiv1.ConfigRollout) (
 	case r.Total == 0:
 		return nil, failure(apiv1.CodeConflict, "no client listens to %s, so there is none to choose", k)
 	case len(ranks) == 0:
-		return nil, failure(apiv1.CodeConflict, "no listener of %s can be chosen: each has another gray content or no IP address", k)
+		return nil, failure(apiv1.CodeConflict, "no listener of %s can be chosen: each has another gray content, no IP address or no connection", k)
 	case len(r.Unanswered) > 0 && wanted < len(present):
 		return nil, failure(apiv1.CodeConflict, "no address can leave the beta while %s does not respond, because the listeners there look absent",
 			strings.Join(r.Unanswered, ", "))
@@ -88,7 +88,7 @@ func (s Share) Choose(k config.Key, presentRule string, r apiv1.ConfigRollout) (
 }
 
 // rankAddresses leaves out those at which another gray content is served, because a beta is tried first and would
-// take its place. free are the listeners at the other addresses.
+// take its place. free are the listeners at the other addresses, without those whose connection has ended.
 func rankAddresses(listeners []apiv1.ConfigListener) (ranks map[netip.Addr]int, free []config.Client) {
 	ranks = map[netip.Addr]int{}
 	taken, gateways := map[netip.Addr]bool{}, map[netip.Addr]bool{}
@@ -105,11 +105,11 @@ func rankAddresses(listeners []apiv1.ConfigListener) (ranks map[netip.Addr]int, 
 	for _, l := range listeners {
 		own, rank := addressOf(l.Address), rankSteady
 		switch {
-		case !own.IsValid() || taken[own]:
+		case !own.IsValid() || taken[own] || l.Disconnected:
 			continue
 		case gateways[own]:
 			rank = rankGateway
-		case !l.Current || l.Returned || l.Disconnected:
+		case !l.Current || l.Returned:
 			rank = rankUnsteady
 		}
 		ranks[own] = max(ranks[own], rank)

@@ -30,11 +30,13 @@ func TestShare_Choose(t *testing.T) {
 			{Address: "10.0.0.1"}, {Address: "10.0.0.2", Current: true, Returned: true}, three, {Address: "10.0.0.4", Current: true, Disconnected: true}}},
 		"a gateway last": {share: "2", want: "10.0.0.2,10.0.0.3", listeners: listeners{
 			one, {Address: "10.0.0.2", Via: "10.0.0.1"}, {Address: "10.0.0.3", Via: "10.0.0.1"}}},
-		"not another gray's address":      {share: "100%", listeners: listeners{one, two, tagged, three, at("pod-7")}, want: "10.0.0.1,10.0.0.3"},
-		"all that it can is no trial":     {share: "2", listeners: listeners{one, tagged, three}, want: "every listener"},
-		"one address for all":             {share: "1", listeners: listeners{one, one, one}, want: "every listener"},
-		"only other grays":                {share: "1", listeners: listeners{tagged}, want: "another gray content"},
-		"keeps any spelling, drops gone":  {share: "1", present: "::ffff:10.0.0.2, 10.0.0.9", listeners: listeners{one, two, three}, want: "10.0.0.2"},
+		"not another gray's address":     {share: "100%", listeners: listeners{one, two, tagged, three, at("pod-7")}, want: "10.0.0.1,10.0.0.3"},
+		"all that it can is no trial":    {share: "2", listeners: listeners{one, tagged, three}, want: "every listener"},
+		"one address for all":            {share: "1", listeners: listeners{one, one, one}, want: "every listener"},
+		"only other grays":               {share: "1", listeners: listeners{tagged}, want: "another gray content"},
+		"keeps any spelling, drops gone": {share: "1", present: "::ffff:10.0.0.2, 10.0.0.9", listeners: listeners{one, two, three}, want: "10.0.0.2"},
+		"drops one that has just crashed": {share: "1", present: "10.0.0.1", want: "10.0.0.2", listeners: listeners{
+			{Address: "10.0.0.1", Disconnected: true}, two, {Address: "10.0.0.3"}}},
 		"a silent member keeps addresses": {share: "2", present: "10.0.0.2,10.0.0.9", listeners: listeners{one, two, three}, silent: []string{"n3"}, want: "10.0.0.2,10.0.0.9"},
 		"and prevents narrowing":          {share: "1", present: "10.0.0.2,10.0.0.9", listeners: listeners{one, two, three}, silent: []string{"n3"}, want: "n3 does not respond"},
 		"too many for a rule":             {share: "50%", listeners: many, want: "by label"},

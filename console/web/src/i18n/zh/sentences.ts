@@ -243,7 +243,7 @@ export const switches = table({
 /** These have no fields beside them, so they are known by their wording. */
 const patterns: [RegExp, string][] = [
   [/^no client listens to (\S+), so there is none to choose$/, '没有客户端监听 $1，无法选择'],
-  [/^no listener of (\S+) can be chosen.*/, '$1 没有可选的监听者：它们已使用其他灰度内容，或没有 IP 地址'],
+  [/^no listener of (\S+) can be chosen.*/, '$1 没有可选的监听者：它们已使用其他灰度内容、没有 IP 地址或已断开连接'],
   [
     /^no address can leave the beta while (.*) does not respond.*/,
     '$1 无响应，看不到其监听者，因此不能从 beta 中移除地址',

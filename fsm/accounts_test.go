@@ -25,7 +25,10 @@ func genAccountsCommand(t *rapid.T) command.Command {
 	}
 	binding := account.RoleBinding{Role: rapid.SampledFrom([]string{"ops", "dev", account.RoleAdmin}).Draw(t, "role"), User: user.Name}
 	permission := account.Permission{Role: binding.Role, Resource: rapid.SampledFrom([]string{"*:*:*", "dev:*:*", ""}).Draw(t, "resource"), Action: "r"}
-	switch rapid.IntRange(0, 13).Draw(t, "about accounts") {
+	switch rapid.IntRange(0, 15).Draw(t, "about accounts") {
+	case 14, 15:
+		keys := rapid.SampledFrom([]string{testAuthKey, testAuthKey, keyOf("b"), keyOf("c"), "", "short"})
+		return rotate(keys.Draw(t, "of"), keys.Draw(t, "next"), rapid.Int64Range(-1, 2).Draw(t, "grace")*second)
 	case 0:
 		user.Name = "admin" // no Person has this name, as nobody can sign in before the accounts are set up
 		return command.AuthInit{Key: testAuthKey, Admin: user}

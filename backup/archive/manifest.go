@@ -106,6 +106,8 @@ func (s *survey) add(r record) error {
 		s.addConfigVersion(decoded.Config)
 	case codec.RecordAuthKey:
 		s.authKey = true
+	case codec.RecordKeyRing: // a restore merges it with the cluster's
+		return nil
 	}
 	if r.kind.Info().InBackup {
 		s.sum.Add(state.HashOf(r.bytes))

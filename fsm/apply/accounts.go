@@ -5,17 +5,32 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/security/rotation"
+	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // accounts carries out a command about accounts. The rules are those of
 // account.Accounts.
 func accounts(t *txn.Tx, c command.Command) command.Result {
-	before := t.State.Accounts
-	next, _, err := command.ApplyToAccounts(before, ownAccounts(c))
+	next, _, err := command.ApplyToAccounts(t.State.Accounts, ownAccounts(c))
 	if err != nil {
 		return t.Refuse(err)
 	}
+	return setAccounts(t, next)
+}
+
+func signingKey(t *txn.Tx, c rotation.Change) command.Result {
+	next, err := c.Apply(t.State.Accounts, t.Now)
+	if err != nil {
+		return t.Refuse(err)
+	}
+	return setAccounts(t, next)
+}
+
+// setAccounts replaces the accounts, with the digest.
+func setAccounts(t *txn.Tx, next *account.Accounts) command.Result {
+	before := t.State.Accounts
 	if next == before {
 		return t.Done(false)
 	}
@@ -27,7 +42,16 @@ func accounts(t *txn.Tx, c command.Command) command.Result {
 	compareLists(t, before.Logouts, next.Logouts, codec.AppendLogouts)
 	compareLists(t, before.People, next.People, codec.AppendPerson)
 	if before.Key != next.Key {
+		if before.Key != "" {
+			t.DropRecord(codec.AppendAuthKey(nil, before.Key))
+		}
 		t.AddRecord(codec.AppendAuthKey(nil, next.Key))
+	}
+	if !before.Keys.IsZero() {
+		t.DropRecord(codec.AppendKeyRing(nil, &before.Keys))
+	}
+	if !next.Keys.IsZero() {
+		t.AddRecord(codec.AppendKeyRing(nil, &next.Keys))
 	}
 	return t.Done(true)
 }

@@ -65,6 +65,7 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 	command.KindMirror:         on(mirrorUpdate),
 	command.KindLend:           on(lend),
 	command.KindKeep:           on(keep),
+	command.KindSigningKey:     on(signingKey),
 
 	command.KindSessionPublish:     on(instances.SessionPublish),
 	command.KindSessionClose:       on(instances.SessionClose),

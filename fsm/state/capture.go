@@ -148,6 +148,7 @@ func (s *Capture) Write(to io.Writer) error {
 	for i := range s.keeps {
 		w.Record(codec.AppendKeep(w.Scratch(), &s.keeps[i]))
 	}
+	writeKeyRing(w, s.accounts)
 	return w.Finish(s.digest)
 }
 
@@ -227,5 +228,11 @@ func writeTokens(w recordSink, a *account.Accounts) {
 func writePeople(w recordSink, a *account.Accounts) {
 	for _, p := range a.People {
 		w.Record(codec.AppendPerson(w.Scratch(), p))
+	}
+}
+
+func writeKeyRing(w recordSink, a *account.Accounts) {
+	if !a.Keys.IsZero() {
+		w.Record(codec.AppendKeyRing(w.Scratch(), &a.Keys))
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/intern"
 	"github.com/rollcall-io/rollcall/fsm/snapshot"
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/security/rotation"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
@@ -71,6 +72,9 @@ func (b *builder) account(r codec.Record) (err error) {
 			return fmt.Errorf("the key of tokens is there twice")
 		}
 		a.Key, err = strings.Clone(r.AuthKey), account.ValidateAuthKey(r.AuthKey)
+	case codec.RecordKeyRing:
+		err = rotation.Validate(r.KeyRing, a)
+		a.Keys = r.KeyRing.Clone()
 	case codec.RecordAPIToken:
 		a.Tokens, err = ascending(a.Tokens, r.APIToken.Clone(), r.APIToken.Validate())
 	case codec.RecordLogouts:

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/security/rotation"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -49,9 +50,9 @@ func (s *State) SucceedBy(live *State, c command.RestoreSwitch) {
 	}
 	s.chooseSources(live.Globals.LastTime)
 	if c.KeepAccounts {
-		s.Sum.Sub(sumOfAccounts(s.Accounts))
-		s.Sum.Add(sumOfAccounts(live.Accounts))
-		s.Accounts = live.Accounts
+		s.setAccounts(live.Accounts)
+	} else if live.Globals.Level >= command.LevelKeyRotation {
+		s.setAccounts(rotation.Restored(s.Accounts, live.Accounts))
 	}
 	globals := live.Globals
 	if !hasConfigs {
@@ -118,12 +119,20 @@ func (s *State) setGlobals(g codec.Globals) {
 	s.Sum.Add(s.GlobalsHash)
 }
 
+// setAccounts replaces the accounts and updates the digest.
+func (s *State) setAccounts(a *account.Accounts) {
+	s.Sum.Sub(sumOfAccounts(s.Accounts))
+	s.Sum.Add(sumOfAccounts(a))
+	s.Accounts = a
+}
+
 // sumOfAccounts is the part of the digest that comes from the accounts.
 func sumOfAccounts(a *account.Accounts) Sum {
 	var sum summer
 	writeAccounts(&sum, a)
 	writeTokens(&sum, a)
 	writePeople(&sum, a)
+	writeKeyRing(&sum, a)
 	return sum.Sum
 }
 

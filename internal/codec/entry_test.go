@@ -33,6 +33,7 @@ var entryFiles = map[uint32]string{
 	command.LevelFallbacks:      "entry-v1-level19.hex",
 	command.LevelCalls:          "entry-v1-level21.hex",
 	command.LevelKeptMirrors:    "entry-v1-level22.hex",
+	command.LevelKeyRotation:    "entry-v1-level23.hex",
 }
 
 // sampleEntry is an entry of the samples of one level, of all with level 0.

@@ -168,6 +168,7 @@ type Command struct {
 	//	*Command_Mirror
 	//	*Command_Lend
 	//	*Command_Keep
+	//	*Command_SigningKey
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -780,6 +781,15 @@ func (x *Command) GetKeep() *Keep {
 	return nil
 }
 
+func (x *Command) GetSigningKey() *SigningKey {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_SigningKey); ok {
+			return x.SigningKey
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -1028,6 +1038,10 @@ type Command_Keep struct {
 	Keep *Keep `protobuf:"bytes,64,opt,name=keep,proto3,oneof"`
 }
 
+type Command_SigningKey struct {
+	SigningKey *SigningKey `protobuf:"bytes,65,opt,name=signing_key,json=signingKey,proto3,oneof"`
+}
+
 func (*Command_Register) isCommand_Kind() {}
 
 func (*Command_Deregister) isCommand_Kind() {}
@@ -1149,6 +1163,8 @@ func (*Command_Mirror) isCommand_Kind() {}
 func (*Command_Lend) isCommand_Kind() {}
 
 func (*Command_Keep) isCommand_Kind() {}
+
+func (*Command_SigningKey) isCommand_Kind() {}
 
 type MembersSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -6669,6 +6685,66 @@ func (x *Keep) GetUntil() int64 {
 	return 0
 }
 
+type SigningKey struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Of            uint64                 `protobuf:"varint,1,opt,name=of,proto3" json:"of,omitempty"`                          // the fingerprint of the present key
+	Next          string                 `protobuf:"bytes,2,opt,name=next,proto3" json:"next,omitempty"`                       // without it, the present key is marked as exposed
+	GraceMs       int64                  `protobuf:"varint,3,opt,name=grace_ms,json=graceMs,proto3" json:"grace_ms,omitempty"` // 0 ends all replaced keys
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SigningKey) Reset() {
+	*x = SigningKey{}
+	mi := &file_log_proto_msgTypes[79]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SigningKey) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SigningKey) ProtoMessage() {}
+
+func (x *SigningKey) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[79]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SigningKey.ProtoReflect.Descriptor instead.
+func (*SigningKey) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{79}
+}
+
+func (x *SigningKey) GetOf() uint64 {
+	if x != nil {
+		return x.Of
+	}
+	return 0
+}
+
+func (x *SigningKey) GetNext() string {
+	if x != nil {
+		return x.Next
+	}
+	return ""
+}
+
+func (x *SigningKey) GetGraceMs() int64 {
+	if x != nil {
+		return x.GraceMs
+	}
+	return 0
+}
+
 var File_log_proto protoreflect.FileDescriptor
 
 const file_log_proto_rawDesc = "" +
@@ -6679,7 +6755,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\x97 \n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xd7 \n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -6758,7 +6834,9 @@ const file_log_proto_rawDesc = "" +
 	"\bfallback\x18= \x01(\v2\x19.rollcall.log.v1.FallbackH\x00R\bfallback\x127\n" +
 	"\x06mirror\x18> \x01(\v2\x1d.rollcall.log.v1.MirrorUpdateH\x00R\x06mirror\x12+\n" +
 	"\x04lend\x18? \x01(\v2\x15.rollcall.log.v1.LendH\x00R\x04lend\x12+\n" +
-	"\x04keep\x18@ \x01(\v2\x15.rollcall.log.v1.KeepH\x00R\x04keepB\x06\n" +
+	"\x04keep\x18@ \x01(\v2\x15.rollcall.log.v1.KeepH\x00R\x04keep\x12>\n" +
+	"\vsigning_key\x18A \x01(\v2\x1b.rollcall.log.v1.SigningKeyH\x00R\n" +
+	"signingKeyB\x06\n" +
 	"\x04kind\"E\n" +
 	"\n" +
 	"MembersSet\x127\n" +
@@ -7227,7 +7305,12 @@ const file_log_proto_rawDesc = "" +
 	"\ffirst_reader\x18\x06 \x01(\tR\vfirstReader\":\n" +
 	"\x04Keep\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
-	"\x05until\x18\x02 \x01(\x03R\x05untilb\x06proto3"
+	"\x05until\x18\x02 \x01(\x03R\x05until\"K\n" +
+	"\n" +
+	"SigningKey\x12\x0e\n" +
+	"\x02of\x18\x01 \x01(\x04R\x02of\x12\x12\n" +
+	"\x04next\x18\x02 \x01(\tR\x04next\x12\x19\n" +
+	"\bgrace_ms\x18\x03 \x01(\x03R\agraceMsb\x06proto3"
 
 var (
 	file_log_proto_rawDescOnce sync.Once
@@ -7241,7 +7324,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 79)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 80)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -7322,6 +7405,7 @@ var file_log_proto_goTypes = []any{
 	(*Lend)(nil),               // 76: rollcall.log.v1.Lend
 	(*Loan)(nil),               // 77: rollcall.log.v1.Loan
 	(*Keep)(nil),               // 78: rollcall.log.v1.Keep
+	(*SigningKey)(nil),         // 79: rollcall.log.v1.SigningKey
 }
 var file_log_proto_depIdxs = []int32{
 	1,   // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
@@ -7386,53 +7470,54 @@ var file_log_proto_depIdxs = []int32{
 	73,  // 59: rollcall.log.v1.Command.mirror:type_name -> rollcall.log.v1.MirrorUpdate
 	76,  // 60: rollcall.log.v1.Command.lend:type_name -> rollcall.log.v1.Lend
 	78,  // 61: rollcall.log.v1.Command.keep:type_name -> rollcall.log.v1.Keep
-	3,   // 62: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
-	4,   // 63: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	5,   // 64: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	1,   // 65: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
-	8,   // 66: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
-	8,   // 67: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
-	4,   // 68: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	10,  // 69: rollcall.log.v1.Override.drain:type_name -> rollcall.log.v1.Drain
-	4,   // 70: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	14,  // 71: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	15,  // 72: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	17,  // 73: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	4,   // 74: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	19,  // 75: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	21,  // 76: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	23,  // 77: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	4,   // 78: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	4,   // 79: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	27,  // 80: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	42,  // 81: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	5,   // 82: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	44,  // 83: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
-	47,  // 84: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
-	48,  // 85: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	14,  // 86: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
-	59,  // 87: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
-	57,  // 88: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
-	8,   // 89: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
-	14,  // 90: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
-	61,  // 91: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
-	14,  // 92: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
-	64,  // 93: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
-	43,  // 94: rollcall.log.v1.PublishBatch.publishes:type_name -> rollcall.log.v1.SessionPublish
-	8,   // 95: rollcall.log.v1.ServiceMinimum.min_instances:type_name -> rollcall.log.v1.Number
-	1,   // 96: rollcall.log.v1.Attempt.command:type_name -> rollcall.log.v1.Command
-	14,  // 97: rollcall.log.v1.StandingDrain.terms:type_name -> rollcall.log.v1.Text
-	72,  // 98: rollcall.log.v1.Fallback.sources:type_name -> rollcall.log.v1.Scope
-	75,  // 99: rollcall.log.v1.MirrorUpdate.mirrors:type_name -> rollcall.log.v1.Mirror
-	74,  // 100: rollcall.log.v1.MirrorUpdate.services:type_name -> rollcall.log.v1.MirrorChange
-	5,   // 101: rollcall.log.v1.MirrorChange.put:type_name -> rollcall.log.v1.Spec
-	44,  // 102: rollcall.log.v1.MirrorChange.remove:type_name -> rollcall.log.v1.Address
-	77,  // 103: rollcall.log.v1.Lend.loans:type_name -> rollcall.log.v1.Loan
-	104, // [104:104] is the sub-list for method output_type
-	104, // [104:104] is the sub-list for method input_type
-	104, // [104:104] is the sub-list for extension type_name
-	104, // [104:104] is the sub-list for extension extendee
-	0,   // [0:104] is the sub-list for field type_name
+	79,  // 62: rollcall.log.v1.Command.signing_key:type_name -> rollcall.log.v1.SigningKey
+	3,   // 63: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
+	4,   // 64: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	5,   // 65: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,   // 66: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	8,   // 67: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	8,   // 68: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	4,   // 69: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	10,  // 70: rollcall.log.v1.Override.drain:type_name -> rollcall.log.v1.Drain
+	4,   // 71: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	14,  // 72: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	15,  // 73: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	17,  // 74: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,   // 75: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	19,  // 76: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	21,  // 77: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	23,  // 78: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,   // 79: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,   // 80: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	27,  // 81: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	42,  // 82: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,   // 83: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	44,  // 84: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
+	47,  // 85: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
+	48,  // 86: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	14,  // 87: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
+	59,  // 88: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
+	57,  // 89: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
+	8,   // 90: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
+	14,  // 91: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
+	61,  // 92: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
+	14,  // 93: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
+	64,  // 94: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
+	43,  // 95: rollcall.log.v1.PublishBatch.publishes:type_name -> rollcall.log.v1.SessionPublish
+	8,   // 96: rollcall.log.v1.ServiceMinimum.min_instances:type_name -> rollcall.log.v1.Number
+	1,   // 97: rollcall.log.v1.Attempt.command:type_name -> rollcall.log.v1.Command
+	14,  // 98: rollcall.log.v1.StandingDrain.terms:type_name -> rollcall.log.v1.Text
+	72,  // 99: rollcall.log.v1.Fallback.sources:type_name -> rollcall.log.v1.Scope
+	75,  // 100: rollcall.log.v1.MirrorUpdate.mirrors:type_name -> rollcall.log.v1.Mirror
+	74,  // 101: rollcall.log.v1.MirrorUpdate.services:type_name -> rollcall.log.v1.MirrorChange
+	5,   // 102: rollcall.log.v1.MirrorChange.put:type_name -> rollcall.log.v1.Spec
+	44,  // 103: rollcall.log.v1.MirrorChange.remove:type_name -> rollcall.log.v1.Address
+	77,  // 104: rollcall.log.v1.Lend.loans:type_name -> rollcall.log.v1.Loan
+	105, // [105:105] is the sub-list for method output_type
+	105, // [105:105] is the sub-list for method input_type
+	105, // [105:105] is the sub-list for extension type_name
+	105, // [105:105] is the sub-list for extension extendee
+	0,   // [0:105] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -7502,6 +7587,7 @@ func file_log_proto_init() {
 		(*Command_Mirror)(nil),
 		(*Command_Lend)(nil),
 		(*Command_Keep)(nil),
+		(*Command_SigningKey)(nil),
 	}
 	file_log_proto_msgTypes[9].OneofWrappers = []any{}
 	file_log_proto_msgTypes[16].OneofWrappers = []any{}
@@ -7511,7 +7597,7 @@ func file_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   79,
+			NumMessages:   80,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec/value"
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/security/keyring"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
@@ -78,6 +79,8 @@ const (
 	RecordLoan   RecordKind = 38
 	// RecordKeep keeps a mirror beyond its TTL.
 	RecordKeep RecordKind = 39
+	// RecordKeyRing is what remains of replaced signing keys.
+	RecordKeyRing RecordKind = 40
 )
 
 // Globals are the single values of the replicated state.
@@ -118,11 +121,12 @@ type Record struct {
 	Override *registry.Override
 	Event    *timeline.Event
 	Minute   *timeline.Minute
-	// User, Binding, Permission, AuthKey, APIToken, Logouts and Person are the parts of the accounts.
+	// User, Binding, Permission, AuthKey, KeyRing, APIToken, Logouts and Person are the parts of the accounts.
 	User       account.User
 	Binding    account.RoleBinding
 	Permission account.Permission
 	AuthKey    string
+	KeyRing    *keyring.Ring
 	APIToken   *account.APIToken
 	Logouts    *account.Logouts
 	Person     *account.Person
@@ -314,7 +318,7 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Event = readEvent(d)
 	case RecordMinute:
 		r.Minute = readMinute(d)
-	case RecordUser, RecordBinding, RecordPermission, RecordAuthKey, RecordAPIToken, RecordLogouts, RecordPerson:
+	case RecordUser, RecordBinding, RecordPermission, RecordAuthKey, RecordAPIToken, RecordLogouts, RecordPerson, RecordKeyRing:
 		readAccountRecord(d, r)
 	case RecordMember:
 		r.Member = value.ReadMember(d)

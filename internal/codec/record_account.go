@@ -5,6 +5,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec/value"
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
+	"github.com/rollcall-io/rollcall/internal/security/keyring"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
@@ -40,6 +41,15 @@ func AppendAuthKey(b []byte, key string) []byte {
 	e := &wire.Encoder{Buf: b}
 	mark := e.Begin(protowire.Number(RecordAuthKey))
 	e.Str(1, key)
+	e.End(mark)
+	return e.Buf
+}
+
+// AppendKeyRing appends what remains of replaced keys.
+func AppendKeyRing(b []byte, r *keyring.Ring) []byte {
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordKeyRing))
+	value.WriteKeyRing(e, r)
 	e.End(mark)
 	return e.Buf
 }
@@ -87,6 +97,8 @@ func readAccountRecord(d *wire.Decoder, r *Record) {
 		r.Permission = value.ReadPermission(d)
 	case RecordAuthKey:
 		r.AuthKey = d.Str(1)
+	case RecordKeyRing:
+		r.KeyRing = value.ReadKeyRing(d)
 	case RecordAPIToken:
 		r.APIToken = value.ReadAPIToken(d)
 	case RecordPerson:

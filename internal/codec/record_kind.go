@@ -71,6 +71,7 @@ var recordKinds = [...]RecordInfo{
 	RecordMirror:        {"mirror", command.LevelLinks, DomainNaming, true}, // so that a restore knows which services to leave out
 	RecordLoan:          {"loan", command.LevelLinks, DomainCluster, false},
 	RecordKeep:          {"keep", command.LevelKeptMirrors, DomainCluster, false},
+	RecordKeyRing:       {"key ring", command.LevelKeyRotation, DomainAccounts, true},
 }
 
 // Info describes the kind. It is the zero value for a kind that this build does not know.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/security/keyring"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
@@ -153,6 +154,7 @@ var records = map[string]struct {
 	"borrower":      {codec.AppendService(nil, sampleBorrower()), codec.Record{Kind: codec.RecordService, Service: sampleBorrower()}},
 	"mirror":        {codec.AppendMirror(nil, &sampleMirror), codec.Record{Kind: codec.RecordMirror, Mirror: &sampleMirror}},
 	"keep":          {codec.AppendKeep(nil, &sampleKeep), codec.Record{Kind: codec.RecordKeep, Keep: &sampleKeep}},
+	"key ring":      {codec.AppendKeyRing(nil, &sampleRing), codec.Record{Kind: codec.RecordKeyRing, KeyRing: &sampleRing}},
 	"loan":          {codec.AppendLoan(nil, &sampleLoan), codec.Record{Kind: codec.RecordLoan, Loan: &sampleLoan}},
 	"switch event":  {codec.AppendOutbox(nil, &sampleSwitch), codec.Record{Kind: codec.RecordWebhookEvent, Outbox: &sampleSwitch}},
 	"gap":           {codec.AppendOutbox(nil, &sampleGap), codec.Record{Kind: codec.RecordGap, Outbox: &sampleGap}},
@@ -193,6 +195,12 @@ var sampleVersion = codec.ConfigVersion{Key: config.NewKey("dev", "shop", "db.ya
 }}
 
 var sampleQuota = registry.Quota{Namespace: "dev", Limit: registry.Amount{Instances: 1000, Services: 50, Bytes: 1 << 33}}
+
+var sampleRing = keyring.Ring{
+	Exposed:  true,
+	Replaced: []keyring.Replaced{{Print: 1<<63 | 5, Ended: true}, {Print: 6, Key: "k", Until: 7, Exposed: true}},
+	Secrets:  []keyring.Secret{{Name: "ci", Secret: "s"}},
+}
 
 var sampleChunk = codec.StagedChunk{RestoreChunk: command.RestoreChunk{ID: "r1", Offset: 7, Data: "\xff\x00"}, Time: 9}
 
@@ -339,6 +347,8 @@ func FuzzDecodeRecord(f *testing.F) {
 			again = codec.AppendFallback(nil, r.Fallback)
 		case codec.RecordMirror:
 			again = codec.AppendMirror(nil, r.Mirror)
+		case codec.RecordKeyRing:
+			again = codec.AppendKeyRing(nil, r.KeyRing)
 		case codec.RecordKeep:
 			again = codec.AppendKeep(nil, r.Keep)
 		case codec.RecordLoan:

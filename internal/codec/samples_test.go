@@ -2,6 +2,7 @@ package codec_test
 
 import (
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/security/rotation"
 	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
@@ -63,6 +64,7 @@ var samples = map[string]command.Command{
 	"standing-drain": standing.Change{Rule: sampleRule, End: true},
 	"fallback":       sampleFallback,
 	"keep":           sampleKeep,
+	"signing-key":    rotation.Change{Of: 1<<63 | 5, Next: "fedcba9876543210fedcba9876543210", GraceMs: 18_060_000},
 	"lend":           mirror.Lend{Loans: []mirror.Loan{sampleLoan}, Forget: true},
 	"mirror": mirror.Update{Term: 3, Mirrors: []mirror.Mirror{sampleMirror}, Bulk: true, Drop: "north", Services: []mirror.Change{{
 		Key: registry.NewServiceKey("west", "g", "pay"), Remove: []registry.Address{{Cluster: "c", IP: "10.2.0.2", Port: 81}},

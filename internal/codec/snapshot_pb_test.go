@@ -193,6 +193,7 @@ type Record struct {
 	//	*Record_Mirror
 	//	*Record_Loan
 	//	*Record_Keep
+	//	*Record_KeyRing
 	Kind          isRecord_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -568,6 +569,15 @@ func (x *Record) GetKeep() *Keep {
 	return nil
 }
 
+func (x *Record) GetKeyRing() *KeyRing {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_KeyRing); ok {
+			return x.KeyRing
+		}
+	}
+	return nil
+}
+
 type isRecord_Kind interface {
 	isRecord_Kind()
 }
@@ -720,6 +730,10 @@ type Record_Keep struct {
 	Keep *Keep `protobuf:"bytes,39,opt,name=keep,proto3,oneof"`
 }
 
+type Record_KeyRing struct {
+	KeyRing *KeyRing `protobuf:"bytes,40,opt,name=key_ring,json=keyRing,proto3,oneof"`
+}
+
 func (*Record_Globals) isRecord_Kind() {}
 
 func (*Record_Switches) isRecord_Kind() {}
@@ -793,6 +807,8 @@ func (*Record_Mirror) isRecord_Kind() {}
 func (*Record_Loan) isRecord_Kind() {}
 
 func (*Record_Keep) isRecord_Kind() {}
+
+func (*Record_KeyRing) isRecord_Kind() {}
 
 type Globals struct {
 	state        protoimpl.MessageState `protogen:"open.v1"`
@@ -3381,6 +3397,194 @@ func (x *StandingRule) GetIndex() uint64 {
 	return 0
 }
 
+type KeyRing struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Exposed       bool                   `protobuf:"varint,1,opt,name=exposed,proto3" json:"exposed,omitempty"`
+	Replaced      []*ReplacedKey         `protobuf:"bytes,2,rep,name=replaced,proto3" json:"replaced,omitempty"` // the oldest first
+	Secrets       []*KeptSecret          `protobuf:"bytes,3,rep,name=secrets,proto3" json:"secrets,omitempty"`   // by name
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *KeyRing) Reset() {
+	*x = KeyRing{}
+	mi := &file_snapshot_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *KeyRing) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*KeyRing) ProtoMessage() {}
+
+func (x *KeyRing) ProtoReflect() protoreflect.Message {
+	mi := &file_snapshot_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use KeyRing.ProtoReflect.Descriptor instead.
+func (*KeyRing) Descriptor() ([]byte, []int) {
+	return file_snapshot_proto_rawDescGZIP(), []int{26}
+}
+
+func (x *KeyRing) GetExposed() bool {
+	if x != nil {
+		return x.Exposed
+	}
+	return false
+}
+
+func (x *KeyRing) GetReplaced() []*ReplacedKey {
+	if x != nil {
+		return x.Replaced
+	}
+	return nil
+}
+
+func (x *KeyRing) GetSecrets() []*KeptSecret {
+	if x != nil {
+		return x.Secrets
+	}
+	return nil
+}
+
+type ReplacedKey struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Fingerprint   uint64                 `protobuf:"varint,1,opt,name=fingerprint,proto3" json:"fingerprint,omitempty"`
+	Key           string                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
+	UntilMs       int64                  `protobuf:"varint,3,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
+	Exposed       bool                   `protobuf:"varint,4,opt,name=exposed,proto3" json:"exposed,omitempty"`
+	Ended         bool                   `protobuf:"varint,5,opt,name=ended,proto3" json:"ended,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReplacedKey) Reset() {
+	*x = ReplacedKey{}
+	mi := &file_snapshot_proto_msgTypes[27]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReplacedKey) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReplacedKey) ProtoMessage() {}
+
+func (x *ReplacedKey) ProtoReflect() protoreflect.Message {
+	mi := &file_snapshot_proto_msgTypes[27]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReplacedKey.ProtoReflect.Descriptor instead.
+func (*ReplacedKey) Descriptor() ([]byte, []int) {
+	return file_snapshot_proto_rawDescGZIP(), []int{27}
+}
+
+func (x *ReplacedKey) GetFingerprint() uint64 {
+	if x != nil {
+		return x.Fingerprint
+	}
+	return 0
+}
+
+func (x *ReplacedKey) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
+func (x *ReplacedKey) GetUntilMs() int64 {
+	if x != nil {
+		return x.UntilMs
+	}
+	return 0
+}
+
+func (x *ReplacedKey) GetExposed() bool {
+	if x != nil {
+		return x.Exposed
+	}
+	return false
+}
+
+func (x *ReplacedKey) GetEnded() bool {
+	if x != nil {
+		return x.Ended
+	}
+	return false
+}
+
+type KeptSecret struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Secret        string                 `protobuf:"bytes,2,opt,name=secret,proto3" json:"secret,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *KeptSecret) Reset() {
+	*x = KeptSecret{}
+	mi := &file_snapshot_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *KeptSecret) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*KeptSecret) ProtoMessage() {}
+
+func (x *KeptSecret) ProtoReflect() protoreflect.Message {
+	mi := &file_snapshot_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use KeptSecret.ProtoReflect.Descriptor instead.
+func (*KeptSecret) Descriptor() ([]byte, []int) {
+	return file_snapshot_proto_rawDescGZIP(), []int{28}
+}
+
+func (x *KeptSecret) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *KeptSecret) GetSecret() string {
+	if x != nil {
+		return x.Secret
+	}
+	return ""
+}
+
 var File_snapshot_proto protoreflect.FileDescriptor
 
 const file_snapshot_proto_rawDesc = "" +
@@ -3395,7 +3599,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\atime_ms\x18\x05 \x01(\x03R\x06timeMs\";\n" +
 	"\aTrailer\x12\x18\n" +
 	"\arecords\x18\x01 \x01(\x04R\arecords\x12\x16\n" +
-	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xac\x11\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xe8\x11\n" +
 	"\x06Record\x129\n" +
 	"\aglobals\x18\x01 \x01(\v2\x1d.rollcall.snapshot.v1.GlobalsH\x00R\aglobals\x12:\n" +
 	"\bswitches\x18\x02 \x01(\v2\x1c.rollcall.log.v1.MetadataSetH\x00R\bswitches\x12@\n" +
@@ -3437,7 +3641,8 @@ const file_snapshot_proto_rawDesc = "" +
 	"\bfallback\x18$ \x01(\v2\x19.rollcall.log.v1.FallbackH\x00R\bfallback\x121\n" +
 	"\x06mirror\x18% \x01(\v2\x17.rollcall.log.v1.MirrorH\x00R\x06mirror\x12+\n" +
 	"\x04loan\x18& \x01(\v2\x15.rollcall.log.v1.LoanH\x00R\x04loan\x12+\n" +
-	"\x04keep\x18' \x01(\v2\x15.rollcall.log.v1.KeepH\x00R\x04keepB\x06\n" +
+	"\x04keep\x18' \x01(\v2\x15.rollcall.log.v1.KeepH\x00R\x04keep\x12:\n" +
+	"\bkey_ring\x18( \x01(\v2\x1d.rollcall.snapshot.v1.KeyRingH\x00R\akeyRingB\x06\n" +
 	"\x04kind\"\xb4\x02\n" +
 	"\aGlobals\x12\x1d\n" +
 	"\n" +
@@ -3715,7 +3920,21 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x06author\x18\x06 \x01(\tR\x06author\x12\x14\n" +
 	"\x05until\x18\a \x01(\x03R\x05until\x12\x14\n" +
 	"\x05since\x18\b \x01(\x03R\x05since\x12\x14\n" +
-	"\x05index\x18\t \x01(\x04R\x05indexb\x06proto3"
+	"\x05index\x18\t \x01(\x04R\x05index\"\x9e\x01\n" +
+	"\aKeyRing\x12\x18\n" +
+	"\aexposed\x18\x01 \x01(\bR\aexposed\x12=\n" +
+	"\breplaced\x18\x02 \x03(\v2!.rollcall.snapshot.v1.ReplacedKeyR\breplaced\x12:\n" +
+	"\asecrets\x18\x03 \x03(\v2 .rollcall.snapshot.v1.KeptSecretR\asecrets\"\x8c\x01\n" +
+	"\vReplacedKey\x12 \n" +
+	"\vfingerprint\x18\x01 \x01(\x04R\vfingerprint\x12\x10\n" +
+	"\x03key\x18\x02 \x01(\tR\x03key\x12\x19\n" +
+	"\buntil_ms\x18\x03 \x01(\x03R\auntilMs\x12\x18\n" +
+	"\aexposed\x18\x04 \x01(\bR\aexposed\x12\x14\n" +
+	"\x05ended\x18\x05 \x01(\bR\x05ended\"8\n" +
+	"\n" +
+	"KeptSecret\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
+	"\x06secret\x18\x02 \x01(\tR\x06secretb\x06proto3"
 
 var (
 	file_snapshot_proto_rawDescOnce sync.Once
@@ -3729,7 +3948,7 @@ func file_snapshot_proto_rawDescGZIP() []byte {
 	return file_snapshot_proto_rawDescData
 }
 
-var file_snapshot_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
+var file_snapshot_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
 var file_snapshot_proto_goTypes = []any{
 	(*Header)(nil),          // 0: rollcall.snapshot.v1.Header
 	(*Trailer)(nil),         // 1: rollcall.snapshot.v1.Trailer
@@ -3757,88 +3976,94 @@ var file_snapshot_proto_goTypes = []any{
 	(*Outage)(nil),          // 23: rollcall.snapshot.v1.Outage
 	(*Gap)(nil),             // 24: rollcall.snapshot.v1.Gap
 	(*StandingRule)(nil),    // 25: rollcall.snapshot.v1.StandingRule
-	(*MetadataSet)(nil),     // 26: rollcall.log.v1.MetadataSet
-	(*Text)(nil),            // 27: rollcall.log.v1.Text
-	(*Namespace)(nil),       // 28: rollcall.log.v1.Namespace
-	(*User)(nil),            // 29: rollcall.log.v1.User
-	(*RoleBinding)(nil),     // 30: rollcall.log.v1.RoleBinding
-	(*Permission)(nil),      // 31: rollcall.log.v1.Permission
-	(*Override)(nil),        // 32: rollcall.log.v1.Override
-	(*MemberRecord)(nil),    // 33: rollcall.log.v1.MemberRecord
-	(*APIToken)(nil),        // 34: rollcall.log.v1.APIToken
-	(*Quota)(nil),           // 35: rollcall.log.v1.Quota
-	(*Person)(nil),          // 36: rollcall.log.v1.Person
-	(*Fallback)(nil),        // 37: rollcall.log.v1.Fallback
-	(*Mirror)(nil),          // 38: rollcall.log.v1.Mirror
-	(*Loan)(nil),            // 39: rollcall.log.v1.Loan
-	(*Keep)(nil),            // 40: rollcall.log.v1.Keep
-	(*Pair)(nil),            // 41: rollcall.log.v1.Pair
-	(*Cluster)(nil),         // 42: rollcall.log.v1.Cluster
-	(*Number)(nil),          // 43: rollcall.log.v1.Number
-	(*Spec)(nil),            // 44: rollcall.log.v1.Spec
-	(*LeaseRef)(nil),        // 45: rollcall.log.v1.LeaseRef
-	(*Address)(nil),         // 46: rollcall.log.v1.Address
-	(*WebhookProgress)(nil), // 47: rollcall.log.v1.WebhookProgress
+	(*KeyRing)(nil),         // 26: rollcall.snapshot.v1.KeyRing
+	(*ReplacedKey)(nil),     // 27: rollcall.snapshot.v1.ReplacedKey
+	(*KeptSecret)(nil),      // 28: rollcall.snapshot.v1.KeptSecret
+	(*MetadataSet)(nil),     // 29: rollcall.log.v1.MetadataSet
+	(*Text)(nil),            // 30: rollcall.log.v1.Text
+	(*Namespace)(nil),       // 31: rollcall.log.v1.Namespace
+	(*User)(nil),            // 32: rollcall.log.v1.User
+	(*RoleBinding)(nil),     // 33: rollcall.log.v1.RoleBinding
+	(*Permission)(nil),      // 34: rollcall.log.v1.Permission
+	(*Override)(nil),        // 35: rollcall.log.v1.Override
+	(*MemberRecord)(nil),    // 36: rollcall.log.v1.MemberRecord
+	(*APIToken)(nil),        // 37: rollcall.log.v1.APIToken
+	(*Quota)(nil),           // 38: rollcall.log.v1.Quota
+	(*Person)(nil),          // 39: rollcall.log.v1.Person
+	(*Fallback)(nil),        // 40: rollcall.log.v1.Fallback
+	(*Mirror)(nil),          // 41: rollcall.log.v1.Mirror
+	(*Loan)(nil),            // 42: rollcall.log.v1.Loan
+	(*Keep)(nil),            // 43: rollcall.log.v1.Keep
+	(*Pair)(nil),            // 44: rollcall.log.v1.Pair
+	(*Cluster)(nil),         // 45: rollcall.log.v1.Cluster
+	(*Number)(nil),          // 46: rollcall.log.v1.Number
+	(*Spec)(nil),            // 47: rollcall.log.v1.Spec
+	(*LeaseRef)(nil),        // 48: rollcall.log.v1.LeaseRef
+	(*Address)(nil),         // 49: rollcall.log.v1.Address
+	(*WebhookProgress)(nil), // 50: rollcall.log.v1.WebhookProgress
 }
 var file_snapshot_proto_depIdxs = []int32{
 	3,  // 0: rollcall.snapshot.v1.Record.globals:type_name -> rollcall.snapshot.v1.Globals
-	26, // 1: rollcall.snapshot.v1.Record.switches:type_name -> rollcall.log.v1.MetadataSet
-	27, // 2: rollcall.snapshot.v1.Record.known_namespace:type_name -> rollcall.log.v1.Text
-	28, // 3: rollcall.snapshot.v1.Record.namespace:type_name -> rollcall.log.v1.Namespace
+	29, // 1: rollcall.snapshot.v1.Record.switches:type_name -> rollcall.log.v1.MetadataSet
+	30, // 2: rollcall.snapshot.v1.Record.known_namespace:type_name -> rollcall.log.v1.Text
+	31, // 3: rollcall.snapshot.v1.Record.namespace:type_name -> rollcall.log.v1.Namespace
 	4,  // 4: rollcall.snapshot.v1.Record.service:type_name -> rollcall.snapshot.v1.Service
 	5,  // 5: rollcall.snapshot.v1.Record.instance:type_name -> rollcall.snapshot.v1.Instance
 	8,  // 6: rollcall.snapshot.v1.Record.tombstone:type_name -> rollcall.snapshot.v1.Tombstone
-	29, // 7: rollcall.snapshot.v1.Record.user:type_name -> rollcall.log.v1.User
-	30, // 8: rollcall.snapshot.v1.Record.role_binding:type_name -> rollcall.log.v1.RoleBinding
-	31, // 9: rollcall.snapshot.v1.Record.permission:type_name -> rollcall.log.v1.Permission
-	27, // 10: rollcall.snapshot.v1.Record.auth_key:type_name -> rollcall.log.v1.Text
+	32, // 7: rollcall.snapshot.v1.Record.user:type_name -> rollcall.log.v1.User
+	33, // 8: rollcall.snapshot.v1.Record.role_binding:type_name -> rollcall.log.v1.RoleBinding
+	34, // 9: rollcall.snapshot.v1.Record.permission:type_name -> rollcall.log.v1.Permission
+	30, // 10: rollcall.snapshot.v1.Record.auth_key:type_name -> rollcall.log.v1.Text
 	9,  // 11: rollcall.snapshot.v1.Record.session:type_name -> rollcall.snapshot.v1.Session
 	10, // 12: rollcall.snapshot.v1.Record.publication:type_name -> rollcall.snapshot.v1.Publication
 	11, // 13: rollcall.snapshot.v1.Record.covered:type_name -> rollcall.snapshot.v1.Covered
 	13, // 14: rollcall.snapshot.v1.Record.session_mark:type_name -> rollcall.snapshot.v1.SessionMark
-	32, // 15: rollcall.snapshot.v1.Record.override:type_name -> rollcall.log.v1.Override
+	35, // 15: rollcall.snapshot.v1.Record.override:type_name -> rollcall.log.v1.Override
 	6,  // 16: rollcall.snapshot.v1.Record.event:type_name -> rollcall.snapshot.v1.Event
 	7,  // 17: rollcall.snapshot.v1.Record.minute:type_name -> rollcall.snapshot.v1.Minute
-	33, // 18: rollcall.snapshot.v1.Record.member:type_name -> rollcall.log.v1.MemberRecord
-	34, // 19: rollcall.snapshot.v1.Record.api_token:type_name -> rollcall.log.v1.APIToken
+	36, // 18: rollcall.snapshot.v1.Record.member:type_name -> rollcall.log.v1.MemberRecord
+	37, // 19: rollcall.snapshot.v1.Record.api_token:type_name -> rollcall.log.v1.APIToken
 	14, // 20: rollcall.snapshot.v1.Record.logouts:type_name -> rollcall.snapshot.v1.Logouts
 	16, // 21: rollcall.snapshot.v1.Record.edit:type_name -> rollcall.snapshot.v1.Edit
 	17, // 22: rollcall.snapshot.v1.Record.challenge:type_name -> rollcall.snapshot.v1.Challenge
 	18, // 23: rollcall.snapshot.v1.Record.staged_chunk:type_name -> rollcall.snapshot.v1.StagedChunk
-	35, // 24: rollcall.snapshot.v1.Record.quota:type_name -> rollcall.log.v1.Quota
+	38, // 24: rollcall.snapshot.v1.Record.quota:type_name -> rollcall.log.v1.Quota
 	19, // 25: rollcall.snapshot.v1.Record.config_version:type_name -> rollcall.snapshot.v1.ConfigVersion
-	36, // 26: rollcall.snapshot.v1.Record.person:type_name -> rollcall.log.v1.Person
+	39, // 26: rollcall.snapshot.v1.Record.person:type_name -> rollcall.log.v1.Person
 	20, // 27: rollcall.snapshot.v1.Record.outbox_head:type_name -> rollcall.snapshot.v1.OutboxHead
 	21, // 28: rollcall.snapshot.v1.Record.webhook:type_name -> rollcall.snapshot.v1.Webhook
 	22, // 29: rollcall.snapshot.v1.Record.webhook_event:type_name -> rollcall.snapshot.v1.WebhookEvent
 	23, // 30: rollcall.snapshot.v1.Record.outage:type_name -> rollcall.snapshot.v1.Outage
 	24, // 31: rollcall.snapshot.v1.Record.gap:type_name -> rollcall.snapshot.v1.Gap
 	25, // 32: rollcall.snapshot.v1.Record.standing_drain:type_name -> rollcall.snapshot.v1.StandingRule
-	37, // 33: rollcall.snapshot.v1.Record.fallback:type_name -> rollcall.log.v1.Fallback
-	38, // 34: rollcall.snapshot.v1.Record.mirror:type_name -> rollcall.log.v1.Mirror
-	39, // 35: rollcall.snapshot.v1.Record.loan:type_name -> rollcall.log.v1.Loan
-	40, // 36: rollcall.snapshot.v1.Record.keep:type_name -> rollcall.log.v1.Keep
-	41, // 37: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
-	42, // 38: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
-	43, // 39: rollcall.snapshot.v1.Service.min_instances:type_name -> rollcall.log.v1.Number
-	44, // 40: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
-	45, // 41: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
-	46, // 42: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
-	12, // 43: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
-	44, // 44: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
-	15, // 45: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
-	27, // 46: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
-	41, // 47: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
-	41, // 48: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
-	27, // 49: rollcall.snapshot.v1.OutboxHead.lost_members:type_name -> rollcall.log.v1.Text
-	27, // 50: rollcall.snapshot.v1.Webhook.namespaces:type_name -> rollcall.log.v1.Text
-	47, // 51: rollcall.snapshot.v1.Webhook.progress:type_name -> rollcall.log.v1.WebhookProgress
-	27, // 52: rollcall.snapshot.v1.StandingRule.terms:type_name -> rollcall.log.v1.Text
-	53, // [53:53] is the sub-list for method output_type
-	53, // [53:53] is the sub-list for method input_type
-	53, // [53:53] is the sub-list for extension type_name
-	53, // [53:53] is the sub-list for extension extendee
-	0,  // [0:53] is the sub-list for field type_name
+	40, // 33: rollcall.snapshot.v1.Record.fallback:type_name -> rollcall.log.v1.Fallback
+	41, // 34: rollcall.snapshot.v1.Record.mirror:type_name -> rollcall.log.v1.Mirror
+	42, // 35: rollcall.snapshot.v1.Record.loan:type_name -> rollcall.log.v1.Loan
+	43, // 36: rollcall.snapshot.v1.Record.keep:type_name -> rollcall.log.v1.Keep
+	26, // 37: rollcall.snapshot.v1.Record.key_ring:type_name -> rollcall.snapshot.v1.KeyRing
+	44, // 38: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
+	45, // 39: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
+	46, // 40: rollcall.snapshot.v1.Service.min_instances:type_name -> rollcall.log.v1.Number
+	47, // 41: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
+	48, // 42: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
+	49, // 43: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
+	12, // 44: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
+	47, // 45: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
+	15, // 46: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
+	30, // 47: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
+	44, // 48: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
+	44, // 49: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
+	30, // 50: rollcall.snapshot.v1.OutboxHead.lost_members:type_name -> rollcall.log.v1.Text
+	30, // 51: rollcall.snapshot.v1.Webhook.namespaces:type_name -> rollcall.log.v1.Text
+	50, // 52: rollcall.snapshot.v1.Webhook.progress:type_name -> rollcall.log.v1.WebhookProgress
+	30, // 53: rollcall.snapshot.v1.StandingRule.terms:type_name -> rollcall.log.v1.Text
+	27, // 54: rollcall.snapshot.v1.KeyRing.replaced:type_name -> rollcall.snapshot.v1.ReplacedKey
+	28, // 55: rollcall.snapshot.v1.KeyRing.secrets:type_name -> rollcall.snapshot.v1.KeptSecret
+	56, // [56:56] is the sub-list for method output_type
+	56, // [56:56] is the sub-list for method input_type
+	56, // [56:56] is the sub-list for extension type_name
+	56, // [56:56] is the sub-list for extension extendee
+	0,  // [0:56] is the sub-list for field type_name
 }
 
 func init() { file_snapshot_proto_init() }
@@ -3885,6 +4110,7 @@ func file_snapshot_proto_init() {
 		(*Record_Mirror)(nil),
 		(*Record_Loan)(nil),
 		(*Record_Keep)(nil),
+		(*Record_KeyRing)(nil),
 	}
 	file_snapshot_proto_msgTypes[16].OneofWrappers = []any{}
 	type x struct{}
@@ -3893,7 +4119,7 @@ func file_snapshot_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_snapshot_proto_rawDesc), len(file_snapshot_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   26,
+			NumMessages:   29,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/security/keyring"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -54,7 +55,7 @@ func (p Permission) Compare(o Permission) int {
 // immutable: its methods return a new one and share what did not change. The lists are
 // sorted without doubles. The zero value has no account.
 type Accounts struct {
-	// Key signs tokens: made once for the cluster, "" before.
+	// Key signs tokens: "" until accounts are set up.
 	Key         string
 	Users       []User
 	Bindings    []RoleBinding
@@ -62,6 +63,8 @@ type Accounts struct {
 	Tokens      []*APIToken
 	Logouts     []*Logouts
 	People      []*Person
+	// Keys is what remains of replaced keys. Its type is not part of the API.
+	Keys keyring.Ring
 }
 
 // User is the account of a name, and whether there is one.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/security/keyring"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -121,5 +122,6 @@ func (a *Accounts) DropToken(name string) *Accounts {
 	}
 	next := *a
 	next.Tokens = without(a.Tokens, t)
+	next.Keys.Secrets = without(a.Keys.Secrets, keyring.Secret{Name: name})
 	return &next
 }

@@ -92,8 +92,11 @@ const (
 	// KindKeep keeps a mirror beyond its TTL. Its type is not part of this package.
 	KindKeep Kind = 64
 
+	// KindSigningKey replaces the key that signs tokens, or marks it as exposed. Its type is not part of this package.
+	KindSigningKey Kind = 65
+
 	// KindEnd is above all kinds.
-	KindEnd Kind = 65
+	KindEnd Kind = 66
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -180,10 +183,15 @@ const LevelCalls = 21
 // LevelKeptMirrors is the feature level from which an operator can keep a mirror beyond its TTL.
 const LevelKeptMirrors = 22
 
+// LevelKeyRotation is the feature level from which the signing key can be replaced.
+const LevelKeyRotation = 23
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {
 	switch {
+	case k > KindKeep:
+		return LevelKeyRotation
 	case k > KindLend:
 		return LevelKeptMirrors
 	case k > KindStandingDrain:

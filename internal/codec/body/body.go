@@ -95,6 +95,7 @@ var bodies = [command.KindEnd]Body{
 	command.KindMirror:        row("mirror", 1, value.WriteMirrorUpdate, value.ReadMirrorUpdate),
 	command.KindLend:          row("lend", 1, value.WriteLend, value.ReadLend),
 	command.KindKeep:          row("keep", 1, value.WriteKeep, value.ReadKeep),
+	command.KindSigningKey:    row("signing_key", 1, value.WriteKeyChange, value.ReadKeyChange),
 }
 
 // Of is a kind's row, nil for a kind that this build does not know.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/backup/archive"
 	"github.com/rollcall-io/rollcall/fsm/state"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -67,6 +68,7 @@ func (s *Service) restoreThroughLog(ctx context.Context, from io.Reader, o Resto
 	if err := s.stage(ctx, id, snapshot); err != nil {
 		return Result{}, err
 	}
+	result.DroppedDrafts = s.drafts()
 	logReplacement(log, "restore: switching", result)
 	switched, err := s.commit(ctx, confirmTimeout, command.RestoreSwitch{
 		ID: id, Size: uint64(stateBytes), KeepAccounts: result.KeptAccounts, KeepLive: result.KeptLive,
@@ -79,6 +81,14 @@ func (s *Service) restoreThroughLog(ctx context.Context, from io.Reader, o Resto
 	}
 	result.Index = switched.Index
 	return result, nil
+}
+
+// drafts counts the drafts of configurations, all of which a restore drops.
+func (s *Service) drafts() int {
+	if state, ok := s.opts.State.(interface{ Configs() *config.View }); ok && state.Configs() != nil {
+		return len(state.Configs().Drafts)
+	}
+	return 0
 }
 
 // uploadReader tells the client's faults from those of the disk.

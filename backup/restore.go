@@ -76,5 +76,5 @@ func (o Options) plan(ctx context.Context, file *archive.File, want RestoreOptio
 func logReplacement(log hclog.Logger, message string, r Result) {
 	log.Warn(message, "taken", r.Restored.Created, "of_cluster", r.Restored.ClusterID,
 		"instances", r.Restored.Instances, "replaced_instances", r.Replaced.Instances, "keeps_accounts", r.KeptAccounts,
-		"keeps_live_instances", r.KeptLive)
+		"keeps_live_instances", r.KeptLive, "dropped_drafts", r.DroppedDrafts)
 }

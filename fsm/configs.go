@@ -35,7 +35,7 @@ func (f *FSM) publishConfigs() {
 	before := f.configs.Swap(view)
 	for _, o := range f.configObservers {
 		switch {
-		case before == view:
+		case before == view, before != nil && view != nil && before.SameButForDrafts(view):
 		case before == nil || len(changed) == 0 || before.Hold != view.Hold: // a new level, state or hold
 			o.ConfigsReset()
 		default:

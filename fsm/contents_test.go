@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/fsm/table"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/timeline"
 )
@@ -30,6 +31,7 @@ func contents(tb testing.TB, f *FSM) string {
 		fmt.Fprintf(&b, "standing drain %s\n", asJSON(tb, r))
 	}
 	fmt.Fprintf(&b, "configurations up to %d, hold %d %s\n", g.ConfigRevision, g.ConfigHold, asJSON(tb, slices.Collect(f.state.Configs.Stored())))
+	fmt.Fprintf(&b, "drafts up to %d %s\n", g.LastDraft, asJSON(tb, append(config.Drafts{}, f.state.Configs.Drafts...)))
 	// A list that lost its last account is empty, and nil after a snapshot.
 	fmt.Fprintf(&b, "accounts %s\n", strings.ReplaceAll(asJSON(tb, f.state.Accounts), ":[]", ":null"))
 	for _, ns := range f.state.Reg.Namespaces() {

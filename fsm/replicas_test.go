@@ -50,6 +50,7 @@ func genLog(t *rapid.T, f *FSM, s *script) (logs []*raft.Log, responses []any) {
 				commands = slices.Insert(commands, len(commands)/2, genLinkCommand(t, s))
 			}
 			commands = append(commands, genConfigWrites(t)...)
+			commands = append(commands, genDraftCommands(t, f)...)
 			commands = withWebhookCommands(t, f, commands)
 			commands = withRestoreSteps(t, f, s, commands)
 			if index, d := f.Digest(); index > 0 && rapid.Bool().Draw(t, "check") {

@@ -78,6 +78,9 @@ func try(t *testing.T, w *twogroups.World, user, kind string) (shown, changed st
 			if twogroups.Shows(fmt.Sprint(got)) || strings.Contains(fmt.Sprint(got["changedConfigs"]), twogroups.Theirs) {
 				shown = cmp.Or(shown, fmt.Sprint(body, " got ", got))
 			}
+			if strings.Contains(fmt.Sprint(got), twogroups.Drafted) {
+				t.Errorf("%s shows the %s a draft: %v", kind, user, got)
+			}
 			if !w.Protected(user).Same(before) {
 				return shown, fmt.Sprint(body)
 			}
@@ -86,7 +89,7 @@ func try(t *testing.T, w *twogroups.World, user, kind string) (shown, changed st
 			}
 		}
 	}
-	if user == twogroups.Auditor { // may be shown everything
+	if user == twogroups.Auditor || user == twogroups.Approver { // may be shown everything
 		return "", ""
 	}
 	return cmp.Or(shown, listed(c, firstLists[kind], watching)), ""
@@ -109,7 +112,7 @@ func listed(c *grpcclient.Client, kind string, patterns map[any]bool) string {
 func TestEveryCall_KeepsGroupsApart(t *testing.T) {
 	w := twogroups.Start(t)
 	for _, kind := range grpcapi.CallTypes() {
-		for _, user := range []string{twogroups.Reader, twogroups.Auditor, twogroups.Writer} {
+		for _, user := range []string{twogroups.Reader, twogroups.Auditor, twogroups.Writer, twogroups.Approver} {
 			shown, changed := try(t, w, user, kind)
 			if shown != "" {
 				t.Errorf("%s shows the %s a secret: %s", kind, user, shown)

@@ -6,8 +6,10 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/internal/nativeconfigs"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/config/draft"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
@@ -97,6 +99,7 @@ func (a *authorizer) screen(r *request.Context, rt request.Route) (err error) {
 	switch {
 	case rt.Access.Right == request.RightAdmin:
 		err = a.authority.Administer(r.Caller)
+	case rt.Path == apiv1.Prefix+"/configs/drafts" && a.drafts(r):
 	case rt.Access.Writes:
 		err = a.authority.AuthorizeAny(r.Caller, auth.Write, kindOf(rt))
 	case r.Native && rt.Method == http.MethodPost && a.authority.AuthorizeAny(r.Caller, auth.Write, kindOf(rt)) == nil: // a writer asks for a plan
@@ -107,10 +110,18 @@ func (a *authorizer) screen(r *request.Context, rt request.Route) (err error) {
 		a.metrics.refused(err)
 	}
 	if r.Native && rt.Access == request.UserWrite && errors.Is(err, auth.ErrDenied) {
+		if rt.Path == apiv1.Prefix+"/configs/changes" && a.drafts(r) {
+			return rest.Errorf(apiv1.CodeForbidden, "%s may not change any configuration, %s", r.Caller.Name, nativeconfigs.DraftHint)
+		}
 		what := map[auth.Kind]string{auth.KindConfig: "configuration", auth.KindNaming: "service"}[kindOf(rt)]
 		return rest.Errorf(apiv1.CodeForbidden, "%s may not change any %s: ask an administrator for write permission", r.Caller.Name, what)
 	}
 	return err
+}
+
+// drafts reports whether a caller has the permission to draft some configuration.
+func (a *authorizer) drafts(r *request.Context) bool {
+	return a.authority.AuthorizeAny(r.Caller, draft.Propose, auth.KindConfig) == nil
 }
 
 // Client implements request.Clients.

@@ -122,11 +122,12 @@ func (s *Server) runConfig(r *request.Context, rt request.Route) error {
 // configCallers is all that the handlers of configurations get: configapi.Callers and nativeconfigs.Binder.
 type configCallers struct {
 	*authorizer
-	gate *configservice.Gate
+	gate     *configservice.Gate
+	accounts Reader
 }
 
 func (s *Server) configCallers() configCallers {
-	return configCallers{s.auth, s.opts.Configs.Service.Gate(s.opts.Writer, s.opts.Configs.roster())}
+	return configCallers{s.auth, s.opts.Configs.Service.Gate(s.opts.Writer, s.opts.Configs.roster()), s.opts.Reader}
 }
 
 func (c configCallers) Bind(r *request.Context) configservice.Access {
@@ -134,7 +135,7 @@ func (c configCallers) Bind(r *request.Context) configservice.Access {
 		return c.gate.For(configservice.Principal{Admin: true, Native: r.Native})
 	}
 	// Nacos' routes have nothing for administrators, and skip the question.
-	return c.gate.For(configservice.Principal{Caller: requestCaller{r, c.authority}, Native: r.Native,
+	return c.gate.For(configservice.Principal{Caller: draftCaller{requestCaller{r, c.authority}, c.accounts}, Native: r.Native,
 		Admin: r.Native && c.authority.Administer(r.Caller) == nil})
 }
 

@@ -44,4 +44,5 @@ var _ interface {
 	fallback.Finder
 	fallback.Reader
 	IsMirror(string) bool
+	Configs() *config.View
 } = backupState{}

@@ -193,6 +193,9 @@ func (q *requests) native(route gin.RouteInfo, a twogroups.Aim) (all []request) 
 	if route.Path == "/api/v1/configs/listeners" {
 		stock["address"] = "127.0.0.1"
 	}
+	if drafts := q.world.Node.State().Configs().Drafts; strings.Contains(route.Path, "/configs/draft") && len(drafts) > 0 {
+		stock["id"] = fmt.Sprint(drafts[0].ID)
+	}
 	if route.Path == "/api/v1/application" {
 		stock["name"] = a.Service // the persistent instance gives no name
 	}
@@ -229,7 +232,7 @@ func (q *requests) nativeBodies(op *openapi3.Operation, path string, a twogroups
 	switch {
 	case strings.HasSuffix(path, "/configs/import"):
 		return "application/octet-stream", []string{archive(a, "imported: natively")}
-	case strings.HasSuffix(path, "/configs/changes"), strings.HasSuffix(path, "/configs/plan"):
+	case strings.HasSuffix(path, "/configs/changes"), strings.HasSuffix(path, "/configs/plan"), strings.HasSuffix(path, "/configs/drafts") && op.RequestBody != nil:
 		for _, action := range []string{`"publish","content":"changed"`, `"delete"`, `"purge"`, `"promote","gray":{"name":"beta"}`,
 			fmt.Sprint(`"rollback","revision":`, q.version(a).Revision), `"rollback"`} {
 			for _, force := range []bool{false, true} {

@@ -33,6 +33,11 @@ var mayDoNothing = regexp.MustCompile(`/login$|/auth(/users?)?/admin$|/cs/|/chec
 // successTells are the routes whose responses hold none of the secrets, so that a success counts as one.
 var successTells = regexp.MustCompile(`/(rt/service|checksum|instance/beat|backup|subscribers/wait|(standing-drain|fallback|link)/wait|link/changes|(links|failover)/check|application)$|/ns/client(/list|/(publish|subscribe)/list|/service/.*)?$`)
 
+// keepsDrafts are the routes that make, show and discard drafts. No other may show one, not even to an administrator.
+var keepsDrafts = regexp.MustCompile(`^/api/v1/configs/drafts?(\?|$)`)
+
+var afterDrafts = regexp.MustCompile(`^/api/v1/(audit|configs/draft/approve)`)
+
 type walk struct {
 	*twogroups.World
 	t      *testing.T
@@ -47,11 +52,15 @@ func TestEveryRoute_KeepsGroupsApart(t *testing.T) {
 		// HEAD and a slash at the end repeat a route. A log-out would end the token with which the walk goes on.
 		return r.Method == http.MethodHead || strings.HasSuffix(r.Path, "/") || r.Path == "/api/v1/logout"
 	})
-	for _, user := range []string{twogroups.Reader, twogroups.Auditor, twogroups.Writer} {
+	for _, user := range []string{twogroups.Reader, twogroups.Auditor, twogroups.Writer, twogroups.Approver} {
 		for _, route := range routes {
 			w.refuses(user, route)
+			if len(w.Node.State().Configs().Drafts) == 0 { // its author has discarded it
+				w.RenewConfigs()
+			}
 		}
 	}
+	w.RenewConfigs()
 	for _, reads := range []bool{true, false} { // reads first, while the subject has its listener
 		for _, route := range routes {
 			if name := route.Method + " " + route.Path; reads == (route.Method == http.MethodGet) && !aboutNoGroup.MatchString(name) && !w.serves(route) {
@@ -64,12 +73,14 @@ func TestEveryRoute_KeepsGroupsApart(t *testing.T) {
 // refuses checks that no request of a user shows or changes more than it may.
 func (w walk) refuses(user string, route gin.RouteInfo) {
 	before, mustRefuse := w.Protected(user), route.Method != http.MethodGet && !mayDoNothing.MatchString(route.Path)
+	mustRefuse = mustRefuse && (user != twogroups.Approver || !keepsDrafts.MatchString(route.Path))
+	readsAll := user == twogroups.Auditor || user == twogroups.Approver
 	tells := successTells.MatchString(route.Path)
 	for r := range w.of(route) {
 		status, text := w.send(user, r)
 		succeeded := r.foreign && status < http.StatusBadRequest
 		switch {
-		case user != twogroups.Auditor && (shows(text) || succeeded && tells):
+		case !readsAll && (shows(text) || succeeded && tells):
 			w.t.Errorf("%s is shown a secret by %v: %.400s", user, r, text)
 		case !w.Protected(user).Same(before):
 			w.t.Errorf("%s changed the state with %v", user, r)
@@ -124,6 +135,10 @@ func (w walk) send(user string, r request) (status int, text string) {
 		for _, file := range must(zip.NewReader(bytes.NewReader(body), int64(len(body)))).File {
 			text += string(must(io.ReadAll(must(file.Open()))))
 		}
+	}
+	// The audit log names keys, and the response to an approval too.
+	if strings.Contains(text, twogroups.Drafted) && !keepsDrafts.MatchString(r.target) && !afterDrafts.MatchString(r.target) {
+		w.t.Errorf("%s is shown a draft by %v: %.400s", user, r, text)
 	}
 	return response.Code, text
 }

@@ -50,7 +50,9 @@ func (n *Node) storeWebhooks(ctx context.Context, term uint64, level uint32) err
 		return nil
 	}
 	for _, c := range n.webhooks.Unstored() {
-		if _, err := n.raft.ProposeAsLeader(ctx, term, c); err != nil && !errors.Is(err, registry.ErrInvalid) { // one too many stops no write
+		// A webhook too many stops no write, nor does one with an event of a higher level.
+		_, err := n.raft.ProposeAsLeader(ctx, term, c)
+		if err != nil && !errors.Is(err, registry.ErrInvalid) && !errors.Is(err, registry.ErrUnsupported) {
 			return err
 		}
 	}

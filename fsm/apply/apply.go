@@ -80,6 +80,7 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 
 	command.KindConfigWrite: on(configWrite),
 	command.KindConfigHold:  on(configHold),
+	command.KindConfigDraft: on(configDraft),
 
 	command.KindWebhookSubscribe: on(webhookSubscribe),
 	command.KindWebhookAdvance:   on(webhookAdvance),

@@ -5,12 +5,21 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/config/draft"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // configWrite gives out revisions from the entry's index on. A restore moves the index ahead, so it
 // never hands out a revision of the history that it cut off.
 func configWrite(t *txn.Tx, w config.Write) command.Result {
+	var drafter string
+	if w.Draft != 0 {
+		approved := t.State.Configs.Drafts.Get(w.Draft)
+		if approved == nil {
+			return t.Refuse(draft.ErrGone)
+		}
+		drafter = draft.AuthorOf(approved)
+	}
 	last := max(t.State.Globals.ConfigRevision, t.Index-1)
 	plan, highest, err := t.State.Configs.PlanAt(t.State.Globals.Level, w, t.Now, last)
 	if err != nil {
@@ -22,8 +31,9 @@ func configWrite(t *txn.Tx, w config.Write) command.Result {
 	ceilings := t.State.Configs.Ceilings(w.Bounds)
 	for _, r := range plan {
 		t.State.ReplaceConfig(r)
-		announceConfig(t, &w, r)
+		announceConfig(t, &w, r, drafter)
 	}
+	dropped := dropDraftsAfter(t, &w)
 	dropExpiredConfigs(t)
 	onlyEquals := config.KeepsTexts(plan)
 	for _, ceiling := range ceilings {
@@ -37,7 +47,7 @@ func configWrite(t *txn.Tx, w config.Write) command.Result {
 			purgeConfig(t, c)
 		}
 	}
-	return t.Done(slices.ContainsFunc(plan, func(r config.Replacement) bool { return r.Before != r.After }))
+	return t.Done(dropped || slices.ContainsFunc(plan, func(r config.Replacement) bool { return r.Before != r.After }))
 }
 
 // configHold does not ask whether the cluster is still unused: the proposer saw that, and a publish

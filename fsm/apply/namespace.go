@@ -1,10 +1,12 @@
 package apply
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -49,7 +51,9 @@ func namespaceDelete(t *txn.Tx, c command.NamespaceDelete) command.Result {
 	if err := unlessFallback(t, c.ID); err != nil {
 		return t.Refuse(err)
 	}
-	if !found && !known && !limited && configs+len(histories) == 0 {
+	inside := func(d *config.Draft) bool { return d.Namespace() == c.ID }
+	drafted := slices.ContainsFunc(t.State.Configs.Drafts, inside)
+	if !found && !known && !limited && !drafted && configs+len(histories) == 0 {
 		return t.Refuse(registry.ErrNamespaceNotFound)
 	}
 	if services > 0 {
@@ -61,6 +65,7 @@ func namespaceDelete(t *txn.Tx, c command.NamespaceDelete) command.Result {
 	for _, history := range histories {
 		purgeConfig(t, history)
 	}
+	t.State.DropDrafts(inside)
 	if known {
 		t.Services.ForgetNamespace(c.ID)
 	}

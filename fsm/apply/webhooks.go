@@ -31,12 +31,13 @@ var configCauses = map[config.CauseKind]string{
 	config.RolledBack: "rolled_back", config.Promoted: "promoted", config.Restored: "restored", config.Cloned: "cloned",
 }
 
-// announceConfig makes an event of each version that a write has added, unless that changed nothing.
-func announceConfig(t *txn.Tx, w *config.Write, r config.Replacement) {
+// announceConfig makes an event of each version that a write has added, unless that changed nothing. drafter is
+// the author of the draft that the write publishes, if any.
+func announceConfig(t *txn.Tx, w *config.Write, r config.Replacement, drafter string) {
 	if !t.State.Outbox.Active() || r.Before == r.After {
 		return
 	}
-	event := outbox.Event{Namespace: r.Key.Namespace, Group: r.Key.Group, Name: r.Key.DataID}
+	event := outbox.Event{Namespace: r.Key.Namespace, Group: r.Key.Group, Name: r.Key.DataID, Draft: w.Draft, Drafter: drafter}
 	if r.After == nil { // a purge leaves no version
 		if author := w.Author.Clean(); r.Before.Live() {
 			event.Kind, event.User, event.Addr, event.Reason = outbox.ConfigDeleted, author.User, author.Addr, w.Reason

@@ -127,6 +127,8 @@ func (b *builder) record(text string) error {
 		return linkRecord(&b.state.Loans, *r.Loan)
 	case codec.RecordKeep:
 		return linkRecord(&b.state.Keeps, *r.Keep)
+	case codec.RecordDraft:
+		return b.draft(r.Draft)
 	case codec.RecordQuota:
 		return b.quota(r.Quota)
 	case codec.RecordConfigVersion:
@@ -171,6 +173,9 @@ func (b *builder) globals(g codec.Globals, text string) error {
 	}
 	if g.ConfigHold != 0 && g.Level < command.LevelLiveClients {
 		return fmt.Errorf("a hold on configurations at feature level %d", g.Level)
+	}
+	if g.LastDraft != 0 && g.Level < command.LevelDrafts {
+		return fmt.Errorf("an id of a draft at feature level %d", g.Level)
 	}
 	g.ClusterID, g.LastRestore = b.texts.Get(g.ClusterID), strings.Clone(g.LastRestore)
 	b.state.Globals = g

@@ -149,6 +149,9 @@ func (s *Capture) Write(to io.Writer) error {
 		w.Record(codec.AppendKeep(w.Scratch(), &s.keeps[i]))
 	}
 	writeKeyRing(w, s.accounts)
+	for _, d := range s.configs.Drafts {
+		w.Record(codec.AppendDraft(w.Scratch(), d))
+	}
 	return w.Finish(s.digest)
 }
 

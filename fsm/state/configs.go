@@ -6,6 +6,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/config/draft"
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -28,7 +29,7 @@ func (s *State) storeConfig(r config.Replacement) {
 
 // countConfigs estimates for the member that needs most: below command.LevelHistory one may share no texts.
 func (s *State) countConfigs() {
-	s.ledger.Totals[usage.Configs] = s.Configs.Weight("").Total()
+	s.ledger.Totals[usage.Configs] = s.Configs.Weight("").Total() + s.draftBytes
 	if s.Globals.Level < command.LevelHistory {
 		s.ledger.Totals[usage.Configs] = s.Configs.Unshared()
 	}
@@ -85,7 +86,11 @@ func (s *State) configDemand(w config.Write) (d usage.Demand) {
 		return d
 	}
 	plan, _, _ := s.Configs.PlanAt(s.Globals.Level, w, s.Globals.LastTime, s.Globals.ConfigRevision) // what Apply refuses adds nothing
-	return usage.ConfigDemand(w, plan, s.Globals.Level)
+	d = usage.ConfigDemand(w, plan, s.Globals.Level)
+	if approved := s.Configs.Drafts.Get(w.Draft); approved != nil {
+		d.Frees = draft.Weight(approved)
+	}
+	return d
 }
 
 // writeConfigs writes the versions by key, then by revision.

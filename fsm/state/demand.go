@@ -2,6 +2,7 @@ package state
 
 import (
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/config/draft"
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/registry"
@@ -32,6 +33,8 @@ func (s *State) Demand(cmd command.Command) usage.Demand {
 		return s.fallbackDemand(&c)
 	case config.Write:
 		return s.configDemand(c)
+	case draft.Change:
+		return s.draftDemand(&c)
 	case command.UserCreate, command.RoleAdd, command.PermissionAdd, command.PermissionAhead, command.TokenCreate:
 		return usage.Demand{Other: usage.AccountBytes}
 	case command.PersonSet:

@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/security/rotation"
 	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Read reads and checks a whole snapshot file. texts are those that the state shares. The
@@ -67,6 +68,9 @@ func (b *builder) account(r codec.Record) (err error) {
 		}
 	case codec.RecordPermission:
 		a.Permissions, err = ascending(a.Permissions, r.Permission.Clone(), account.ValidatePermission(r.Permission))
+		if err == nil && command.LevelOf(command.PermissionAdd{Permission: r.Permission}) > max(b.header.Level, 1) {
+			err = fmt.Errorf("the action %s at feature level %d", r.Permission.Action, b.header.Level)
+		}
 	case codec.RecordAuthKey:
 		if a.Key != "" {
 			return fmt.Errorf("the key of tokens is there twice")

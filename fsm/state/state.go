@@ -67,6 +67,8 @@ type State struct {
 	// settledConfigs is Configs without the changes of changedConfigs.
 	settledConfigs *config.View
 	changedConfigs []config.Key
+	// draftBytes is the weight of Configs.Drafts.
+	draftBytes int64
 }
 
 // New is the state before the first entry.

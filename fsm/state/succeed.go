@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/security/rotation"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -39,6 +40,7 @@ func (s *State) Succeed(live *State, restoreID string, keepAccounts bool) {
 func (s *State) SucceedBy(live *State, c command.RestoreSwitch) {
 	foreign, hasConfigs := s.Globals.ClusterID != live.Globals.ClusterID, s.Globals.Level >= command.LevelConfigs
 	s.Unstage()
+	s.DropDrafts(func(*config.Draft) bool { return true })
 	s.SetMembers(live.Members)
 	s.adoptLinks(live)
 	if c.KeepLive {

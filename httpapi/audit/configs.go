@@ -26,7 +26,7 @@ func (w *Recorder) configSubjects(c config.Write) []subject {
 	subjects := make([]subject, len(c.Ops))
 	for i := range c.Ops {
 		op := &c.Ops[i]
-		s := subject{action: "config.publish", target: op.Key.String(), value: func() any { return w.configValue(op) }}
+		s := subject{action: "config.publish", target: targetOf(op), value: func() any { return w.configValue(op) }}
 		switch op.Action {
 		case config.Delete:
 			s.action = "config.delete"
@@ -35,12 +35,19 @@ func (w *Recorder) configSubjects(c config.Write) []subject {
 		case config.Trim:
 			s.action = "config.trim"
 		}
-		if op.Gray.Name != "" {
-			s.target = fmt.Sprintf("%s (gray %s)", s.target, op.Gray.Name)
+		if c.Draft != 0 {
+			s.action = "config.approve"
 		}
 		subjects[i] = s
 	}
 	return subjects
+}
+
+func targetOf(op *config.Op) string {
+	if op.Gray.Name == "" {
+		return op.Key.String()
+	}
+	return fmt.Sprintf("%s (gray %s)", op.Key, op.Gray.Name)
 }
 
 func (w *Recorder) configValue(op *config.Op) any {

@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/config/draft"
 	"github.com/rollcall-io/rollcall/internal/observe/note"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
@@ -93,7 +94,15 @@ func (w *Recorder) ProposeGRPC(ctx context.Context, c command.Command) (command.
 func (w *Recorder) commit(ctx context.Context, req Request, c command.Command) (command.Result, error) {
 	inner := command.Open(c).Command
 	if write, ok := inner.(config.Write); ok {
+		if write.Draft != 0 {
+			req.Reason = write.Reason // which names the author
+		}
 		return w.commitEach(ctx, req, c, w.configSubjects(write))
+	}
+	if change, ok := inner.(draft.Change); ok {
+		var subjects []subject
+		subjects, req.Reason = w.draftSubjects(change, req.Reason)
+		return w.commitEach(ctx, req, c, subjects)
 	}
 	s := w.subjectOf(inner)
 	record := apiv1.AuditRecord{Action: s.action, Target: s.target, Old: s.value()}

@@ -48,7 +48,7 @@ func sampleEntry(t testing.TB, level uint32) (command.Entry, []byte) {
 			needs = max(needs, command.LevelClaims)
 		}
 		if c, is := samples[name].(command.Evolving); is && c.Extended() {
-			needs = command.LevelHistory
+			needs = max(needs, command.LevelHistory)
 		}
 		if !reflect.DeepEqual(command.AtLevel(samples[name], command.LevelPublishBatch), samples[name]) {
 			needs = command.LevelLastingEdits

@@ -169,6 +169,7 @@ type Command struct {
 	//	*Command_Lend
 	//	*Command_Keep
 	//	*Command_SigningKey
+	//	*Command_ConfigDraft
 	Kind          isCommand_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -790,6 +791,15 @@ func (x *Command) GetSigningKey() *SigningKey {
 	return nil
 }
 
+func (x *Command) GetConfigDraft() *ConfigDraftChange {
+	if x != nil {
+		if x, ok := x.Kind.(*Command_ConfigDraft); ok {
+			return x.ConfigDraft
+		}
+	}
+	return nil
+}
+
 type isCommand_Kind interface {
 	isCommand_Kind()
 }
@@ -1042,6 +1052,10 @@ type Command_SigningKey struct {
 	SigningKey *SigningKey `protobuf:"bytes,65,opt,name=signing_key,json=signingKey,proto3,oneof"`
 }
 
+type Command_ConfigDraft struct {
+	ConfigDraft *ConfigDraftChange `protobuf:"bytes,66,opt,name=config_draft,json=configDraft,proto3,oneof"`
+}
+
 func (*Command_Register) isCommand_Kind() {}
 
 func (*Command_Deregister) isCommand_Kind() {}
@@ -1165,6 +1179,8 @@ func (*Command_Lend) isCommand_Kind() {}
 func (*Command_Keep) isCommand_Kind() {}
 
 func (*Command_SigningKey) isCommand_Kind() {}
+
+func (*Command_ConfigDraft) isCommand_Kind() {}
 
 type MembersSet struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -4983,8 +4999,10 @@ type ConfigWrite struct {
 	Agent string                 `protobuf:"bytes,3,opt,name=agent,proto3" json:"agent,omitempty"`
 	Ops   []*ConfigOp            `protobuf:"bytes,4,rep,name=ops,proto3" json:"ops,omitempty"`
 	// From feature level 10 on; version 2 of config_write.
-	Reason        string         `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
-	Bounds        []*ConfigBound `protobuf:"bytes,6,rep,name=bounds,proto3" json:"bounds,omitempty"`
+	Reason string         `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
+	Bounds []*ConfigBound `protobuf:"bytes,6,rep,name=bounds,proto3" json:"bounds,omitempty"`
+	// From feature level 23 on; version 3 of config_write. The id of the draft that the write publishes.
+	Draft         uint64 `protobuf:"varint,7,opt,name=draft,proto3" json:"draft,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5059,6 +5077,13 @@ func (x *ConfigWrite) GetBounds() []*ConfigBound {
 		return x.Bounds
 	}
 	return nil
+}
+
+func (x *ConfigWrite) GetDraft() uint64 {
+	if x != nil {
+		return x.Draft
+	}
+	return 0
 }
 
 type ConfigBound struct {
@@ -6745,6 +6770,158 @@ func (x *SigningKey) GetGraceMs() int64 {
 	return 0
 }
 
+type ConfigDraftChange struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Draft         *ConfigDraft           `protobuf:"bytes,1,opt,name=draft,proto3" json:"draft,omitempty"`      // always there; Apply sets its id and time
+	Discard       uint64                 `protobuf:"varint,2,opt,name=discard,proto3" json:"discard,omitempty"` // the id of a draft to remove instead
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfigDraftChange) Reset() {
+	*x = ConfigDraftChange{}
+	mi := &file_log_proto_msgTypes[80]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigDraftChange) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigDraftChange) ProtoMessage() {}
+
+func (x *ConfigDraftChange) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[80]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigDraftChange.ProtoReflect.Descriptor instead.
+func (*ConfigDraftChange) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{80}
+}
+
+func (x *ConfigDraftChange) GetDraft() *ConfigDraft {
+	if x != nil {
+		return x.Draft
+	}
+	return nil
+}
+
+func (x *ConfigDraftChange) GetDiscard() uint64 {
+	if x != nil {
+		return x.Discard
+	}
+	return 0
+}
+
+type ConfigDraft struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Addr          string                 `protobuf:"bytes,2,opt,name=addr,proto3" json:"addr,omitempty"`
+	Agent         string                 `protobuf:"bytes,3,opt,name=agent,proto3" json:"agent,omitempty"`
+	Ops           []*ConfigOp            `protobuf:"bytes,4,rep,name=ops,proto3" json:"ops,omitempty"`
+	Reason        string                 `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
+	Owner         string                 `protobuf:"bytes,6,opt,name=owner,proto3" json:"owner,omitempty"` // "user NAME", "token NAME" or "person ISSUER SUBJECT"; empty without accounts
+	Id            uint64                 `protobuf:"varint,7,opt,name=id,proto3" json:"id,omitempty"`
+	Time          int64                  `protobuf:"varint,8,opt,name=time,proto3" json:"time,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfigDraft) Reset() {
+	*x = ConfigDraft{}
+	mi := &file_log_proto_msgTypes[81]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigDraft) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigDraft) ProtoMessage() {}
+
+func (x *ConfigDraft) ProtoReflect() protoreflect.Message {
+	mi := &file_log_proto_msgTypes[81]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigDraft.ProtoReflect.Descriptor instead.
+func (*ConfigDraft) Descriptor() ([]byte, []int) {
+	return file_log_proto_rawDescGZIP(), []int{81}
+}
+
+func (x *ConfigDraft) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *ConfigDraft) GetAddr() string {
+	if x != nil {
+		return x.Addr
+	}
+	return ""
+}
+
+func (x *ConfigDraft) GetAgent() string {
+	if x != nil {
+		return x.Agent
+	}
+	return ""
+}
+
+func (x *ConfigDraft) GetOps() []*ConfigOp {
+	if x != nil {
+		return x.Ops
+	}
+	return nil
+}
+
+func (x *ConfigDraft) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *ConfigDraft) GetOwner() string {
+	if x != nil {
+		return x.Owner
+	}
+	return ""
+}
+
+func (x *ConfigDraft) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *ConfigDraft) GetTime() int64 {
+	if x != nil {
+		return x.Time
+	}
+	return 0
+}
+
 var File_log_proto protoreflect.FileDescriptor
 
 const file_log_proto_rawDesc = "" +
@@ -6755,7 +6932,7 @@ const file_log_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +
 	"\x04term\x18\x03 \x01(\x04R\x04term\x12\x17\n" +
 	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\x124\n" +
-	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xd7 \n" +
+	"\bcommands\x18\x05 \x03(\v2\x18.rollcall.log.v1.CommandR\bcommands\"\xa0!\n" +
 	"\aCommand\x12\x18\n" +
 	"\aversion\x18\x01 \x01(\rR\aversion\x12\x18\n" +
 	"\asession\x18\x02 \x01(\fR\asession\x12\x1a\n" +
@@ -6836,7 +7013,8 @@ const file_log_proto_rawDesc = "" +
 	"\x04lend\x18? \x01(\v2\x15.rollcall.log.v1.LendH\x00R\x04lend\x12+\n" +
 	"\x04keep\x18@ \x01(\v2\x15.rollcall.log.v1.KeepH\x00R\x04keep\x12>\n" +
 	"\vsigning_key\x18A \x01(\v2\x1b.rollcall.log.v1.SigningKeyH\x00R\n" +
-	"signingKeyB\x06\n" +
+	"signingKey\x12G\n" +
+	"\fconfig_draft\x18B \x01(\v2\".rollcall.log.v1.ConfigDraftChangeH\x00R\vconfigDraftB\x06\n" +
 	"\x04kind\"E\n" +
 	"\n" +
 	"MembersSet\x127\n" +
@@ -7164,14 +7342,15 @@ const file_log_proto_rawDesc = "" +
 	"\tinstances\x18\x02 \x01(\x03R\tinstances\x12\x1a\n" +
 	"\bservices\x18\x03 \x01(\x03R\bservices\x12\x14\n" +
 	"\x05bytes\x18\x04 \x01(\x03R\x05bytes\x12!\n" +
-	"\fconfig_bytes\x18\x05 \x01(\x03R\vconfigBytes\"\xc6\x01\n" +
+	"\fconfig_bytes\x18\x05 \x01(\x03R\vconfigBytes\"\xdc\x01\n" +
 	"\vConfigWrite\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04addr\x18\x02 \x01(\tR\x04addr\x12\x14\n" +
 	"\x05agent\x18\x03 \x01(\tR\x05agent\x12+\n" +
 	"\x03ops\x18\x04 \x03(\v2\x19.rollcall.log.v1.ConfigOpR\x03ops\x12\x16\n" +
 	"\x06reason\x18\x05 \x01(\tR\x06reason\x124\n" +
-	"\x06bounds\x18\x06 \x03(\v2\x1c.rollcall.log.v1.ConfigBoundR\x06bounds\"|\n" +
+	"\x06bounds\x18\x06 \x03(\v2\x1c.rollcall.log.v1.ConfigBoundR\x06bounds\x12\x14\n" +
+	"\x05draft\x18\a \x01(\x04R\x05draft\"|\n" +
 	"\vConfigBound\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12!\n" +
 	"\fonly_history\x18\x02 \x01(\bR\vonlyHistory\x12\x14\n" +
@@ -7310,7 +7489,19 @@ const file_log_proto_rawDesc = "" +
 	"SigningKey\x12\x0e\n" +
 	"\x02of\x18\x01 \x01(\x04R\x02of\x12\x12\n" +
 	"\x04next\x18\x02 \x01(\tR\x04next\x12\x19\n" +
-	"\bgrace_ms\x18\x03 \x01(\x03R\agraceMsb\x06proto3"
+	"\bgrace_ms\x18\x03 \x01(\x03R\agraceMs\"a\n" +
+	"\x11ConfigDraftChange\x122\n" +
+	"\x05draft\x18\x01 \x01(\v2\x1c.rollcall.log.v1.ConfigDraftR\x05draft\x12\x18\n" +
+	"\adiscard\x18\x02 \x01(\x04R\adiscard\"\xca\x01\n" +
+	"\vConfigDraft\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
+	"\x04addr\x18\x02 \x01(\tR\x04addr\x12\x14\n" +
+	"\x05agent\x18\x03 \x01(\tR\x05agent\x12+\n" +
+	"\x03ops\x18\x04 \x03(\v2\x19.rollcall.log.v1.ConfigOpR\x03ops\x12\x16\n" +
+	"\x06reason\x18\x05 \x01(\tR\x06reason\x12\x14\n" +
+	"\x05owner\x18\x06 \x01(\tR\x05owner\x12\x0e\n" +
+	"\x02id\x18\a \x01(\x04R\x02id\x12\x12\n" +
+	"\x04time\x18\b \x01(\x03R\x04timeb\x06proto3"
 
 var (
 	file_log_proto_rawDescOnce sync.Once
@@ -7324,7 +7515,7 @@ func file_log_proto_rawDescGZIP() []byte {
 	return file_log_proto_rawDescData
 }
 
-var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 80)
+var file_log_proto_msgTypes = make([]protoimpl.MessageInfo, 82)
 var file_log_proto_goTypes = []any{
 	(*Entry)(nil),              // 0: rollcall.log.v1.Entry
 	(*Command)(nil),            // 1: rollcall.log.v1.Command
@@ -7406,6 +7597,8 @@ var file_log_proto_goTypes = []any{
 	(*Loan)(nil),               // 77: rollcall.log.v1.Loan
 	(*Keep)(nil),               // 78: rollcall.log.v1.Keep
 	(*SigningKey)(nil),         // 79: rollcall.log.v1.SigningKey
+	(*ConfigDraftChange)(nil),  // 80: rollcall.log.v1.ConfigDraftChange
+	(*ConfigDraft)(nil),        // 81: rollcall.log.v1.ConfigDraft
 }
 var file_log_proto_depIdxs = []int32{
 	1,   // 0: rollcall.log.v1.Entry.commands:type_name -> rollcall.log.v1.Command
@@ -7471,53 +7664,56 @@ var file_log_proto_depIdxs = []int32{
 	76,  // 60: rollcall.log.v1.Command.lend:type_name -> rollcall.log.v1.Lend
 	78,  // 61: rollcall.log.v1.Command.keep:type_name -> rollcall.log.v1.Keep
 	79,  // 62: rollcall.log.v1.Command.signing_key:type_name -> rollcall.log.v1.SigningKey
-	3,   // 63: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
-	4,   // 64: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
-	5,   // 65: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
-	1,   // 66: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
-	8,   // 67: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
-	8,   // 68: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
-	4,   // 69: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
-	10,  // 70: rollcall.log.v1.Override.drain:type_name -> rollcall.log.v1.Drain
-	4,   // 71: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
-	14,  // 72: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
-	15,  // 73: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
-	17,  // 74: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
-	4,   // 75: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
-	19,  // 76: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
-	21,  // 77: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
-	23,  // 78: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
-	4,   // 79: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
-	4,   // 80: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
-	27,  // 81: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
-	42,  // 82: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
-	5,   // 83: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
-	44,  // 84: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
-	47,  // 85: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
-	48,  // 86: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
-	14,  // 87: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
-	59,  // 88: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
-	57,  // 89: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
-	8,   // 90: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
-	14,  // 91: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
-	61,  // 92: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
-	14,  // 93: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
-	64,  // 94: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
-	43,  // 95: rollcall.log.v1.PublishBatch.publishes:type_name -> rollcall.log.v1.SessionPublish
-	8,   // 96: rollcall.log.v1.ServiceMinimum.min_instances:type_name -> rollcall.log.v1.Number
-	1,   // 97: rollcall.log.v1.Attempt.command:type_name -> rollcall.log.v1.Command
-	14,  // 98: rollcall.log.v1.StandingDrain.terms:type_name -> rollcall.log.v1.Text
-	72,  // 99: rollcall.log.v1.Fallback.sources:type_name -> rollcall.log.v1.Scope
-	75,  // 100: rollcall.log.v1.MirrorUpdate.mirrors:type_name -> rollcall.log.v1.Mirror
-	74,  // 101: rollcall.log.v1.MirrorUpdate.services:type_name -> rollcall.log.v1.MirrorChange
-	5,   // 102: rollcall.log.v1.MirrorChange.put:type_name -> rollcall.log.v1.Spec
-	44,  // 103: rollcall.log.v1.MirrorChange.remove:type_name -> rollcall.log.v1.Address
-	77,  // 104: rollcall.log.v1.Lend.loans:type_name -> rollcall.log.v1.Loan
-	105, // [105:105] is the sub-list for method output_type
-	105, // [105:105] is the sub-list for method input_type
-	105, // [105:105] is the sub-list for extension type_name
-	105, // [105:105] is the sub-list for extension extendee
-	0,   // [0:105] is the sub-list for field type_name
+	80,  // 63: rollcall.log.v1.Command.config_draft:type_name -> rollcall.log.v1.ConfigDraftChange
+	3,   // 64: rollcall.log.v1.MembersSet.records:type_name -> rollcall.log.v1.MemberRecord
+	4,   // 65: rollcall.log.v1.Spec.metadata:type_name -> rollcall.log.v1.Pair
+	5,   // 66: rollcall.log.v1.Register.spec:type_name -> rollcall.log.v1.Spec
+	1,   // 67: rollcall.log.v1.Envelope.command:type_name -> rollcall.log.v1.Command
+	8,   // 68: rollcall.log.v1.Envelope.silent_ms:type_name -> rollcall.log.v1.Number
+	8,   // 69: rollcall.log.v1.Envelope.if_revision:type_name -> rollcall.log.v1.Number
+	4,   // 70: rollcall.log.v1.Override.metadata:type_name -> rollcall.log.v1.Pair
+	10,  // 71: rollcall.log.v1.Override.drain:type_name -> rollcall.log.v1.Drain
+	4,   // 72: rollcall.log.v1.MetadataSet.pairs:type_name -> rollcall.log.v1.Pair
+	14,  // 73: rollcall.log.v1.Patch.app:type_name -> rollcall.log.v1.Text
+	15,  // 74: rollcall.log.v1.Patch.metadata:type_name -> rollcall.log.v1.MetadataSet
+	17,  // 75: rollcall.log.v1.MetadataBatch.targets:type_name -> rollcall.log.v1.Target
+	4,   // 76: rollcall.log.v1.MetadataBatch.metadata:type_name -> rollcall.log.v1.Pair
+	19,  // 77: rollcall.log.v1.HealthBatch.items:type_name -> rollcall.log.v1.HealthItem
+	21,  // 78: rollcall.log.v1.ProbeBatch.items:type_name -> rollcall.log.v1.ProbeItem
+	23,  // 79: rollcall.log.v1.EvictBatch.items:type_name -> rollcall.log.v1.LeaseRef
+	4,   // 80: rollcall.log.v1.ServiceSettings.metadata:type_name -> rollcall.log.v1.Pair
+	4,   // 81: rollcall.log.v1.Cluster.metadata:type_name -> rollcall.log.v1.Pair
+	27,  // 82: rollcall.log.v1.ClusterUpdate.cluster:type_name -> rollcall.log.v1.Cluster
+	42,  // 83: rollcall.log.v1.SessionPublish.session:type_name -> rollcall.log.v1.SessionInfo
+	5,   // 84: rollcall.log.v1.SessionPublish.specs:type_name -> rollcall.log.v1.Spec
+	44,  // 85: rollcall.log.v1.SessionPublish.withdrawn:type_name -> rollcall.log.v1.Address
+	47,  // 86: rollcall.log.v1.ChallengeBatch.items:type_name -> rollcall.log.v1.ChallengeVerdict
+	48,  // 87: rollcall.log.v1.SessionClose.items:type_name -> rollcall.log.v1.SessionRef
+	14,  // 88: rollcall.log.v1.APIToken.namespaces:type_name -> rollcall.log.v1.Text
+	59,  // 89: rollcall.log.v1.ConfigWrite.ops:type_name -> rollcall.log.v1.ConfigOp
+	57,  // 90: rollcall.log.v1.ConfigWrite.bounds:type_name -> rollcall.log.v1.ConfigBound
+	8,   // 91: rollcall.log.v1.ConfigOp.if_revision:type_name -> rollcall.log.v1.Number
+	14,  // 92: rollcall.log.v1.Person.roles:type_name -> rollcall.log.v1.Text
+	61,  // 93: rollcall.log.v1.PersonSet.person:type_name -> rollcall.log.v1.Person
+	14,  // 94: rollcall.log.v1.WebhookSubscribe.namespaces:type_name -> rollcall.log.v1.Text
+	64,  // 95: rollcall.log.v1.WebhookAdvance.progress:type_name -> rollcall.log.v1.WebhookProgress
+	43,  // 96: rollcall.log.v1.PublishBatch.publishes:type_name -> rollcall.log.v1.SessionPublish
+	8,   // 97: rollcall.log.v1.ServiceMinimum.min_instances:type_name -> rollcall.log.v1.Number
+	1,   // 98: rollcall.log.v1.Attempt.command:type_name -> rollcall.log.v1.Command
+	14,  // 99: rollcall.log.v1.StandingDrain.terms:type_name -> rollcall.log.v1.Text
+	72,  // 100: rollcall.log.v1.Fallback.sources:type_name -> rollcall.log.v1.Scope
+	75,  // 101: rollcall.log.v1.MirrorUpdate.mirrors:type_name -> rollcall.log.v1.Mirror
+	74,  // 102: rollcall.log.v1.MirrorUpdate.services:type_name -> rollcall.log.v1.MirrorChange
+	5,   // 103: rollcall.log.v1.MirrorChange.put:type_name -> rollcall.log.v1.Spec
+	44,  // 104: rollcall.log.v1.MirrorChange.remove:type_name -> rollcall.log.v1.Address
+	77,  // 105: rollcall.log.v1.Lend.loans:type_name -> rollcall.log.v1.Loan
+	81,  // 106: rollcall.log.v1.ConfigDraftChange.draft:type_name -> rollcall.log.v1.ConfigDraft
+	59,  // 107: rollcall.log.v1.ConfigDraft.ops:type_name -> rollcall.log.v1.ConfigOp
+	108, // [108:108] is the sub-list for method output_type
+	108, // [108:108] is the sub-list for method input_type
+	108, // [108:108] is the sub-list for extension type_name
+	108, // [108:108] is the sub-list for extension extendee
+	0,   // [0:108] is the sub-list for field type_name
 }
 
 func init() { file_log_proto_init() }
@@ -7588,6 +7784,7 @@ func file_log_proto_init() {
 		(*Command_Lend)(nil),
 		(*Command_Keep)(nil),
 		(*Command_SigningKey)(nil),
+		(*Command_ConfigDraft)(nil),
 	}
 	file_log_proto_msgTypes[9].OneofWrappers = []any{}
 	file_log_proto_msgTypes[16].OneofWrappers = []any{}
@@ -7597,7 +7794,7 @@ func file_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_log_proto_rawDesc), len(file_log_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   80,
+			NumMessages:   82,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -81,6 +81,8 @@ const (
 	RecordKeep RecordKind = 39
 	// RecordKeyRing is what remains of replaced signing keys.
 	RecordKeyRing RecordKind = 40
+	// RecordDraft is a change of configurations that waits for an approval.
+	RecordDraft RecordKind = 41
 )
 
 // Globals are the single values of the replicated state.
@@ -100,6 +102,8 @@ type Globals struct {
 	// ConfigRevision is the highest revision that a configuration was given.
 	ConfigRevision uint64
 	ConfigHold     config.Hold
+	// LastDraft is the highest id that a draft was given.
+	LastDraft uint64
 }
 
 // Record is one record of the state: the fields that belong to Kind are set.
@@ -151,6 +155,7 @@ type Record struct {
 	Mirror    *mirror.Mirror
 	Loan      *mirror.Loan
 	Keep      *mirror.Keep
+	Draft     *config.Draft
 }
 
 // AppendGlobals appends a globals record to b.
@@ -166,6 +171,7 @@ func AppendGlobals(b []byte, g Globals) []byte {
 	e.Str(7, g.LastRestore)
 	e.Uint(8, g.ConfigRevision)
 	e.Uint(9, uint64(g.ConfigHold))
+	e.Uint(10, g.LastDraft)
 	e.End(mark)
 	return e.Buf
 }
@@ -299,6 +305,7 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Globals.LastTime, r.Globals.DeletedStamp = d.Int(4), d.Int(5)
 		r.Globals.IndexOffset, r.Globals.LastRestore = d.Uint64(6), d.Str(7)
 		r.Globals.ConfigRevision, r.Globals.ConfigHold = d.Uint64(8), config.Hold(d.Uint(9, uint64(config.HoldReleased)))
+		r.Globals.LastDraft = d.Uint64(10)
 	case RecordSwitches:
 		r.Switches = value.ReadMetadata(d, 1)
 	case RecordKnown:
@@ -346,6 +353,8 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Loan = new(value.ReadLoan(d))
 	case RecordKeep:
 		r.Keep = new(value.ReadKeep(d))
+	case RecordDraft:
+		r.Draft = new(value.ReadDraft(d))
 	case RecordQuota:
 		r.Quota = value.ReadQuota(d)
 	case RecordConfigVersion:

@@ -49,3 +49,12 @@ func readConfigVersion(d *wire.Decoder) *ConfigVersion {
 	v.Reason, v.Cause = d.Str(24), value.ReadCause(d, 25)
 	return r
 }
+
+// AppendDraft appends the record of a draft.
+func AppendDraft(b []byte, d *config.Draft) []byte {
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordDraft))
+	value.WriteDraft(e, d)
+	e.End(mark)
+	return e.Buf
+}

@@ -72,6 +72,7 @@ var recordKinds = [...]RecordInfo{
 	RecordLoan:          {"loan", command.LevelLinks, DomainCluster, false},
 	RecordKeep:          {"keep", command.LevelKeptMirrors, DomainCluster, false},
 	RecordKeyRing:       {"key ring", command.LevelKeyRotation, DomainAccounts, true},
+	RecordDraft:         {"draft", command.LevelDrafts, DomainConfigs, false},
 }
 
 // Info describes the kind. It is the zero value for a kind that this build does not know.

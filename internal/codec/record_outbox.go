@@ -81,6 +81,8 @@ func writeWebhookEvent(e *wire.Encoder, v *outbox.Event) {
 	e.Str(19, v.Selector)
 	e.Str(20, v.From)
 	e.Str(21, v.To)
+	e.Uint(22, v.Draft)
+	e.Str(23, v.Drafter)
 }
 
 func readWebhookEvent(d *wire.Decoder) *outbox.Event {
@@ -89,6 +91,6 @@ func readWebhookEvent(d *wire.Decoder) *outbox.Event {
 		Namespace: d.Str(5), Group: d.Str(6), Name: d.Str(7), Gray: d.Str(8), Revision: d.Uint64(9),
 		Instance: registry.Address{Cluster: d.Str(10), IP: d.Str(11), Port: d.Uint16(12)},
 		Until:    d.Int(13), Since: d.Int(14), User: d.Str(15), Addr: d.Str(16), Reason: d.Str(17), Cause: d.Str(18),
-		Selector: d.Str(19), From: d.Str(20), To: d.Str(21),
+		Selector: d.Str(19), From: d.Str(20), To: d.Str(21), Draft: d.Uint64(22), Drafter: d.Str(23),
 	}
 }

@@ -154,6 +154,8 @@ var records = map[string]struct {
 	"borrower":      {codec.AppendService(nil, sampleBorrower()), codec.Record{Kind: codec.RecordService, Service: sampleBorrower()}},
 	"mirror":        {codec.AppendMirror(nil, &sampleMirror), codec.Record{Kind: codec.RecordMirror, Mirror: &sampleMirror}},
 	"keep":          {codec.AppendKeep(nil, &sampleKeep), codec.Record{Kind: codec.RecordKeep, Keep: &sampleKeep}},
+	"draft":         {codec.AppendDraft(nil, &sampleDraft), codec.Record{Kind: codec.RecordDraft, Draft: &sampleDraft}},
+	"draft event":   {codec.AppendOutbox(nil, &sampleDrafted), codec.Record{Kind: codec.RecordWebhookEvent, Outbox: &sampleDrafted}},
 	"key ring":      {codec.AppendKeyRing(nil, &sampleRing), codec.Record{Kind: codec.RecordKeyRing, KeyRing: &sampleRing}},
 	"loan":          {codec.AppendLoan(nil, &sampleLoan), codec.Record{Kind: codec.RecordLoan, Loan: &sampleLoan}},
 	"switch event":  {codec.AppendOutbox(nil, &sampleSwitch), codec.Record{Kind: codec.RecordWebhookEvent, Outbox: &sampleSwitch}},
@@ -195,6 +197,11 @@ var sampleVersion = codec.ConfigVersion{Key: config.NewKey("dev", "shop", "db.ya
 }}
 
 var sampleQuota = registry.Quota{Namespace: "dev", Limit: registry.Amount{Instances: 1000, Services: 50, Bytes: 1 << 33}}
+
+var sampleDraft = config.Draft{ID: 7, Time: 8, Owner: "user ann", Author: registry.Origin{User: "ann", Addr: "10.0.0.1", Agent: "cli"}, Reason: "why",
+	Ops: []config.Op{{Action: config.Put, Key: config.NewKey("dev", "shop", "db.yaml"), Value: config.Value{Content: "a: 1"}, IfRevision: new(uint64(6))}}}
+
+var sampleDrafted = outbox.Event{Seq: 1, Kind: outbox.ConfigDrafted, Namespace: "dev", Draft: 7, Drafter: "ann"}
 
 var sampleRing = keyring.Ring{
 	Exposed:  true,
@@ -347,6 +354,8 @@ func FuzzDecodeRecord(f *testing.F) {
 			again = codec.AppendFallback(nil, r.Fallback)
 		case codec.RecordMirror:
 			again = codec.AppendMirror(nil, r.Mirror)
+		case codec.RecordDraft:
+			again = codec.AppendDraft(nil, r.Draft)
 		case codec.RecordKeyRing:
 			again = codec.AppendKeyRing(nil, r.KeyRing)
 		case codec.RecordKeep:

@@ -2,6 +2,7 @@ package codec_test
 
 import (
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/config/draft"
 	"github.com/rollcall-io/rollcall/internal/security/rotation"
 	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
@@ -64,6 +65,9 @@ var samples = map[string]command.Command{
 	"standing-drain": standing.Change{Rule: sampleRule, End: true},
 	"fallback":       sampleFallback,
 	"keep":           sampleKeep,
+	"config-draft":   draft.Change{Draft: sampleDraft},
+	"config-discard": draft.Change{Discard: 1<<63 | 5},
+	"config-approve": config.Write{Author: sampleDraft.Author, Ops: sampleDraft.Ops, Reason: "draft 7 by ann", Draft: 7},
 	"signing-key":    rotation.Change{Of: 1<<63 | 5, Next: "fedcba9876543210fedcba9876543210", GraceMs: 18_060_000},
 	"lend":           mirror.Lend{Loans: []mirror.Loan{sampleLoan}, Forget: true},
 	"mirror": mirror.Update{Term: 3, Mirrors: []mirror.Mirror{sampleMirror}, Bulk: true, Drop: "north", Services: []mirror.Change{{

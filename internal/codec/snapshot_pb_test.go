@@ -194,6 +194,7 @@ type Record struct {
 	//	*Record_Loan
 	//	*Record_Keep
 	//	*Record_KeyRing
+	//	*Record_ConfigDraft
 	Kind          isRecord_Kind `protobuf_oneof:"kind"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -578,6 +579,15 @@ func (x *Record) GetKeyRing() *KeyRing {
 	return nil
 }
 
+func (x *Record) GetConfigDraft() *ConfigDraft {
+	if x != nil {
+		if x, ok := x.Kind.(*Record_ConfigDraft); ok {
+			return x.ConfigDraft
+		}
+	}
+	return nil
+}
+
 type isRecord_Kind interface {
 	isRecord_Kind()
 }
@@ -734,6 +744,10 @@ type Record_KeyRing struct {
 	KeyRing *KeyRing `protobuf:"bytes,40,opt,name=key_ring,json=keyRing,proto3,oneof"`
 }
 
+type Record_ConfigDraft struct {
+	ConfigDraft *ConfigDraft `protobuf:"bytes,41,opt,name=config_draft,json=configDraft,proto3,oneof"`
+}
+
 func (*Record_Globals) isRecord_Kind() {}
 
 func (*Record_Switches) isRecord_Kind() {}
@@ -810,6 +824,8 @@ func (*Record_Keep) isRecord_Kind() {}
 
 func (*Record_KeyRing) isRecord_Kind() {}
 
+func (*Record_ConfigDraft) isRecord_Kind() {}
+
 type Globals struct {
 	state        protoimpl.MessageState `protogen:"open.v1"`
 	ClusterId    string                 `protobuf:"bytes,1,opt,name=cluster_id,json=clusterId,proto3" json:"cluster_id,omitempty"`
@@ -823,7 +839,9 @@ type Globals struct {
 	// From feature level 8 on.
 	ConfigRevision uint64 `protobuf:"varint,8,opt,name=config_revision,json=configRevision,proto3" json:"config_revision,omitempty"`
 	// From feature level 9 on: 1 set, 2 ended by a restore, 3 released by an operator.
-	ConfigHold    uint32 `protobuf:"varint,9,opt,name=config_hold,json=configHold,proto3" json:"config_hold,omitempty"`
+	ConfigHold uint32 `protobuf:"varint,9,opt,name=config_hold,json=configHold,proto3" json:"config_hold,omitempty"`
+	// From feature level 23 on: the highest id that a draft was given.
+	LastDraft     uint64 `protobuf:"varint,10,opt,name=last_draft,json=lastDraft,proto3" json:"last_draft,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -917,6 +935,13 @@ func (x *Globals) GetConfigRevision() uint64 {
 func (x *Globals) GetConfigHold() uint32 {
 	if x != nil {
 		return x.ConfigHold
+	}
+	return 0
+}
+
+func (x *Globals) GetLastDraft() uint64 {
+	if x != nil {
+		return x.LastDraft
 	}
 	return 0
 }
@@ -2931,28 +2956,31 @@ func (x *Webhook) GetSkippedAt() int64 {
 
 // From feature level 12 on.
 type WebhookEvent struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Seq           uint64                 `protobuf:"varint,1,opt,name=seq,proto3" json:"seq,omitempty"`
-	Index         uint64                 `protobuf:"varint,2,opt,name=index,proto3" json:"index,omitempty"`
-	Time          int64                  `protobuf:"varint,3,opt,name=time,proto3" json:"time,omitempty"`
-	Kind          uint32                 `protobuf:"varint,4,opt,name=kind,proto3" json:"kind,omitempty"`
-	Namespace     string                 `protobuf:"bytes,5,opt,name=namespace,proto3" json:"namespace,omitempty"`
-	Group         string                 `protobuf:"bytes,6,opt,name=group,proto3" json:"group,omitempty"`
-	Name          string                 `protobuf:"bytes,7,opt,name=name,proto3" json:"name,omitempty"`
-	Gray          string                 `protobuf:"bytes,8,opt,name=gray,proto3" json:"gray,omitempty"`
-	Revision      uint64                 `protobuf:"varint,9,opt,name=revision,proto3" json:"revision,omitempty"`
-	Cluster       string                 `protobuf:"bytes,10,opt,name=cluster,proto3" json:"cluster,omitempty"`
-	Ip            string                 `protobuf:"bytes,11,opt,name=ip,proto3" json:"ip,omitempty"`
-	Port          uint32                 `protobuf:"varint,12,opt,name=port,proto3" json:"port,omitempty"`
-	Until         int64                  `protobuf:"varint,13,opt,name=until,proto3" json:"until,omitempty"`
-	Since         int64                  `protobuf:"varint,14,opt,name=since,proto3" json:"since,omitempty"`
-	User          string                 `protobuf:"bytes,15,opt,name=user,proto3" json:"user,omitempty"`
-	Addr          string                 `protobuf:"bytes,16,opt,name=addr,proto3" json:"addr,omitempty"`
-	Reason        string                 `protobuf:"bytes,17,opt,name=reason,proto3" json:"reason,omitempty"`
-	Cause         string                 `protobuf:"bytes,18,opt,name=cause,proto3" json:"cause,omitempty"`
-	Selector      string                 `protobuf:"bytes,19,opt,name=selector,proto3" json:"selector,omitempty"`
-	From          string                 `protobuf:"bytes,20,opt,name=from,proto3" json:"from,omitempty"`
-	To            string                 `protobuf:"bytes,21,opt,name=to,proto3" json:"to,omitempty"`
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Seq       uint64                 `protobuf:"varint,1,opt,name=seq,proto3" json:"seq,omitempty"`
+	Index     uint64                 `protobuf:"varint,2,opt,name=index,proto3" json:"index,omitempty"`
+	Time      int64                  `protobuf:"varint,3,opt,name=time,proto3" json:"time,omitempty"`
+	Kind      uint32                 `protobuf:"varint,4,opt,name=kind,proto3" json:"kind,omitempty"`
+	Namespace string                 `protobuf:"bytes,5,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Group     string                 `protobuf:"bytes,6,opt,name=group,proto3" json:"group,omitempty"`
+	Name      string                 `protobuf:"bytes,7,opt,name=name,proto3" json:"name,omitempty"`
+	Gray      string                 `protobuf:"bytes,8,opt,name=gray,proto3" json:"gray,omitempty"`
+	Revision  uint64                 `protobuf:"varint,9,opt,name=revision,proto3" json:"revision,omitempty"`
+	Cluster   string                 `protobuf:"bytes,10,opt,name=cluster,proto3" json:"cluster,omitempty"`
+	Ip        string                 `protobuf:"bytes,11,opt,name=ip,proto3" json:"ip,omitempty"`
+	Port      uint32                 `protobuf:"varint,12,opt,name=port,proto3" json:"port,omitempty"`
+	Until     int64                  `protobuf:"varint,13,opt,name=until,proto3" json:"until,omitempty"`
+	Since     int64                  `protobuf:"varint,14,opt,name=since,proto3" json:"since,omitempty"`
+	User      string                 `protobuf:"bytes,15,opt,name=user,proto3" json:"user,omitempty"`
+	Addr      string                 `protobuf:"bytes,16,opt,name=addr,proto3" json:"addr,omitempty"`
+	Reason    string                 `protobuf:"bytes,17,opt,name=reason,proto3" json:"reason,omitempty"`
+	Cause     string                 `protobuf:"bytes,18,opt,name=cause,proto3" json:"cause,omitempty"`
+	Selector  string                 `protobuf:"bytes,19,opt,name=selector,proto3" json:"selector,omitempty"`
+	From      string                 `protobuf:"bytes,20,opt,name=from,proto3" json:"from,omitempty"`
+	To        string                 `protobuf:"bytes,21,opt,name=to,proto3" json:"to,omitempty"`
+	// From feature level 23 on.
+	Draft         uint64 `protobuf:"varint,22,opt,name=draft,proto3" json:"draft,omitempty"`
+	Drafter       string `protobuf:"bytes,23,opt,name=drafter,proto3" json:"drafter,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3130,6 +3158,20 @@ func (x *WebhookEvent) GetFrom() string {
 func (x *WebhookEvent) GetTo() string {
 	if x != nil {
 		return x.To
+	}
+	return ""
+}
+
+func (x *WebhookEvent) GetDraft() uint64 {
+	if x != nil {
+		return x.Draft
+	}
+	return 0
+}
+
+func (x *WebhookEvent) GetDrafter() string {
+	if x != nil {
+		return x.Drafter
 	}
 	return ""
 }
@@ -3599,7 +3641,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\atime_ms\x18\x05 \x01(\x03R\x06timeMs\";\n" +
 	"\aTrailer\x12\x18\n" +
 	"\arecords\x18\x01 \x01(\x04R\arecords\x12\x16\n" +
-	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xe8\x11\n" +
+	"\x06digest\x18\x02 \x01(\fR\x06digest\"\xab\x12\n" +
 	"\x06Record\x129\n" +
 	"\aglobals\x18\x01 \x01(\v2\x1d.rollcall.snapshot.v1.GlobalsH\x00R\aglobals\x12:\n" +
 	"\bswitches\x18\x02 \x01(\v2\x1c.rollcall.log.v1.MetadataSetH\x00R\bswitches\x12@\n" +
@@ -3642,8 +3684,9 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x06mirror\x18% \x01(\v2\x17.rollcall.log.v1.MirrorH\x00R\x06mirror\x12+\n" +
 	"\x04loan\x18& \x01(\v2\x15.rollcall.log.v1.LoanH\x00R\x04loan\x12+\n" +
 	"\x04keep\x18' \x01(\v2\x15.rollcall.log.v1.KeepH\x00R\x04keep\x12:\n" +
-	"\bkey_ring\x18( \x01(\v2\x1d.rollcall.snapshot.v1.KeyRingH\x00R\akeyRingB\x06\n" +
-	"\x04kind\"\xb4\x02\n" +
+	"\bkey_ring\x18( \x01(\v2\x1d.rollcall.snapshot.v1.KeyRingH\x00R\akeyRing\x12A\n" +
+	"\fconfig_draft\x18) \x01(\v2\x1c.rollcall.log.v1.ConfigDraftH\x00R\vconfigDraftB\x06\n" +
+	"\x04kind\"\xd3\x02\n" +
 	"\aGlobals\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12\x14\n" +
@@ -3657,7 +3700,10 @@ const file_snapshot_proto_rawDesc = "" +
 	"\flast_restore\x18\a \x01(\tR\vlastRestore\x12'\n" +
 	"\x0fconfig_revision\x18\b \x01(\x04R\x0econfigRevision\x12\x1f\n" +
 	"\vconfig_hold\x18\t \x01(\rR\n" +
-	"configHold\"\xcb\x04\n" +
+	"configHold\x12\x1d\n" +
+	"\n" +
+	"last_draft\x18\n" +
+	" \x01(\x04R\tlastDraft\"\xcb\x04\n" +
 	"\aService\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12+\n" +
@@ -3875,7 +3921,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\bprogress\x18\x04 \x01(\v2 .rollcall.log.v1.WebhookProgressR\bprogress\x12\x18\n" +
 	"\askipped\x18\x05 \x01(\x04R\askipped\x12\x1d\n" +
 	"\n" +
-	"skipped_at\x18\x06 \x01(\x03R\tskippedAt\"\xd6\x03\n" +
+	"skipped_at\x18\x06 \x01(\x03R\tskippedAt\"\x86\x04\n" +
 	"\fWebhookEvent\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\x12\x12\n" +
@@ -3898,7 +3944,9 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x05cause\x18\x12 \x01(\tR\x05cause\x12\x1a\n" +
 	"\bselector\x18\x13 \x01(\tR\bselector\x12\x12\n" +
 	"\x04from\x18\x14 \x01(\tR\x04from\x12\x0e\n" +
-	"\x02to\x18\x15 \x01(\tR\x02to\"l\n" +
+	"\x02to\x18\x15 \x01(\tR\x02to\x12\x14\n" +
+	"\x05draft\x18\x16 \x01(\x04R\x05draft\x12\x18\n" +
+	"\adrafter\x18\x17 \x01(\tR\adrafter\"l\n" +
 	"\x06Outage\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12\x14\n" +
@@ -3994,13 +4042,14 @@ var file_snapshot_proto_goTypes = []any{
 	(*Mirror)(nil),          // 41: rollcall.log.v1.Mirror
 	(*Loan)(nil),            // 42: rollcall.log.v1.Loan
 	(*Keep)(nil),            // 43: rollcall.log.v1.Keep
-	(*Pair)(nil),            // 44: rollcall.log.v1.Pair
-	(*Cluster)(nil),         // 45: rollcall.log.v1.Cluster
-	(*Number)(nil),          // 46: rollcall.log.v1.Number
-	(*Spec)(nil),            // 47: rollcall.log.v1.Spec
-	(*LeaseRef)(nil),        // 48: rollcall.log.v1.LeaseRef
-	(*Address)(nil),         // 49: rollcall.log.v1.Address
-	(*WebhookProgress)(nil), // 50: rollcall.log.v1.WebhookProgress
+	(*ConfigDraft)(nil),     // 44: rollcall.log.v1.ConfigDraft
+	(*Pair)(nil),            // 45: rollcall.log.v1.Pair
+	(*Cluster)(nil),         // 46: rollcall.log.v1.Cluster
+	(*Number)(nil),          // 47: rollcall.log.v1.Number
+	(*Spec)(nil),            // 48: rollcall.log.v1.Spec
+	(*LeaseRef)(nil),        // 49: rollcall.log.v1.LeaseRef
+	(*Address)(nil),         // 50: rollcall.log.v1.Address
+	(*WebhookProgress)(nil), // 51: rollcall.log.v1.WebhookProgress
 }
 var file_snapshot_proto_depIdxs = []int32{
 	3,  // 0: rollcall.snapshot.v1.Record.globals:type_name -> rollcall.snapshot.v1.Globals
@@ -4041,29 +4090,30 @@ var file_snapshot_proto_depIdxs = []int32{
 	42, // 35: rollcall.snapshot.v1.Record.loan:type_name -> rollcall.log.v1.Loan
 	43, // 36: rollcall.snapshot.v1.Record.keep:type_name -> rollcall.log.v1.Keep
 	26, // 37: rollcall.snapshot.v1.Record.key_ring:type_name -> rollcall.snapshot.v1.KeyRing
-	44, // 38: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
-	45, // 39: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
-	46, // 40: rollcall.snapshot.v1.Service.min_instances:type_name -> rollcall.log.v1.Number
-	47, // 41: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
-	48, // 42: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
-	49, // 43: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
-	12, // 44: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
-	47, // 45: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
-	15, // 46: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
-	30, // 47: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
-	44, // 48: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
-	44, // 49: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
-	30, // 50: rollcall.snapshot.v1.OutboxHead.lost_members:type_name -> rollcall.log.v1.Text
-	30, // 51: rollcall.snapshot.v1.Webhook.namespaces:type_name -> rollcall.log.v1.Text
-	50, // 52: rollcall.snapshot.v1.Webhook.progress:type_name -> rollcall.log.v1.WebhookProgress
-	30, // 53: rollcall.snapshot.v1.StandingRule.terms:type_name -> rollcall.log.v1.Text
-	27, // 54: rollcall.snapshot.v1.KeyRing.replaced:type_name -> rollcall.snapshot.v1.ReplacedKey
-	28, // 55: rollcall.snapshot.v1.KeyRing.secrets:type_name -> rollcall.snapshot.v1.KeptSecret
-	56, // [56:56] is the sub-list for method output_type
-	56, // [56:56] is the sub-list for method input_type
-	56, // [56:56] is the sub-list for extension type_name
-	56, // [56:56] is the sub-list for extension extendee
-	0,  // [0:56] is the sub-list for field type_name
+	44, // 38: rollcall.snapshot.v1.Record.config_draft:type_name -> rollcall.log.v1.ConfigDraft
+	45, // 39: rollcall.snapshot.v1.Service.metadata:type_name -> rollcall.log.v1.Pair
+	46, // 40: rollcall.snapshot.v1.Service.clusters:type_name -> rollcall.log.v1.Cluster
+	47, // 41: rollcall.snapshot.v1.Service.min_instances:type_name -> rollcall.log.v1.Number
+	48, // 42: rollcall.snapshot.v1.Instance.spec:type_name -> rollcall.log.v1.Spec
+	49, // 43: rollcall.snapshot.v1.Instance.lease:type_name -> rollcall.log.v1.LeaseRef
+	50, // 44: rollcall.snapshot.v1.Publication.addresses:type_name -> rollcall.log.v1.Address
+	12, // 45: rollcall.snapshot.v1.Covered.claims:type_name -> rollcall.snapshot.v1.Claim
+	48, // 46: rollcall.snapshot.v1.Claim.spec:type_name -> rollcall.log.v1.Spec
+	15, // 47: rollcall.snapshot.v1.Logouts.logins:type_name -> rollcall.snapshot.v1.Login
+	30, // 48: rollcall.snapshot.v1.Edit.app:type_name -> rollcall.log.v1.Text
+	45, // 49: rollcall.snapshot.v1.Edit.metadata:type_name -> rollcall.log.v1.Pair
+	45, // 50: rollcall.snapshot.v1.Edit.removed:type_name -> rollcall.log.v1.Pair
+	30, // 51: rollcall.snapshot.v1.OutboxHead.lost_members:type_name -> rollcall.log.v1.Text
+	30, // 52: rollcall.snapshot.v1.Webhook.namespaces:type_name -> rollcall.log.v1.Text
+	51, // 53: rollcall.snapshot.v1.Webhook.progress:type_name -> rollcall.log.v1.WebhookProgress
+	30, // 54: rollcall.snapshot.v1.StandingRule.terms:type_name -> rollcall.log.v1.Text
+	27, // 55: rollcall.snapshot.v1.KeyRing.replaced:type_name -> rollcall.snapshot.v1.ReplacedKey
+	28, // 56: rollcall.snapshot.v1.KeyRing.secrets:type_name -> rollcall.snapshot.v1.KeptSecret
+	57, // [57:57] is the sub-list for method output_type
+	57, // [57:57] is the sub-list for method input_type
+	57, // [57:57] is the sub-list for extension type_name
+	57, // [57:57] is the sub-list for extension extendee
+	0,  // [0:57] is the sub-list for field type_name
 }
 
 func init() { file_snapshot_proto_init() }
@@ -4111,6 +4161,7 @@ func file_snapshot_proto_init() {
 		(*Record_Loan)(nil),
 		(*Record_Keep)(nil),
 		(*Record_KeyRing)(nil),
+		(*Record_ConfigDraft)(nil),
 	}
 	file_snapshot_proto_msgTypes[16].OneofWrappers = []any{}
 	type x struct{}

@@ -37,18 +37,22 @@ func (w Write) Extended() bool {
 
 // Level is the feature level that the write needs.
 func (w Write) Level() uint32 {
+	if w.Draft != 0 {
+		return command.LevelDrafts
+	}
 	if slices.ContainsFunc(w.Ops, func(op Op) bool { return op.Action == Trim || op.Through != 0 }) {
 		return command.LevelHistory
 	}
 	return command.LevelConfigs
 }
 
-// AtLevel is the write with as much of its reason, causes and bounds as a feature level stores.
+// AtLevel is the write with as much of its reason, causes and bounds as a feature level stores. It keeps Draft,
+// without which an approval would be a plain publish.
 func (w Write) AtLevel(level uint32) command.Command {
 	if level >= command.LevelHistory {
-		w.Reason = cutReason(w.Reason)
+		w.Reason = CutReason(w.Reason)
 	} else if w.Extended() {
-		w = Write{Author: w.Author, Ops: slices.Clone(w.Ops)}
+		w = Write{Author: w.Author, Ops: slices.Clone(w.Ops), Draft: w.Draft}
 		for i := range w.Ops {
 			w.Ops[i].Cause = Cause{}
 		}
@@ -56,8 +60,8 @@ func (w Write) AtLevel(level uint32) command.Command {
 	return w
 }
 
-// cutReason shortens a reason instead of refusing it, since the change matters more.
-func cutReason(reason string) string {
+// CutReason shortens a reason instead of refusing it, since the change matters more.
+func CutReason(reason string) string {
 	reason = strings.ToValidUTF8(reason, "\uFFFD")
 	return strings.ToValidUTF8(reason[:min(len(reason), MaxReason)], "")
 }

@@ -45,7 +45,7 @@ func NewStore() *Store {
 
 // Freeze is a view that later changes do not reach. It takes constant time, and counts as a change.
 func (s *Store) Freeze() *View {
-	return &View{keys: s.keys.Copy(), formal: s.formal, journal: s.journal}
+	return &View{keys: s.keys.Copy(), formal: s.formal, journal: s.journal, Drafts: s.Drafts}
 }
 
 // Replacement is a change of one key. Before is what the store holds; either may be nil.

@@ -17,6 +17,13 @@ type View struct {
 	Hold Hold
 	// Unused is true while the cluster can set the hold and has never held a configuration.
 	Unused bool
+	// Drafts are no configurations: nothing but this field shows them.
+	Drafts Drafts
+}
+
+// SameButForDrafts reports whether two views of one state show their clients the same.
+func (v *View) SameButForDrafts(o *View) bool {
+	return v.keys == o.keys && v.Hold == o.Hold && v.Unused == o.Unused
 }
 
 // Get is what is stored under a key, nil for nothing. It may be only a history; see Config.Live.

@@ -18,6 +18,8 @@ type Write struct {
 	Reason string
 	// Bounds are the leader's to set.
 	Bounds []Bound
+	// Draft, unless 0, is the id of the draft that the write publishes. The write removes it, and is refused if it is gone.
+	Draft uint64
 }
 
 // CommandKind is command.KindConfigWrite.

@@ -76,7 +76,7 @@ func (h Hook) Validate(earlier []Hook) error {
 	}
 	for _, name := range h.Events {
 		if outbox.KindsNamed(name) == 0 {
-			return &FieldError{Key: "events", Problem: yamldoc.Quote(name) + " is unknown: use " + strings.Join(outbox.AllKinds.Names(), ", ") + ", or the word before the dot"}
+			return &FieldError{Key: "events", Problem: yamldoc.Quote(name) + " is unknown: use " + strings.Join(outbox.NamedKinds.Names(), ", ") + ", or the word before the dot"}
 		}
 	}
 	for _, id := range h.Namespaces {

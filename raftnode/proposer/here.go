@@ -29,7 +29,7 @@ type Pending struct {
 }
 
 func (p Pending) writesConfigs() bool {
-	return p.Cmd != nil && p.Cmd.CommandKind() == command.KindConfigWrite
+	return p.Cmd != nil && (p.Cmd.CommandKind() == command.KindConfigWrite || p.Cmd.CommandKind() == command.KindConfigDraft)
 }
 
 // amend puts what the gate has decided into the command.

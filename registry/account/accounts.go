@@ -30,7 +30,8 @@ type RoleBinding struct {
 
 // Permission lets a role act on the resources that Resource matches: `namespace:group:
 // naming/service` with `*` for any text, the default namespace spelled as an empty text
-// or `public`. Action is `r`, `w` or `rw`.
+// or `public`. Action is `r`, `w` or `rw`; from feature level 23 on also `rd`, which drafts changes of
+// configurations, or `rda`, which approves those of others too.
 type Permission struct {
 	Role     string
 	Resource string

@@ -41,9 +41,13 @@ func ValidatePermission(p Permission) error {
 	if p.Resource == "" || len(p.Resource) > MaxResource || !registry.Plain(p.Resource) {
 		return registry.Invalid("resource", p.Resource, fmt.Sprintf("must be a text of at most %d bytes", MaxResource))
 	}
-	return validateAction(p.Action)
+	if p.Action != "rd" && p.Action != "rda" && validateAction(p.Action) != nil {
+		return registry.Invalid("action", p.Action, "must be r, w or rw, or for drafts of configurations rd or rda")
+	}
+	return nil
 }
 
+// validateAction checks the actions that roles and API tokens share.
 func validateAction(action string) error {
 	if action != "r" && action != "w" && action != "rw" {
 		return registry.Invalid("action", action, "must be r, w or rw")

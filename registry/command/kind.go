@@ -95,8 +95,11 @@ const (
 	// KindSigningKey replaces the key that signs tokens, or marks it as exposed. Its type is not part of this package.
 	KindSigningKey Kind = 65
 
+	// KindConfigDraft stores or discards a draft of configurations. Its type is not part of this package.
+	KindConfigDraft Kind = 66
+
 	// KindEnd is above all kinds.
-	KindEnd Kind = 66
+	KindEnd Kind = 67
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -185,6 +188,9 @@ const LevelKeptMirrors = 22
 
 // LevelKeyRotation is the feature level from which the signing key can be replaced.
 const LevelKeyRotation = 23
+
+// LevelDrafts is the feature level of drafts of configurations, and of the actions rd and rda.
+const LevelDrafts = 23
 
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.

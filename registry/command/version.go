@@ -53,6 +53,9 @@ func Version(c Command) uint64 {
 	case QuotaSet:
 		newer = c.Quota.ConfigBytes != 0
 	case Evolving:
+		if c.CommandKind() == KindConfigWrite && c.Level() >= LevelDrafts {
+			return 3
+		}
 		newer = c.Extended()
 	case PublishBatch:
 		newer = slices.ContainsFunc(c.Publishes, hasCall)
@@ -80,6 +83,9 @@ func LevelOf(c Command) uint32 {
 	if c, is := c.(QuotaSet); is && c.Quota.ConfigBytes != 0 {
 		return LevelHistory
 	}
+	if grantsDrafts(c) {
+		return LevelDrafts
+	}
 	if c, is := c.(Evolving); is {
 		return c.Level()
 	}
@@ -87,6 +93,17 @@ func LevelOf(c Command) uint32 {
 		return LevelLastingEdits
 	}
 	return c.CommandKind().Level()
+}
+
+func grantsDrafts(c Command) bool {
+	var action string
+	switch c := c.(type) {
+	case PermissionAdd:
+		action = c.Permission.Action
+	case PermissionAhead:
+		action = c.Permission.Action
+	}
+	return action == "rd" || action == "rda"
 }
 
 func lasting(c Command) bool {

@@ -13,12 +13,13 @@ import (
 type State struct {
 	services []*registry.Service
 	configs  []*config.Config
+	drafts   config.Drafts
 	rules    standing.Rules
 	settings []any
 }
 
 // Protected is the whole state, but for the Writer without the group Mine. A configuration into which a
-// secret has been copied is protected there too.
+// secret has been copied is protected there too. The Approver may make and discard drafts.
 func (w *World) Protected(from string) (s State) {
 	state := w.Node.State()
 	for _, service := range state.Services(registry.DefaultNamespace) {
@@ -31,6 +32,9 @@ func (w *World) Protected(from string) (s State) {
 			s.configs = append(s.configs, c)
 		}
 	}
+	s.drafts = state.Configs().Drafts.Without(func(d *config.Draft) bool {
+		return from == Approver || from == Writer && d.Ops[0].Key.Group == Mine && !Shows(d.Ops[0].Content)
+	})
 	for _, rule := range state.Inspector().StandingDrains() {
 		if from != Writer || rule.Group != Mine {
 			s.rules = append(s.rules, rule)
@@ -47,5 +51,5 @@ func (s State) SameServices(o State) bool {
 
 // Same reports whether nothing differs.
 func (s State) Same(o State) bool {
-	return s.SameServices(o) && slices.Equal(s.configs, o.configs) && reflect.DeepEqual(s.settings, o.settings)
+	return s.SameServices(o) && slices.Equal(s.configs, o.configs) && slices.Equal(s.drafts, o.drafts) && reflect.DeepEqual(s.settings, o.settings)
 }

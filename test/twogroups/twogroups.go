@@ -13,6 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/config/draft"
 	"github.com/rollcall-io/rollcall/internal/link"
 	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
@@ -29,6 +30,12 @@ const Mine, Theirs = "MINE", "THEIRS"
 
 // The users. Reader and Writer have permissions for Mine, Auditor reads everything and Owner also writes it.
 const Reader, Writer, Auditor, Owner, Admin = "reader", "writer", "auditor", "owner", "admin"
+
+// Approver may read, draft and approve everything. Every draft in the world is the Approver's own.
+const Approver = "approver"
+
+// Drafted is part of the drafted texts, and of a name that only a draft has.
+const Drafted = "unapproved"
 
 // Secret is part of every content and metadata of Theirs, and of the names that requests do not spell.
 const Secret = "hush"
@@ -67,9 +74,9 @@ func Start(t *testing.T) *World {
 	})
 	w := &World{Member: nodes.Leader(), Port: probed.Listener.Addr().(*net.TCPAddr).Port, t: t, tokens: map[string]string{}}
 	state := w.Node.State()
-	nodes.Until("accounts and configurations", func() bool { return state.Accounts().Key != "" && state.Configs() != nil })
+	nodes.Until("accounts and configurations", func() bool { return state.Accounts().Key != "" && state.FeatureLevel() >= command.LevelDrafts })
 	nodes.Until("the mirror", func() bool { return len(state.Inspector().Mirrors()) > 0 })
-	for user, p := range map[string][2]string{Reader: {":MINE:*", "r"}, Writer: {":MINE:*", "rw"}, Auditor: {"*", "r"}, Owner: {"*", "rw"}} {
+	for user, p := range map[string][2]string{Reader: {":MINE:*", "r"}, Writer: {":MINE:*", "rw"}, Auditor: {"*", "r"}, Owner: {"*", "rw"}, Approver: {"*", "rda"}} {
 		w.commit(command.UserCreate{User: account.User{Name: user, Hash: state.Accounts().Users[0].Hash}},
 			command.RoleAdd{Binding: account.RoleBinding{Role: user, User: user}},
 			command.PermissionAdd{Permission: account.Permission{Role: user, Resource: p[0], Action: p[1]}})
@@ -164,12 +171,25 @@ func (w *World) RenewServices() {
 	w.occupy(w.Full.Service)
 }
 
-// RenewConfigs restores the configurations of Full and Hollow, and the MCP server and the agent of Full.
+// RenewConfigs restores the configurations of Full and Hollow, the MCP server and the agent of Full, and one draft.
 func (w *World) RenewConfigs() {
 	beta := write(config.Put, w.Full.DataID, Secret+": beta")
 	beta.Ops[0].Gray = config.Gray{Name: "beta", Rule: secretIP}
 	w.commit(write(config.Put, w.Full.DataID, Secret+": 1"), write(config.Put, w.Full.DataID, content), beta,
 		write(config.Put, w.Hollow.DataID, content), write(config.Delete, w.Hollow.DataID, ""), aiOf(w.Full.DataID))
+	for _, old := range w.Node.State().Configs().Drafts {
+		w.commit(draft.Change{Discard: old.ID})
+	}
+	d := config.Draft{Owner: "user " + Approver, Author: registry.Origin{User: Approver}}
+	for _, dataID := range []string{w.Full.DataID, Drafted} {
+		op := write(config.Put, dataID, Secret+": "+Drafted).Ops[0]
+		op.IfRevision = new(uint64)
+		if present := w.Node.State().Configs().Get(op.Key).Content(""); present != nil {
+			*op.IfRevision = present.Revision
+		}
+		d.Ops = append(d.Ops, op)
+	}
+	w.commit(draft.Change{Draft: d})
 }
 
 func write(action config.Action, dataID, content string) config.Write {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configplan"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
@@ -17,9 +18,9 @@ func (h handlers) change(c *call, in *changeInput) (out apiv1.ConfigResult, err 
 	if len(in.Body.Changes) == 0 {
 		return out, registry.Invalid("changes", "", "must not be empty")
 	}
-	p, err := h.planAll(c, in.Body, false)
+	p, err := h.planAll(c, in.Body, toCommit)
 	if err != nil {
-		return out, err
+		return out, c.withDraftHint(err)
 	}
 	var ops []config.Op
 	differs := false
@@ -27,7 +28,7 @@ func (h handlers) change(c *call, in *changeInput) (out apiv1.ConfigResult, err 
 		if s.Err != nil {
 			return out, about(s.Key.Group+"/"+s.Key.DataID, s.Err)
 		}
-		ops, differs = append(ops, s.Ops...), differs || s.Changes()
+		ops, differs = append(ops, s.Ops...), differs || s.Changes() || p.purgesDrafts(s)
 	}
 	out.Index = c.Request.Index
 	if differs {
@@ -39,11 +40,30 @@ func (h handlers) change(c *call, in *changeInput) (out apiv1.ConfigResult, err 
 		}
 		p.committed(p.steps)
 	}
-	for _, s := range p.steps {
-		out.Revisions = append(out.Revisions, s.Revision)
+	return p.result(out.Result), nil
+}
+
+func (p *planning) result(written apiv1.Result) apiv1.ConfigResult {
+	revisions := rest.Map(p.steps, func(s *configplan.Step) uint64 { return s.Revision })
+	return apiv1.ConfigResult{Result: written, Revisions: revisions, ConfigPlan: p.describe()}
+}
+
+// purgesDrafts reports whether a step erases a key that drafts name. The key itself may hold nothing.
+func (p *planning) purgesDrafts(s *configplan.Step) bool {
+	if s.Action != apiv1.ConfigPurge {
+		return false
 	}
-	out.ConfigPlan = p.describe()
-	return out, nil
+	target, err := p.c.configs.Writer().Target(config.Purge, s.Key)
+	return err == nil && p.state.Drafted(target)
+}
+
+// withDraftHint tells a caller who may not publish a key, but may draft it, how to go on. It passes other errors on.
+func (c *call) withDraftHint(err error) error {
+	denied, is := errors.AsType[*configservice.Denied](err)
+	if !is || !denied.Write || denied.Key.DataID == "" || !c.configs.Writer().Drafts(denied.Key) {
+		return err
+	}
+	return rest.Errorf(apiv1.CodeForbidden, "%s may not change the configuration %s, %s", c.configs.Name(), denied.Key, DraftHint)
 }
 
 // beyondOneWrite words the limits of a write in the terms of the request, and passes other errors on.
@@ -74,6 +94,8 @@ func (p *planning) committed(steps []*configplan.Step) {
 	for _, s := range steps {
 		if target, err := p.c.configs.Writer().Target(config.Put, s.Key); err == nil {
 			s.Committed(now.Present(target))
+		} else if entry, err := p.c.configs.Open(s.Key); err == nil { // an approver
+			s.Committed(now.Get(entry))
 		}
 	}
 }

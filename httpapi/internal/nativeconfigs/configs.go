@@ -31,6 +31,9 @@ func Endpoints(b Binder, namespaces Namespaces, lent func(namespace string) bool
 	export := rest.Get("/configs/export", "exportConfigs", "Download configurations as a zip in Nacos' format", request.Shared)
 	upload := rest.Post("/configs/import", "importConfigs", "Store the configurations of a zip in Nacos' format", request.UserWrite)
 	find := rest.Post("/configs/secrets", "findConfigSecrets", "Find what looks like a credential in a text", request.Shared)
+	propose := rest.Post("/configs/drafts", "createConfigDraft", "Store changes as a draft, which takes effect only when it is approved", request.UserWrite)
+	approve := rest.Post("/configs/draft/approve", "approveConfigDraft", "Publish a draft, all or nothing", request.UserWrite)
+	propose.MaxBody = maxChanges
 	find.MaxBody = 6*config.MaxContent + 1<<10
 	plan.MaxBody, change.MaxBody, export.Produces, upload.Consumes = maxChanges, maxChanges, zipType, zipType
 	return rest.Tagged("configs",
@@ -46,6 +49,10 @@ func Endpoints(b Binder, namespaces Namespaces, lent func(namespace string) bool
 		rest.JSON(rest.Get("/configs/hold", "getConfigHold", "Show the hold on configurations that only clients have", request.AdminReads), bound(b, h.hold)),
 		rest.JSON(rest.Delete("/configs/hold", "releaseConfigHold", "Release that hold for good: listeners delete their copies", request.AdminWrite), bound(b, h.release)),
 		rest.JSON(rest.Get("/configs/namespace", "getConfigNamespace", "Tell whether a namespace is new, or closed to the caller", request.Shared), bound(b, h.namespace)),
+		rest.JSON(rest.Get("/configs/drafts", "listConfigDrafts", "List the drafts that wait for an approval, the oldest first", request.Shared), bound(b, h.listDrafts)),
+		rest.JSON(rest.Get("/configs/draft", "getConfigDraft", "Show a draft with its texts and what it would do now", request.Shared), bound(b, h.reviewDraft)),
+		rest.JSON(rest.Delete("/configs/draft", "discardConfigDraft", "Discard a draft", request.UserWrite), bound(b, h.discardDraft)),
+		rest.JSON(propose, bound(b, h.createDraft)), rest.JSON(approve, bound(b, h.approveDraft)),
 		rest.JSON(plan, bound(b, h.plan)), rest.JSON(find, findSecrets),
 		rest.JSON(change, bound(b, h.change)), rest.Stream(export, boundStream(b, h.export)), rest.JSON(upload, bound(b, h.importZip)))
 }

@@ -33,7 +33,7 @@ func (h handlers) importZip(c *call, in *importInput) (out apiv1.ConfigImport, e
 	if err != nil {
 		return out, err
 	}
-	p, err := h.planning(c, configplan.Options{Force: in.Force, Strict: in.Strict, Allow: in.Allow}, false)
+	p, err := h.planning(c, configplan.Options{Force: in.Force, Strict: in.Strict, Allow: in.Allow}, toCommit)
 	if err != nil {
 		return out, err
 	}

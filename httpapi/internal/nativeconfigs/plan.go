@@ -15,21 +15,29 @@ import (
 // What a step and a warning take in memory, with their part of the response, in bytes.
 const stepBytes, warningBytes = 4 << 10, 1 << 10
 
+// purpose is what a plan is made for. Only a commit needs the permission to write.
+type purpose uint8
+
+const (
+	toCommit purpose = iota
+	toShow
+	toDraft
+)
+
 // planning is the changes of one request on a state that holds every acknowledged write.
 type planning struct {
 	c       *call
 	state   configservice.View
 	planner *configplan.Planner
 	targets *targets
-	// dry says that nothing will be committed, so the permission to read is enough.
-	dry   bool
-	steps []*configplan.Step
+	purpose purpose
+	steps   []*configplan.Step
 	// asOf is the newest revision under the keys of the steps.
 	asOf       uint64
 	unanswered []string
 }
 
-func (h handlers) planning(c *call, o configplan.Options, dry bool) (*planning, error) {
+func (h handlers) planning(c *call, o configplan.Options, why purpose) (*planning, error) {
 	planner, err := configplan.New(o, syntax{c.Request})
 	if err != nil {
 		return nil, err
@@ -38,11 +46,11 @@ func (h handlers) planning(c *call, o configplan.Options, dry bool) (*planning, 
 	if err != nil {
 		return nil, err
 	}
-	return &planning{c: c, state: state, planner: planner, targets: h.newTargets(state), dry: dry}, nil
+	return &planning{c: c, state: state, planner: planner, targets: h.newTargets(state), purpose: why}, nil
 }
 
 func (h handlers) plan(c *call, in *changeInput) (apiv1.ConfigPlan, error) {
-	p, err := h.planAll(c, in.Body, true)
+	p, err := h.planAll(c, in.Body, toShow)
 	if err != nil {
 		return apiv1.ConfigPlan{}, err
 	}
@@ -50,8 +58,8 @@ func (h handlers) plan(c *call, in *changeInput) (apiv1.ConfigPlan, error) {
 	return p.describe(), nil
 }
 
-func (h handlers) planAll(c *call, in apiv1.ConfigChanges, dry bool) (*planning, error) {
-	p, err := h.planning(c, configplan.Options{Force: in.Force, Strict: in.Strict, Allow: in.Allow}, dry)
+func (h handlers) planAll(c *call, in apiv1.ConfigChanges, why purpose) (*planning, error) {
+	p, err := h.planning(c, configplan.Options{Force: in.Force, Strict: in.Strict, Allow: in.Allow}, why)
 	if err != nil {
 		return nil, err
 	}
@@ -75,8 +83,12 @@ func (p *planning) add(change apiv1.ConfigChange) (*configplan.Step, error) {
 	if err != nil {
 		return nil, err
 	}
-	if step.Changes() && !p.c.configs.Writer().Allows(step.Key) {
-		step.Warnings = append(step.Warnings, apiv1.ConfigWarning{Code: apiv1.WarnNote, Message: "you may read this configuration but not change it"})
+	if writer := p.c.configs.Writer(); p.purpose == toShow && step.Changes() && !writer.Allows(step.Key) {
+		note := "you may read this configuration but not change it"
+		if writer.Drafts(step.Key) {
+			note = "this change needs an approval: you may draft it, but not publish it"
+		}
+		step.Warnings = append(step.Warnings, apiv1.ConfigWarning{Code: apiv1.WarnNote, Message: note})
 	}
 	p.steps = append(p.steps, step)
 	return step, p.c.Request.HoldMore(int64(costOf(step)))
@@ -108,7 +120,7 @@ func (p *planning) meet(change apiv1.ConfigChange) (met configplan.Change, err e
 	switch target, err := p.c.configs.Writer().Target(actionOf(change), k); {
 	case err == nil:
 		met.Stored, met.Hidden = p.state.Present(target), unreadable != nil
-	case p.dry && unreadable == nil && change.Action != apiv1.ConfigPurge:
+	case p.purpose != toCommit && unreadable == nil && change.Action != apiv1.ConfigPurge:
 		met.Stored = p.state.Get(entry)
 	default:
 		return met, err

@@ -105,6 +105,7 @@ func summary(c *call, stored *config.Config) apiv1.ConfigSummary {
 	k := stored.Key
 	s := apiv1.ConfigSummary{ConfigKey: apiv1.ConfigKey(k), Grays: rest.Map(stored.Grays, version),
 		Encrypted: config.Encrypted(k.DataID), Writable: c.configs.Writer().Allows(k)}
+	s.Draftable = s.Writable || c.configs.Writer().Drafts(k)
 	if stored.Formal != nil {
 		s.Formal = new(version(stored.Formal))
 	}

@@ -1,6 +1,9 @@
 package accounts
 
 import (
+	"errors"
+	"strings"
+
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -13,7 +16,7 @@ import (
 type permission struct {
 	Role     string `query:"role" required:"true" example:"developers"`
 	Resource string `query:"resource" required:"true" example:"staging:*:*"`
-	Action   string `query:"action" required:"true" enum:"r,w,rw"`
+	Action   string `query:"action" required:"true" enum:"r,w,rw,rd,rda"`
 }
 
 // addPermission refuses what can never match. Apply cannot, because the log and the Nacos routes have such permissions.
@@ -26,7 +29,14 @@ func (a *API) addPermission(c *rest.Call, in *permission) (apiv1.Granted, error)
 	if refusal != nil {
 		return apiv1.Granted{}, refusal.Unwrap()
 	}
+	if warning == "" && strings.Contains(p.Action, "d") && !permcheck.ShareConfig(p.Resource, "*") {
+		warning = "Only configurations have drafts, and the permission matches none, so it only allows reading."
+	}
 	result, err := c.Commit(command.PermissionAdd{Permission: p})
+	if errors.Is(err, registry.ErrUnsupported) && strings.Contains(p.Action, "d") { // as a 503 it would be repeated on every node
+		err = rest.Errorf(apiv1.CodeConflict, "the action %s needs feature level %d, which the cluster reaches when every member is upgraded "+
+			"and none has --max-feature-level", p.Action, command.LevelDrafts)
+	}
 	return apiv1.Granted{Result: result, Warning: warning}, err
 }
 

@@ -1,6 +1,8 @@
 package value
 
 import (
+	"math"
+
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
@@ -20,6 +22,42 @@ func ReadConfig(d *wire.Decoder) (k config.Key, g config.Gray, v config.Value) {
 		*text = d.Str(protowire.Number(i + 1))
 	}
 	return k, g, v
+}
+
+// WriteConfigOps writes the operations of a write or of a draft as a repeated field.
+func WriteConfigOps(e *wire.Encoder, num protowire.Number, ops []config.Op) {
+	for i := range ops {
+		op := &ops[i]
+		mark := e.Begin(num)
+		WriteConfig(e, op.Key, op.Gray, &op.Value)
+		e.Uint(15, uint64(op.Action))
+		e.Uint(16, uint64(op.Keep))
+		e.Str(17, op.IfMD5)
+		if op.IfRevision != nil {
+			WriteNumber(e, 18, *op.IfRevision)
+		}
+		WriteCause(e, 19, op.Cause)
+		e.Uint(22, op.Through)
+		e.End(mark)
+	}
+}
+
+// ReadConfigOps is the inverse of WriteConfigOps.
+func ReadConfigOps(d *wire.Decoder, num protowire.Number) (ops []config.Op) {
+	for range d.Count(num) {
+		var op config.Op
+		outer, _ := d.Begin(num)
+		op.Key, op.Gray, op.Value = ReadConfig(d)
+		op.Action, op.Keep = config.Action(d.Uint(15, uint64(config.Trim))), config.Fields(d.Uint(16, uint64(config.AllFields)))
+		op.IfMD5 = d.Str(17)
+		if d.Count(18) > 0 {
+			op.IfRevision = new(ReadNumber(d, 18, math.MaxUint64))
+		}
+		op.Cause, op.Through = ReadCause(d, 19), d.Uint64(22)
+		d.Finish("ConfigOp", outer)
+		ops = append(ops, op)
+	}
+	return ops
 }
 
 // WriteCause writes a cause in three fields from first on.

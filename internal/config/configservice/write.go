@@ -41,17 +41,22 @@ func (s *Service) write(ctx context.Context, via Proposer, w config.Write) (none
 	if err := s.holdForImport(ctx); err != nil {
 		return none, err
 	}
-	way, size := s.small, int64(w.Size())
+	w.Author = w.Author.Clean()
+	return s.inLane(ctx, via, w, w.Size())
+}
+
+// inLane commits a command that carries some bytes of configurations.
+func (s *Service) inLane(ctx context.Context, via Proposer, c command.Command, size int) (none command.Result, _ error) {
+	way := s.small
 	if size >= largeWrite {
 		way = s.large
 	}
-	room := min(max(size, leastWrite), way.bytes)
+	room := min(max(int64(size), leastWrite), way.bytes)
 	if err := way.enter(ctx, room); err != nil {
 		return none, err
 	}
 	defer way.Release(room)
-	w.Author = w.Author.Clean()
-	return via.Propose(ctx, w)
+	return via.Propose(ctx, c)
 }
 
 // lane bounds the bytes of writes in flight. A write that is larger has it alone.

@@ -37,6 +37,7 @@ func (g *Gate) judgeConfigs(v usage.View, d *usage.Demand, p pending, purging bo
 				namespace, limit, held.Contents+p.configs[namespace], held.History-held.Spare, adds), registry.ErrTooManyInstances}
 		}
 	}
+	needs -= d.Frees
 	if needs <= 0 {
 		return nil
 	}

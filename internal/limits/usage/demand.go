@@ -2,6 +2,7 @@ package usage
 
 import (
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/config/draft"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -22,6 +23,8 @@ type Demand struct {
 	ConfigNeeds map[string]int64
 	// Revives is what the deleted keys hold that the write touches, by namespace and for "" in all. They cannot give way to it.
 	Revives map[string]int64
+	// Frees is the weight of the draft that the write publishes. It makes room in the budget, but not under a quota.
+	Frees int64
 
 	// Client is who would own what is added, if Owned. Settings, edits and accounts have no owner.
 	Client Client
@@ -84,7 +87,8 @@ func Most(c command.Command) (namespace string, bytes int64, known bool) {
 		return "", c.MostWeight(), true
 	case command.Update, command.Patch, command.MetadataBatch, command.OverrideSet, command.ServiceMinimum,
 		command.ServiceCreate, command.ServiceUpdate, command.ClusterUpdate, command.NamespaceCreate, command.NamespaceUpdate,
-		command.UserCreate, command.RoleAdd, command.PermissionAdd, command.PermissionAhead, command.PersonSet, command.TokenCreate, fallback.Rule:
+		command.UserCreate, command.RoleAdd, command.PermissionAdd, command.PermissionAhead, command.PersonSet, command.TokenCreate, fallback.Rule,
+		draft.Change:
 		return "", 0, false
 	}
 	return "", 0, true

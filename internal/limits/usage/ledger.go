@@ -24,7 +24,7 @@ const (
 	Bookkeeping
 	// Access is users, roles, permissions and tokens.
 	Access
-	// Configs is configurations with their histories.
+	// Configs is configurations with their histories and drafts.
 	Configs
 
 	domains

@@ -74,7 +74,7 @@ type Role struct {
 type Permission struct {
 	Role     string `json:"role"`
 	Resource string `json:"resource" doc:"namespace:group:naming/service, where * matches any text."`
-	Action   string `json:"action" enum:"r,w,rw"`
+	Action   string `json:"action" enum:"r,w,rw,rd,rda" doc:"r reads and w writes. For configurations, d drafts a change and a approves the drafts of others."`
 }
 
 // The kinds of API tokens.

@@ -35,6 +35,8 @@ type RestoreResult struct {
 	MemoryUnknown []string         `json:"memoryUnknown,omitempty" doc:"Members that did not tell their memory, so the backup may not fit there."`
 	Revived       *RevivedAccounts `json:"revived,omitempty" doc:"Absent when the restore gave nobody more access."`
 
+	DroppedDrafts int `json:"droppedDrafts,omitempty" doc:"Drafts of configurations that the cluster had. Backups hold none."`
+
 	LeftOut      int          `json:"leftOut,omitempty" doc:"Ephemeral instances of the backup that were left out, because the fallback of their service serves."`
 	LeftOutAmong []ServiceKey `json:"leftOutAmong,omitempty" doc:"Their services."`
 }

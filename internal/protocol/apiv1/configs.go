@@ -71,6 +71,7 @@ type ConfigSummary struct {
 	Deletion  *ConfigVersion  `json:"deletion,omitempty" doc:"Of a deleted configuration: the version that deleted it."`
 	Encrypted bool            `json:"encrypted,omitempty" doc:"The dataId starts with cipher-, so a client's plug-in encrypts the content."`
 	Writable  bool            `json:"writable" doc:"The caller may change it."`
+	Draftable bool            `json:"draftable,omitempty" doc:"The caller may propose a change of it as a draft."`
 }
 
 // Config is one version with its text, and the present state of its configuration.

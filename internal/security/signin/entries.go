@@ -68,7 +68,6 @@ func (s *Service) accountsOfEntry(ctx context.Context, accounts *account.Account
 
 // sharing lists the accounts of other login names that seem to have the same entry, and tells whether any has no marks.
 func sharing(accounts *account.Accounts, login string, own marks) (users []string, unrecorded bool) {
-	wanted := mark(login)
 	for _, u := range accounts.Users {
 		itsLogin, found := strings.CutPrefix(u.Name, outside.PrefixLDAP)
 		if !found || u.Hash != account.NoPassword || fold(itsLogin) == fold(login) {
@@ -76,9 +75,24 @@ func sharing(accounts *account.Accounts, login string, own marks) (users []strin
 		}
 		its := recorded(accounts, u.Name)
 		unrecorded = unrecorded || len(its) == 0
-		if slices.Contains(its, wanted) || slices.Contains(own, mark(itsLogin)) || len(own) > 0 && slices.Contains(its, own[0]) {
+		if oneEntry(login, own, itsLogin, its) {
 			users = append(users, u.Name)
 		}
 	}
 	return users, unrecorded
+}
+
+// OnePerson reports whether two accounts are the same, or belong to one entry of the directory as far as their names and
+// stamps tell. It does not ask the directory.
+func OnePerson(accounts *account.Accounts, a, b string) bool {
+	first, second := accounts.Person(a), accounts.Person(b)
+	if first == nil || second == nil || first.Issuer != account.IssuerLDAP || second.Issuer != account.IssuerLDAP {
+		return a == b
+	}
+	return fold(first.Subject) == fold(second.Subject) || oneEntry(first.Subject, recorded(accounts, a), second.Subject, recorded(accounts, b))
+}
+
+// oneEntry reports whether two login names, each with its marks, seem to have the same entry.
+func oneEntry(login string, own marks, otherLogin string, other marks) bool {
+	return slices.Contains(other, mark(login)) || slices.Contains(own, mark(otherLogin)) || len(own) > 0 && slices.Contains(other, own[0])
 }

@@ -25,12 +25,26 @@ type Subscribe struct {
 // CommandKind is command.KindWebhookSubscribe.
 func (Subscribe) CommandKind() command.Kind { return command.KindWebhookSubscribe }
 
+// Extended is false: no field has been added.
+func (Subscribe) Extended() bool { return false }
+
+// Level is the feature level that knows all kinds of the filter.
+func (s Subscribe) Level() uint32 {
+	if s.Kinds.Has(ConfigDrafted) {
+		return command.LevelDrafts
+	}
+	return command.LevelWebhooks
+}
+
+// AtLevel leaves nothing out.
+func (s Subscribe) AtLevel(uint32) command.Command { return s }
+
 // Validate returns an ErrInvalid for what Apply refuses in any state.
 func (s Subscribe) Validate() error {
 	switch {
 	case !ValidName(s.Name):
 		return registry.Invalid("webhook", s.Name, "is no valid name")
-	case s.Kinds&^AllKinds != 0:
+	case s.Kinds&^NamedKinds != 0:
 		return registry.Invalid("webhook", s.Name, "has an unknown kind of event")
 	case len(s.Namespaces) > MaxNamespaces:
 		return registry.Invalid("webhook", s.Name, fmt.Sprintf("has more than %d namespaces", MaxNamespaces))

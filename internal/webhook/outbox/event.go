@@ -26,6 +26,9 @@ const (
 	BackupRestored
 	// ServiceSwitched has no bit in Kinds, so that stored filters stay valid. It goes to those that have ServiceDown and ServiceUp.
 	ServiceSwitched
+	// ConfigDrafted goes to those that have ConfigChanged and ConfigDeleted, so that stored filters get it. From
+	// command.LevelDrafts on a filter can also have its own bit.
+	ConfigDrafted
 	// KindEnd is above all kinds.
 	KindEnd
 )
@@ -36,6 +39,7 @@ var kindNames = [KindEnd]string{
 	InstanceDrained: "instance.drained", InstanceUndrained: "instance.undrained",
 	MemberLost: "member.lost", MemberBack: "member.back",
 	BackupRestored: "backup.restored", ServiceSwitched: "service.switched",
+	ConfigDrafted: "config.drafted",
 }
 
 // String is the kind's name in settings and messages.
@@ -44,12 +48,18 @@ func (k Kind) String() string { return kindNames[k] }
 // Kinds is a set of kinds: bit 1<<k stands for k.
 type Kinds uint32
 
-// AllKinds has every kind.
+// AllKinds gets every kind, at every feature level.
 const AllKinds Kinds = 1<<ServiceSwitched - 2
+
+// NamedKinds are those that a filter can have.
+const NamedKinds = AllKinds | 1<<ConfigDrafted
 
 // KindsNamed is the kind of a name such as service.down, or all kinds of a family such as service. It is
 // empty for any other word.
 func KindsNamed(name string) (set Kinds) {
+	if name == ConfigDrafted.String() {
+		return 1 << ConfigDrafted
+	}
 	for k := ConfigChanged; k < ServiceSwitched; k++ {
 		if k.String() == name || strings.HasPrefix(k.String(), name+".") {
 			set |= 1 << k
@@ -63,7 +73,7 @@ func (s Kinds) Has(k Kind) bool { return s&(1<<k) != 0 }
 
 // Names lists the set.
 func (s Kinds) Names() (names []string) {
-	for k := ConfigChanged; k < ServiceSwitched; k++ {
+	for k := ConfigChanged; k < KindEnd; k++ {
 		if s.Has(k) {
 			names = append(names, k.String())
 		}
@@ -83,7 +93,10 @@ func (f Filter) Wants(k Kind, namespace string) bool {
 	if k == ServiceSwitched {
 		return f.Wants(ServiceDown, namespace) && f.Kinds.Has(ServiceUp)
 	}
-	return f.Kinds.Has(k) && (k >= MemberLost || len(f.Namespaces) == 0 || slices.Contains(f.Namespaces, namespace))
+	if k == ConfigDrafted && !f.Kinds.Has(k) {
+		return f.Wants(ConfigChanged, namespace) && f.Kinds.Has(ConfigDeleted)
+	}
+	return f.Kinds.Has(k) && (k >= MemberLost && k <= BackupRestored || len(f.Namespaces) == 0 || slices.Contains(f.Namespaces, namespace))
 }
 
 // Equal reports whether two filters are the same.
@@ -118,6 +131,9 @@ type Event struct {
 	// Gray names a gray content, Revision the version of a configuration.
 	Gray     string
 	Revision uint64
+	// Draft is the id of a new draft, or of the one that a change came from. Drafter is then its author, and User has approved it.
+	Draft   uint64
+	Drafter string
 	// Instance is what was drained, Until when that ends; 0 is never.
 	Instance registry.Address
 	Until    int64
@@ -140,8 +156,8 @@ func Switched(k registry.ServiceKey, from, to string) Event {
 // eventBytes is what an event takes beside its texts.
 const eventBytes = 240
 
-func (e *Event) texts() [13]*string {
-	return [...]*string{&e.Namespace, &e.Group, &e.Name, &e.Gray, &e.Instance.Cluster, &e.Instance.IP, &e.User, &e.Addr, &e.Reason, &e.Cause, &e.Selector, &e.From, &e.To}
+func (e *Event) texts() [14]*string {
+	return [...]*string{&e.Namespace, &e.Group, &e.Name, &e.Gray, &e.Instance.Cluster, &e.Instance.IP, &e.User, &e.Addr, &e.Reason, &e.Cause, &e.Selector, &e.From, &e.To, &e.Drafter}
 }
 
 func (e *Event) weight() int {

@@ -66,6 +66,7 @@ func (s Source) opening(b outbox.Backlog) []string {
 var predicates = [outbox.KindEnd]string{
 	outbox.ConfigChanged:     "Configuration %s was changed",
 	outbox.ConfigDeleted:     "Configuration %s was deleted",
+	outbox.ConfigDrafted:     "The %s was proposed for approval",
 	outbox.ServiceDown:       "Service %s has no healthy instance",
 	outbox.ServiceUp:         "Service %s has a healthy instance again",
 	outbox.InstanceDrained:   "Instance %s was drained",
@@ -134,6 +135,8 @@ func Subject(e *outbox.Event) string {
 	}
 	name := e.Namespace + "/" + e.Group + "/" + e.Name
 	switch {
+	case e.Kind == outbox.ConfigDrafted:
+		name = fmt.Sprintf("draft %d of %s", e.Draft, strings.TrimRight(name, "/"))
 	case e.Selector != "":
 		name = "standing drain " + e.Selector + " of " + strings.TrimRight(name, "/")
 	case e.Kind == outbox.ServiceSwitched && e.Name == "":

@@ -37,6 +37,8 @@ type data struct {
 	DataID    string    `json:"dataId,omitempty"`
 	Gray      string    `json:"gray,omitempty"`
 	Revision  uint64    `json:"revision,omitempty"`
+	Draft     uint64    `json:"draft,omitempty"`
+	DraftedBy string    `json:"draftedBy,omitempty"`
 	Service   string    `json:"service,omitempty"`
 	Instance  *instance `json:"instance,omitempty"`
 	Select    []string  `json:"select,omitempty"`
@@ -66,9 +68,10 @@ func (s Source) Event(e *outbox.Event) Message {
 	d := data{
 		Namespace: e.Namespace, Group: e.Group, Gray: e.Gray, Revision: e.Revision, User: e.User, Address: e.Addr,
 		Reason: e.Reason, Cause: e.Cause, Since: timestamp(e.Since), Until: timestamp(e.Until), Link: s.link(e),
+		Draft: e.Draft, DraftedBy: e.Drafter,
 	}
 	switch e.Kind {
-	case outbox.ConfigChanged, outbox.ConfigDeleted:
+	case outbox.ConfigChanged, outbox.ConfigDeleted, outbox.ConfigDrafted:
 		d.DataID = e.Name
 	case outbox.ServiceDown, outbox.ServiceUp, outbox.ServiceSwitched:
 		d.Service, d.From, d.To = e.Name, e.From, e.To
@@ -120,6 +123,8 @@ func (s Source) link(e *outbox.Event) string {
 			query.Set("gray", e.Gray)
 		}
 		return s.page("config?" + query.Encode())
+	case outbox.ConfigDrafted:
+		return s.page(fmt.Sprintf("configs?namespace=%s&draft=%d", url.QueryEscape(e.Namespace), e.Draft))
 	case outbox.MemberLost, outbox.MemberBack:
 		return s.page("nodes")
 	case outbox.BackupRestored:

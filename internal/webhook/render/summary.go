@@ -27,6 +27,7 @@ var headings = []struct {
 	{outbox.InstanceUndrained, "Instances no longer drained"},
 	{outbox.ConfigChanged, "Configurations changed"},
 	{outbox.ConfigDeleted, "Configurations deleted"},
+	{outbox.ConfigDrafted, "Drafts proposed for approval"},
 }
 
 // summary counts what the events are about, and names as much as fits into room bytes.
@@ -66,6 +67,9 @@ func latestByKind(events []*outbox.Event) map[outbox.Kind][]*outbox.Event {
 		family, _, _ := strings.Cut(e.Kind.String(), ".")
 		if e.Kind == outbox.ServiceSwitched { // it must not hide the outage that caused it
 			family = "fallback"
+		}
+		if e.Kind == outbox.ConfigDrafted { // each is a thing of its own, and hides no change
+			family = fmt.Sprint("draft ", e.Draft)
 		}
 		if t := (thing{family, e.Namespace, e.Group, e.Name, e.Gray, e.Selector, e.Instance}); !seen[t] || e.Kind == outbox.BackupRestored {
 			seen[t], latest[e.Kind] = true, append(latest[e.Kind], e)

@@ -179,11 +179,11 @@ func permissionList(permissions []apiv1.Permission) (texts []string) {
 
 func newPermission(verb, method, short, done, unchanged string) *cobra.Command {
 	return cli.Remote(cli.AddReason(&cobra.Command{
-		Use:               verb + " ROLE RESOURCE r|w|rw",
+		Use:               verb + " ROLE RESOURCE r|w|rw|rd|rda",
 		Short:             short,
-		Long:              short + ". RESOURCE is NAMESPACE:GROUP:naming/SERVICE,\nNAMESPACE:GROUP:config/DATAID or NAMESPACE:*:ai/NAME,\nwhere * matches any text.",
+		Long:              short + ". RESOURCE is NAMESPACE:GROUP:naming/SERVICE,\nNAMESPACE:GROUP:config/DATAID or NAMESPACE:*:ai/NAME,\nwhere * matches any text. r reads and w writes. For configurations, rd reads and\ndrafts changes, and rda also approves the drafts of others.",
 		Example:           "  rollcall accounts " + verb + " shop 'prod:*:naming/orders' rw",
-		ValidArgsFunction: cli.Positional(roleNames(), cli.Words(), cli.Words("r", "w", "rw")),
+		ValidArgsFunction: cli.Positional(roleNames(), cli.Words(), cli.Words("r", "w", "rw", "rd", "rda")),
 	}), func(ctx context.Context, s *cli.Session, args []string) error {
 		namespace, _, _ := strings.Cut(args[1], ":")
 		if method == http.MethodPut && !strings.Contains(namespace, "*") {

@@ -161,6 +161,9 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 	if result.LeftOut > 0 {
 		s.Note("left out %s of services whose fallback serves: %s", output.Count(result.LeftOut, "ephemeral instance"), someServices(result.LeftOutAmong))
 	}
+	if result.DroppedDrafts > 0 {
+		s.Note("dropped %s of configurations, since backups hold none: their authors must make them again", output.Count(result.DroppedDrafts, "draft"))
+	}
 	if len(result.MemoryUnknown) > 0 {
 		s.Note("the memory of %s is unknown, so the backup may not fit there: check with `rollcall members`", strings.Join(result.MemoryUnknown, ", "))
 	}

@@ -30,6 +30,12 @@ func checkPermissions(ctx context.Context, c *api.Client, st status, nodes []api
 		findings = append(findings, finding{permissionsCheck, "", warned, fmt.Sprintf("%q of the role %s: %s", p.Resource, p.Role, p.Refusal.Cause),
 			"revoke it; rollcall accounts grant suggests the right form"})
 	}
+	for _, b := range permcheck.Bypasses(roles) {
+		findings = append(findings, finding{permissionsCheck, "", warned,
+			fmt.Sprintf("%s may draft %q through the role %s, but needs no approval where the role %s has %s on %q",
+				b.User, b.Draft.Resource, b.Draft.Role, b.Publish.Role, b.Publish.Action, b.Publish.Resource),
+			"roles add up: unless this is an emergency path, revoke or narrow the permission to write"})
+	}
 	for _, r := range roles {
 		if len(r.Groups) > 0 && len(r.Permissions) == 0 && r.Name != account.RoleAdmin {
 			findings = append(findings, finding{permissionsCheck, "", warned, fmt.Sprintf("the role %s, which the settings give to %q, has no permission", r.Name, r.Groups),

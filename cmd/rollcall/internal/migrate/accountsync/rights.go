@@ -19,6 +19,9 @@ type right struct {
 	action   rune
 }
 
+// actionOrder is that of the letters in an action.
+const actionOrder = "rwda"
+
 // rights are permissions in a form that can be compared: `:*:*` rw equals `public:*:*` r and w.
 type rights map[right]bool
 
@@ -44,7 +47,7 @@ func (r rights) without(other rights) rights {
 // permissions gives the rights to a role, with one permission for each resource.
 func (r rights) permissions(role string) (all []account.Permission) {
 	for _, one := range slices.SortedFunc(maps.Keys(r), func(a, b right) int {
-		return cmp.Or(cmp.Compare(a.resource, b.resource), cmp.Compare(a.action, b.action))
+		return cmp.Or(cmp.Compare(a.resource, b.resource), cmp.Compare(strings.IndexRune(actionOrder, a.action), strings.IndexRune(actionOrder, b.action)))
 	}) {
 		if len(all) == 0 || all[len(all)-1].Resource != one.resource {
 			all = append(all, account.Permission{Role: role, Resource: one.resource})

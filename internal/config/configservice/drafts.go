@@ -1,0 +1,143 @@
+package configservice
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/config/draft"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
+)
+
+// DraftCaller is an account.Caller that can take part in drafts. Any other has no right to one.
+type DraftCaller interface {
+	// Owner is the config.Draft.Owner of the caller's drafts.
+	Owner() string
+	// May is the caller's draft.Rights.
+	May(action byte, k config.Key) bool
+	// Author finds the account behind the Owner of a draft, and tells whether it is the caller's.
+	Author(owner string) (may draft.Rights, isCaller bool)
+}
+
+// ErrNoDraft stands for a draft that is gone, never existed, or that the caller may not see.
+var ErrNoDraft = errors.New("no such draft")
+
+// ErrNotDrafter is the cause of a Denied for a draft.
+var ErrNotDrafter = errors.New("a draft needs the permission rd or rw")
+
+func (a Access) rights() draft.Rights {
+	if caller, takesPart := a.who.Caller.(DraftCaller); takesPart {
+		return caller.May
+	}
+	return func(byte, config.Key) bool { return a.who.Caller == nil }
+}
+
+// Reviewer is the caller in relation to a draft.
+func (a Access) Reviewer(d *config.Draft) draft.Reviewer {
+	r := draft.Reviewer{May: a.rights(), Author: a.rights()}
+	if caller, takesPart := a.who.Caller.(DraftCaller); takesPart {
+		r.Author, r.IsAuthor = caller.Author(d.Owner)
+	}
+	return r
+}
+
+// Drafts are those that the caller may see, the oldest first.
+func (v View) Drafts() config.Drafts {
+	may := v.access.rights()
+	return v.state.Drafts.Without(func(d *config.Draft) bool { return !may.Sees(d) })
+}
+
+// Draft is one of Drafts. The error is ErrNoDraft.
+func (v View) Draft(id uint64) (*config.Draft, error) {
+	d := v.state.Drafts.Get(id)
+	if d == nil || !v.access.rights().Sees(d) {
+		return nil, ErrNoDraft
+	}
+	return d, nil
+}
+
+// Drafted reports whether a draft names a key.
+func (v View) Drafted(t Target) bool {
+	return slices.ContainsFunc(v.state.Drafts, func(d *config.Draft) bool { return d.Names(t.key) })
+}
+
+// Stale is draft.Stale for one change of a draft that the caller may see.
+func (v View) Stale(change []config.Op) error { return draft.Stale(change, v.state.Get(change[0].Key)) }
+
+// Drafts reports whether the caller may propose a change of a key.
+func (w Writer) Drafts(k config.Key) bool { return w.access.rights().Drafts(k) }
+
+// Draft stores the operations of a write as a draft, unless its author has an equal one. It returns the stored draft
+// once this node has applied it. Errors: those of Write, of draft.Validate and of draft.Room.
+func (w Writer) Draft(ctx context.Context, write config.Write) (_ *config.Draft, result command.Result, err error) {
+	d := config.Draft{Author: write.Author.Clean(), Reason: config.CutReason(write.Reason), Ops: write.Ops}
+	if caller, takesPart := w.access.who.Caller.(DraftCaller); takesPart {
+		d.Owner = caller.Owner()
+	}
+	for i := range d.Ops {
+		if !w.Drafts(d.Ops[i].Key) {
+			return nil, result, &Denied{d.Ops[i].Key, true, ErrNotDrafter}
+		}
+	}
+	if err := draft.Validate(&d); err != nil {
+		return nil, result, err
+	}
+	s := w.access.gate.service
+	result, err = s.inLane(ctx, w.access.gate.via, draft.Change{Draft: d}, write.Size())
+	if err != nil {
+		return nil, result, err
+	}
+	stored := draft.Find(s.replica.Configs().Drafts, &d)
+	if stored == nil {
+		return nil, result, registry.ErrGuardFailed.Because("the draft was stored, but has been approved or discarded already")
+	}
+	return stored, result, nil
+}
+
+// Approve publishes a draft of a confirmed view, and removes it. Errors: ErrNoDraft, also if another approval or a
+// discarding came first; *draft.Refusal; a registry.ErrGuardFailed for a stale draft; and those of Write.
+func (w Writer) Approve(ctx context.Context, v View, id uint64, approver registry.Origin, remark string) (none command.Result, _ error) {
+	d, err := v.Draft(id)
+	if err != nil {
+		return none, err
+	}
+	if refusal := w.access.Reviewer(d).ToApprove(d); refusal != nil {
+		return none, refusal
+	}
+	for _, change := range draft.Changes(d) {
+		if err := v.Stale(change); err != nil {
+			return none, err
+		}
+	}
+	result, err := w.access.gate.service.write(ctx, w.access.gate.via, draft.Approval(d, approver, remark))
+	return result, unlessGone(err)
+}
+
+// Discard removes a draft of a confirmed view. Its author may do so without any permission. Errors: ErrNoDraft,
+// *draft.Refusal and those of the proposer.
+func (w Writer) Discard(ctx context.Context, v View, id uint64) (none command.Result, _ error) {
+	d := v.state.Drafts.Get(id)
+	if d == nil {
+		return none, ErrNoDraft
+	}
+	r := w.access.Reviewer(d)
+	if !r.IsAuthor && !r.May.Sees(d) {
+		return none, ErrNoDraft
+	}
+	if refusal := r.ToDiscard(d); refusal != nil {
+		return none, refusal
+	}
+	result, err := w.access.gate.via.Propose(ctx, draft.Change{Discard: id})
+	return result, unlessGone(err)
+}
+
+// unlessGone tells draft.ErrGone from the failed condition of an operation. Both have one code, and come from the leader.
+func unlessGone(err error) error {
+	if refusal, is := errors.AsType[*registry.Error](err); is && refusal.Reason == draft.ErrGone.Reason {
+		return fmt.Errorf("%w: %w", ErrNoDraft, err)
+	}
+	return err
+}

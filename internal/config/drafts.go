@@ -1,0 +1,50 @@
+package config
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+// Draft is a write that waits for an approval. It is immutable. Package draft has its rules.
+type Draft struct {
+	// ID grows with every draft, also across a restore, so it never comes to mean another one.
+	ID uint64
+	// Time is in milliseconds since 1970.
+	Time int64
+	// Owner identifies the author's account, whatever its name. It is empty on a node without accounts.
+	Owner  string
+	Author registry.Origin
+	Reason string
+	// Ops lie in one namespace. Each has an IfRevision, so it does exactly what its author saw, or nothing.
+	Ops []Op
+}
+
+// Namespace is that of all operations.
+func (d *Draft) Namespace() string { return d.Ops[0].Key.Namespace }
+
+// Names reports whether the draft changes a key.
+func (d *Draft) Names(k Key) bool {
+	return slices.ContainsFunc(d.Ops, func(op Op) bool { return op.Key == k })
+}
+
+// Drafts ascend by id. The list is immutable.
+type Drafts []*Draft
+
+// Get is nil for an unknown id.
+func (all Drafts) Get(id uint64) *Draft {
+	i, found := slices.BinarySearchFunc(all, id, func(d *Draft, id uint64) int { return cmp.Compare(d.ID, id) })
+	if !found {
+		return nil
+	}
+	return all[i]
+}
+
+// Without is the list without the drafts that a function selects.
+func (all Drafts) Without(selects func(*Draft) bool) Drafts {
+	if !slices.ContainsFunc(all, selects) {
+		return all
+	}
+	return slices.DeleteFunc(slices.Clone(all), selects)
+}

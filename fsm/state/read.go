@@ -8,7 +8,9 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/intern"
 	"github.com/rollcall-io/rollcall/fsm/snapshot"
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/security/rotation"
 	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Read reads and checks a whole snapshot file. texts are those that the state shares. The
@@ -66,11 +68,17 @@ func (b *builder) account(r codec.Record) (err error) {
 		}
 	case codec.RecordPermission:
 		a.Permissions, err = ascending(a.Permissions, r.Permission.Clone(), account.ValidatePermission(r.Permission))
+		if err == nil && command.LevelOf(command.PermissionAdd{Permission: r.Permission}) > max(b.header.Level, 1) {
+			err = fmt.Errorf("the action %s at feature level %d", r.Permission.Action, b.header.Level)
+		}
 	case codec.RecordAuthKey:
 		if a.Key != "" {
 			return fmt.Errorf("the key of tokens is there twice")
 		}
 		a.Key, err = strings.Clone(r.AuthKey), account.ValidateAuthKey(r.AuthKey)
+	case codec.RecordKeyRing:
+		err = rotation.Validate(r.KeyRing, a)
+		a.Keys = r.KeyRing.Clone()
 	case codec.RecordAPIToken:
 		a.Tokens, err = ascending(a.Tokens, r.APIToken.Clone(), r.APIToken.Validate())
 	case codec.RecordLogouts:

@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/security/rotation"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -38,6 +40,7 @@ func (s *State) Succeed(live *State, restoreID string, keepAccounts bool) {
 func (s *State) SucceedBy(live *State, c command.RestoreSwitch) {
 	foreign, hasConfigs := s.Globals.ClusterID != live.Globals.ClusterID, s.Globals.Level >= command.LevelConfigs
 	s.Unstage()
+	s.DropDrafts(func(*config.Draft) bool { return true })
 	s.SetMembers(live.Members)
 	s.adoptLinks(live)
 	if c.KeepLive {
@@ -49,9 +52,9 @@ func (s *State) SucceedBy(live *State, c command.RestoreSwitch) {
 	}
 	s.chooseSources(live.Globals.LastTime)
 	if c.KeepAccounts {
-		s.Sum.Sub(sumOfAccounts(s.Accounts))
-		s.Sum.Add(sumOfAccounts(live.Accounts))
-		s.Accounts = live.Accounts
+		s.setAccounts(live.Accounts)
+	} else if live.Globals.Level >= command.LevelKeyRotation {
+		s.setAccounts(rotation.Restored(s.Accounts, live.Accounts))
 	}
 	globals := live.Globals
 	if !hasConfigs {
@@ -118,12 +121,20 @@ func (s *State) setGlobals(g codec.Globals) {
 	s.Sum.Add(s.GlobalsHash)
 }
 
+// setAccounts replaces the accounts and updates the digest.
+func (s *State) setAccounts(a *account.Accounts) {
+	s.Sum.Sub(sumOfAccounts(s.Accounts))
+	s.Sum.Add(sumOfAccounts(a))
+	s.Accounts = a
+}
+
 // sumOfAccounts is the part of the digest that comes from the accounts.
 func sumOfAccounts(a *account.Accounts) Sum {
 	var sum summer
 	writeAccounts(&sum, a)
 	writeTokens(&sum, a)
 	writePeople(&sum, a)
+	writeKeyRing(&sum, a)
 	return sum.Sum
 }
 

@@ -33,6 +33,7 @@ var entryFiles = map[uint32]string{
 	command.LevelFallbacks:      "entry-v1-level19.hex",
 	command.LevelCalls:          "entry-v1-level21.hex",
 	command.LevelKeptMirrors:    "entry-v1-level22.hex",
+	command.LevelKeyRotation:    "entry-v1-level23.hex",
 }
 
 // sampleEntry is an entry of the samples of one level, of all with level 0.
@@ -47,7 +48,7 @@ func sampleEntry(t testing.TB, level uint32) (command.Entry, []byte) {
 			needs = max(needs, command.LevelClaims)
 		}
 		if c, is := samples[name].(command.Evolving); is && c.Extended() {
-			needs = command.LevelHistory
+			needs = max(needs, command.LevelHistory)
 		}
 		if !reflect.DeepEqual(command.AtLevel(samples[name], command.LevelPublishBatch), samples[name]) {
 			needs = command.LevelLastingEdits

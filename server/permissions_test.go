@@ -36,6 +36,7 @@ var successTells = regexp.MustCompile(`/(rt/service|checksum|instance/beat|backu
 // keepsDrafts are the routes that make, show and discard drafts. No other may show one, not even to an administrator.
 var keepsDrafts = regexp.MustCompile(`^/api/v1/configs/drafts?(\?|$)`)
 
+// afterDrafts name the keys of a draft to those who may read them.
 var afterDrafts = regexp.MustCompile(`^/api/v1/(audit|configs/draft/approve)`)
 
 type walk struct {
@@ -53,6 +54,7 @@ func TestEveryRoute_KeepsGroupsApart(t *testing.T) {
 		return r.Method == http.MethodHead || strings.HasSuffix(r.Path, "/") || r.Path == "/api/v1/logout"
 	})
 	for _, user := range []string{twogroups.Reader, twogroups.Auditor, twogroups.Writer, twogroups.Approver} {
+		w.RenewConfigs()
 		for _, route := range routes {
 			w.refuses(user, route)
 			if len(w.Node.State().Configs().Drafts) == 0 { // its author has discarded it
@@ -136,7 +138,6 @@ func (w walk) send(user string, r request) (status int, text string) {
 			text += string(must(io.ReadAll(must(file.Open()))))
 		}
 	}
-	// The audit log names keys, and the response to an approval too.
 	if strings.Contains(text, twogroups.Drafted) && !keepsDrafts.MatchString(r.target) && !afterDrafts.MatchString(r.target) {
 		w.t.Errorf("%s is shown a draft by %v: %.400s", user, r, text)
 	}

@@ -31,7 +31,7 @@ const Mine, Theirs = "MINE", "THEIRS"
 // The users. Reader and Writer have permissions for Mine, Auditor reads everything and Owner also writes it.
 const Reader, Writer, Auditor, Owner, Admin = "reader", "writer", "auditor", "owner", "admin"
 
-// Approver may read, draft and approve everything. Every draft in the world is the Approver's own.
+// Approver may read, draft and approve everything. The draft that RenewConfigs leaves is the Approver's own.
 const Approver = "approver"
 
 // Drafted is part of the drafted texts, and of a name that only a draft has.
@@ -181,7 +181,7 @@ func (w *World) RenewConfigs() {
 		w.commit(draft.Change{Discard: old.ID})
 	}
 	d := config.Draft{Owner: "user " + Approver, Author: registry.Origin{User: Approver}}
-	for _, dataID := range []string{w.Full.DataID, Drafted} {
+	for _, dataID := range []string{w.Full.DataID, Secret + "-" + Drafted} {
 		op := write(config.Put, dataID, Secret+": "+Drafted).Ops[0]
 		op.IfRevision = new(uint64)
 		if present := w.Node.State().Configs().Get(op.Key).Content(""); present != nil {

@@ -113,3 +113,21 @@ func TestCheck_MCPServersAndAgentsAreInTheDefaultGroup(t *testing.T) {
 		t.Errorf("another group: %v", refusal)
 	}
 }
+
+func TestBypasses_NeedAConfigurationThatBothPermissionsCover(t *testing.T) {
+	for resource, shared := range map[string]bool{
+		"prod:*:*": true, "*": true, "prod:*": true, "*:SHOP:config/a*": true, "prod:SHOP:config/orders.yaml": true, "*:config/a": true,
+		"prod:*:naming/*": false, "prod:*:ai/*": false, "dev:*:*": false, "dev:*": false, "*:OTHER:*": false, ":SHOP:*": false,
+	} {
+		got := Bypasses([]apiv1.Role{
+			{Users: []string{"ann", "bob"}, Permissions: []apiv1.Permission{{Resource: "prod:SHOP:config/*", Action: "rd"}, {Resource: "*", Action: "r"}}},
+			{GroupUsers: []string{"ann", "cat"}, Permissions: []apiv1.Permission{{Resource: resource, Action: "rw"}}},
+		})
+		if found := len(got) == 1 && got[0].User == "ann"; found != shared || len(got) > 1 {
+			t.Errorf("%s: %+v", resource, got)
+		}
+	}
+	if !ShareConfig(":*:*", "public:SHOP:config/a") {
+		t.Error("the spellings of the default namespace are kept apart")
+	}
+}

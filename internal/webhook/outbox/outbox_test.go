@@ -188,3 +188,12 @@ func TestSubscribe_AnotherFilterCountsWhatItDropsAndReplaysNothing(t *testing.T)
 		t.Errorf("after a narrower filter: %+v with %d events", dead, len(f.events))
 	}
 }
+
+func TestFilter_DraftsGoToAllOfTheirFamilyOrByName(t *testing.T) {
+	for name, wanted := range map[string]bool{"config": true, "config.drafted": true, "config.changed": false, "service": false} {
+		f := Filter{KindsNamed(name), []string{"prod"}}
+		if f.Wants(ConfigDrafted, "prod") != wanted || f.Wants(ConfigDrafted, "dev") {
+			t.Errorf("the filter %s is wrong about drafts", name)
+		}
+	}
+}

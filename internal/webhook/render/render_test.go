@@ -109,3 +109,19 @@ func TestSwitch_NamesTheSource(t *testing.T) {
 		}
 	}
 }
+
+func TestDraft_LinksToItsReviewAndHidesNoChange(t *testing.T) {
+	source := Source{ExternalURL: "https://rc.example.com"}
+	events := []*outbox.Event{{Kind: outbox.ConfigChanged, Namespace: "prod", Group: "G", Name: "a"}}
+	for id := range uint64(maxListed) {
+		events = append(events, &outbox.Event{Kind: outbox.ConfigDrafted, Namespace: "prod", Group: "G", Name: "a", Draft: 400 + id, User: "ann"})
+	}
+	for want, n := range map[string]int{
+		"The draft 400 of prod/G/a was proposed for approval by ann\nhttps://rc.example.com/ui/configs?namespace=prod&draft=400": 2,
+		"Configurations changed: 1 (prod/G/a)\nDrafts proposed for approval: 8 (draft 400 of prod/G/a, ":                         len(events),
+	} {
+		if got := source.Chat(outbox.Backlog{Events: events[:n]}).Body; !strings.Contains(got, want) {
+			t.Errorf("%s\nwant %s", got, want)
+		}
+	}
+}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/getkin/kin-openapi/openapi3"
 
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
@@ -88,7 +89,7 @@ var (
 	openToUsers   = []string{
 		"/status", "/cluster", "/leases", "/members", "/switches", "/whoami", "/budget", "/quotas",
 		"/namespaces", "/services", "/instances", "/overrides", "/events", "/explain", "/subscribers", "/drain/plan", "/configs", "/configs/listeners",
-		"/configs/changes", "/configs/usage", "/problems", "/mistakes", "/weak-spots", "/applications", "/changes", "/standing-drains", "/link", "/links",
+		"/configs/changes", "/configs/drafts", "/configs/usage", "/problems", "/mistakes", "/weak-spots", "/applications", "/changes", "/standing-drains", "/link", "/links",
 	}
 )
 
@@ -98,6 +99,15 @@ func TestEveryRoute_ChecksPermissions(t *testing.T) {
 		seed(c)
 		c.tokens["forger"] = "x.y.z"
 		for _, op := range operations() {
+			if op.path == "/configs/draft" || op.path == "/configs/draft/approve" {
+				made := c.await(call{user: "admin", method: "POST", target: "/configs/drafts", body: `{"changes":[{"action":"delete","dataId":"shop.yaml"}]}`}, 200, "")
+				target := fmt.Sprint(op.path, "?id=", decode[apiv1.ConfigDraftResult](made).Draft.ID)
+				c.await(call{user: "admin", method: "GET", target: strings.Replace(target, "/approve", "", 1)}, 200, "")
+				for user, status := range map[string]int{"": 401, "forger": 401, "bob": 404} { // as for one that does not exist
+					c.await(call{user: user, method: op.method, target: target}, status, "")
+				}
+				continue
+			}
 			if op.method == "GET" && op.path != "/oidc/callback" { // which needs a provider, see test/integration/signin
 				c.await(example(op, "admin"), 200, "")
 			}

@@ -115,6 +115,7 @@ func TestDrafts(t *testing.T) {
 		"a second person publishes it":             approvedDraft,
 		"who may do what":                          draftRights,
 		"the author stays the author":              draftAuthors,
+		"so does a person with several names":      draftingPeople,
 		"a stale one is refused":                   staleDrafts,
 		"every kind of change":                     draftedActions,
 		"a deletion shows the grays that go too":   draftedDeletion,
@@ -200,6 +201,28 @@ func draftAuthors(m team) {
 	m.commit(command.TokenRevoke{Name: "ci"})
 	m.peer.approve(id).has(403, "may no longer draft")
 	m.reader.holds("a.yaml", "pool: 1")
+}
+
+// signIn gives a company account the role lead, as a login does. After its dot a stamp has the hash of a directory's entry.
+func (m team) signIn(name, issuer, subject, stamp string) client {
+	m.commit(command.PersonSet{Person: account.Person{User: name, Issuer: issuer, Subject: subject, Stamp: stamp, Roles: []string{"lead"}}})
+	issuing := auth.New(auth.Options{Accounts: m.admin.node.Node.State().Accounts})
+	return m.admin.anonymous().with("Authorization: Bearer " + issuing.Token(account.User{Name: name, Hash: stamp}))
+}
+
+func draftingPeople(m team) {
+	id := m.signIn("LDAP_mary", account.IssuerLDAP, "mary", "1.aaaa").draft(setting("a.yaml", "pool: 2"))
+	m.signIn("LDAP_mjones", account.IssuerLDAP, "mjones", "2.aaaa").approve(id).has(403, "your own")
+	m.signIn("LDAP_ｍary", account.IssuerLDAP, "ｍary", "3").approve(id).has(403, "your own")
+	m.signIn("LDAP_bob", account.IssuerLDAP, "bob", "4.bbbb").review(id).shows("approve.allowed", "true")
+
+	const provider = "https://id.example.com"
+	id = m.signIn("OIDC_ann", provider, "subject 1", "5").draft(setting("a.yaml", "pool: 2"))
+	m.commit(command.UserDelete{Name: "OIDC_ann"})
+	namesake := m.signIn("OIDC_ann", provider, "subject 2", "6")
+	namesake.approve(id).has(403, "may no longer draft")
+	m.signIn("OIDC_ann.new", provider, "subject 1", "7").approve(id).has(403, "your own")
+	namesake.approve(id).has(200, "")
 }
 
 func staleDrafts(m team) {

@@ -205,3 +205,9 @@ func TestPlan_TakeGrantsNoMoreAndOtherAccessIsNamed(t *testing.T) {
 		}
 	})
 }
+
+func TestRights_SpellTheActionsOfDraftsAsTheyAreGranted(t *testing.T) {
+	if got := rightsOf(account.Permission{Resource: "prod:*", Action: "rda"}).texts(); len(got) != 1 || got[0] != "prod:*=rda" {
+		t.Errorf("%q", got)
+	}
+}

@@ -37,6 +37,7 @@ Nothing is published over a change that someone makes after the plan.`,
 	prune := cmd.Flags().Bool("prune", false, "also delete the configurations that have no file, in the groups that the folder has")
 	addDiffFlags(cmd)
 	addDryRun(cmd)
+	addDraft(cmd)
 	addChecks(cmd)
 	addForceFile(cmd)
 	addAllow(cmd, stopEmptyNamespace, stopHiddenLink, apiv1.WarnSimilarNamespace)
@@ -183,6 +184,8 @@ func (b *batch) apply(ctx context.Context) (err error) {
 		}
 	}
 	switch changes := output.Count(len(result.Changes), "change"); {
+	case b.given("draft") && !b.given("dry-run"):
+		return b.proposeAll(ctx)
 	case len(result.Changes) == 0:
 		err = b.Done(result, "No changes: namespace %s has all files of the folder.", b.namespace)
 	case b.given("dry-run"):

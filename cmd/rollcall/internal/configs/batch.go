@@ -68,6 +68,10 @@ func (s session) planBatch(ctx context.Context, entries []entry) (*batch, error)
 	if len(b.namespaces) > 1 { // two that are new may be similar to each other, which only the second commit would find
 		b.accepted = []string{apiv1.WarnSimilarNamespace}
 	}
+	if b.given("draft") && b.logEntries() > 1 {
+		return nil, cli.Usagef("these %d changes are too large for a draft, which holds 1 MiB and is never split. Nothing was stored: "+
+			"draft fewer at a time, or ask somebody who may publish", len(b.due()))
+	}
 	b.noteTwins()
 	return b, nil
 }
@@ -268,6 +272,9 @@ func (b *batch) store(ctx context.Context, verb string, skipped []apiv1.ConfigIm
 	if err := b.showDiffs(ctx, b.differences()); err != nil {
 		return false, err
 	}
+	if b.given("draft") && !b.given("dry-run") {
+		return false, cmp.Or(b.proposeAll(ctx), b.errSkipped(b.items()))
+	}
 	result, where := apiv1.ConfigImport{Entries: b.logEntries(), Unanswered: b.unanswered}, namespacesText(b.namespaces)
 	if committed = !b.given("dry-run"); !committed {
 		verb = "Planned"
@@ -293,10 +300,16 @@ func (b *batch) store(ctx context.Context, verb string, skipped []apiv1.ConfigIm
 	if err == nil && committed {
 		err = b.await(ctx)
 	}
-	if err == nil && counts[apiv1.ImportSkipped] > 0 {
-		err = cli.Exitf(cli.ExitDiffers, "%s skipped; the plan gives the reasons%s", output.Count(counts[apiv1.ImportSkipped], "configuration"), b.advice())
+	return committed, cmp.Or(err, b.errSkipped(result.Items))
+}
+
+// errSkipped is nil if none of the items was skipped.
+func (b *batch) errSkipped(items []apiv1.ConfigImportItem) error {
+	skipped := slices.DeleteFunc(slices.Clone(items), func(item apiv1.ConfigImportItem) bool { return item.Outcome != apiv1.ImportSkipped })
+	if len(skipped) == 0 {
+		return nil
 	}
-	return committed, err
+	return cli.Exitf(cli.ExitDiffers, "%s skipped; the plan gives the reasons%s", output.Count(len(skipped), "configuration"), b.advice())
 }
 
 // advice names the flags that would take some of the skipped entries.

@@ -102,7 +102,7 @@ func (o *single) stopAtCanaries(gray, why string) error {
 // confirmCanaries asks only on a terminal, so that scripts without --strict go on after the warning.
 func (o *single) confirmCanaries(gray string) error {
 	lost, err := o.checkCanaries(gray)
-	if err != nil || !lost || o.given("dry-run") || !cli.IsTerminal(o.Cmd.InOrStdin()) {
+	if err != nil || !lost || o.given("dry-run") || o.given("draft") || !cli.IsTerminal(o.Cmd.InOrStdin()) {
 		return err
 	}
 	return o.Confirm("Give this text to all clients all the same?")

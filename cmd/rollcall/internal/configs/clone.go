@@ -23,6 +23,7 @@ func newClone() *cobra.Command {
 	overwrite := cmd.Flags().Bool("overwrite", false, "replace the configurations that exist and differ; otherwise they are skipped")
 	addDiffFlags(cmd)
 	addDryRun(cmd)
+	addDraft(cmd)
 	addAllow(cmd, apiv1.WarnSimilarNamespace)
 	cli.AddYes(cmd)
 	addWait(cmd)

@@ -25,7 +25,8 @@ func Command() *cobra.Command {
   rollcall configs get shop.yaml > shop.yaml
   rollcall configs set shop.yaml -f shop.yaml --wait`
 	cmd.AddCommand(newList("list"), newGet(), newSet(), newEdit(), newDelete(), newHistory(), newDiff(), newRollback(), newPromote(),
-		newListeners(), newWatch(), newExport(), newImport(), newApply(), newClone(), newHold(), newChangeList(), newTrim())
+		newListeners(), newWatch(), newExport(), newImport(), newApply(), newClone(), newHold(), newChangeList(), newTrim(),
+		newDrafts(), newApprove(), newDiscard())
 	return cmd
 }
 
@@ -48,6 +49,9 @@ func scoped(cmd *cobra.Command, run func(ctx context.Context, s session, args []
 	cli.CompleteFlag(cmd, "namespace", cli.CompleteNamespaces())
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
 		scope := scopeOf(s)
+		if err := scope.checkDraftFlags(); err != nil {
+			return err
+		}
 		if err := s.NoteNamespaceNames(ctx, scope.namespace); err != nil {
 			return err
 		}

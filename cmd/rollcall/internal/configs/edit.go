@@ -25,6 +25,7 @@ func newEdit() *cobra.Command {
 			"meanwhile, or anything else fails, nothing is published and your text stays in a file.",
 	})
 	gray := cmd.Flags().String("gray", "", "edit the gray content of this `name`")
+	addDraft(cmd)
 	addChecks(cmd)
 	addShowSecrets(cmd)
 	addWait(cmd)
@@ -35,15 +36,19 @@ func newEdit() *cobra.Command {
 			return err
 		case before.Encrypted:
 			return errEncrypted(k)
-		case !before.Writable:
+		case !before.Writable && !before.Draftable:
 			return cli.Exitf(cli.ExitDenied, "you may read %s but not change it: ask an administrator", k)
+		case !before.Writable && !s.given("draft"):
+			return s.errOnlyDrafts(k)
+		case !before.Draftable && s.given("draft"): // whoever may write may draft, at a node that knows drafts
+			return errNoDrafts
 		}
-		path, err := draft(before)
+		path, err := scratchFile(before)
 		if err != nil {
 			return err
 		}
 		o := &single{session: s, change: change(apiv1.ConfigPublish, k)}
-		result, err := o.editDraft(ctx, before, path)
+		result, err := o.editFile(ctx, before, path)
 		if text, _ := os.ReadFile(path); err != nil && string(text) != before.Content {
 			return fmt.Errorf("%w\nYour text is in %s", err, path)
 		}
@@ -54,8 +59,8 @@ func newEdit() *cobra.Command {
 	})
 }
 
-// draft writes a content to a file that only the user can read. Its name ends as the dataId, for the editor's sake.
-func draft(c apiv1.Config) (path string, err error) {
+// scratchFile writes a content to a file that only the user can read. Its name ends as the dataId, for the editor's sake.
+func scratchFile(c apiv1.Config) (path string, err error) {
 	end := c.DataID[max(len(c.DataID)-100, 0):]
 	f, err := os.CreateTemp("", "rollcall-*-"+strings.ReplaceAll(end, ":", "_"))
 	if err != nil {
@@ -65,7 +70,7 @@ func draft(c apiv1.Config) (path string, err error) {
 	return f.Name(), errors.Join(err, f.Close())
 }
 
-func (o *single) editDraft(ctx context.Context, before apiv1.Config, path string) (result apiv1.ConfigResult, err error) {
+func (o *single) editFile(ctx context.Context, before apiv1.Config, path string) (result apiv1.ConfigResult, err error) {
 	s, k, c := o.session, before.ConfigKey, &o.change
 	c.Gray, c.IfRevision = before.Version.Gray, &before.Version.Revision
 	for {
@@ -80,10 +85,14 @@ func (o *single) editDraft(ctx context.Context, before apiv1.Config, path string
 		}
 		switch result, err = o.run(ctx); {
 		case err == nil:
+			after := k.String() + " (draft)"
+			if !s.given("draft") {
+				after = label(k, result.Revisions[0])
+			}
 			return result, s.writeDiffs(s.Cmd.ErrOrStderr(), difference{
 				ConfigKey: k,
 				from:      side{label: label(k, before.Version.Revision), content: before.Content},
-				to:        side{label: label(k, result.Revisions[0]), content: c.Content},
+				to:        side{label: after, content: c.Content},
 			})
 		case api.Status(err) == http.StatusPreconditionFailed:
 			return result, cli.Exitf(cli.ExitFailure, "someone else has changed %s since revision %d, so nothing was published.\n"+

@@ -31,6 +31,9 @@ func (s *session) plan(ctx context.Context, changes ...apiv1.ConfigChange) (plan
 		err = s.API.Do(ctx, api.Request{Method: http.MethodPost, Path: api.Path("configs", "plan"), Body: s.request(changes),
 			Repeatable: true, Hold: countTime}, &plan)
 	}
+	if api.IsNotFound(err) && s.given("draft") {
+		return plan, errNoDrafts
+	}
 	if api.IsNotFound(err) {
 		s.Note("The node runs an older release, so the plan does not count listeners or compare namespaces.")
 		s.older = newOlderNode(s.API)
@@ -38,10 +41,13 @@ func (s *session) plan(ctx context.Context, changes ...apiv1.ConfigChange) (plan
 	if s.older != nil {
 		return s.older.plan(ctx, s.request(changes))
 	}
-	if err == nil && len(plan.Steps) != len(changes) {
-		err = errors.New("the node's plan does not have a step for each change")
+	switch {
+	case err != nil:
+		return plan, err
+	case len(plan.Steps) != len(changes):
+		return plan, errors.New("the node's plan does not have a step for each change")
 	}
-	return plan, err
+	return plan, s.checkApproval(plan.Steps)
 }
 
 // commit sends changes that take effect together.

@@ -20,6 +20,7 @@ func newSet() *cobra.Command {
 		Long: "Publish the exact bytes of a UTF-8 file. Attributes that you do not name stay as they are.\n" +
 			"YAML, JSON and XML must parse. A gray content reaches only some clients, until promote or delete --gray ends it.",
 		Example: `  rollcall configs set shop.yaml -f shop.yaml --strict --wait
+  rollcall configs set shop.yaml -f next.yaml --draft --reason 'larger pool'
   rollcall configs set shop.yaml -f next.yaml --gray-share 25% --strict --wait
   rollcall configs set shop.yaml -f next.yaml --gray-ips 10.0.0.7,10.0.0.8
   rollcall configs set shop.yaml -f next.yaml --gray east --gray-labels zone=east`,
@@ -37,6 +38,7 @@ func newSet() *cobra.Command {
 	f.String("gray", "", "the `name` of the gray content of --gray-labels")
 	ifRevision := f.Uint64("if-revision", 0, "publish only over this `revision`; 0 only creates")
 	addDryRun(cmd)
+	addDraft(cmd)
 	addChecks(cmd)
 	f.Lookup("strict").Usage += "; with --gray-share, also exit with 7 if canaries of the same text are lost"
 	addAllow(cmd, apiv1.WarnSimilarNamespace)

@@ -16,6 +16,8 @@ type single struct {
 	planned apiv1.ConfigPlan
 	// told says that the plan has been printed.
 	told bool
+	// proposal is set by run, in place of its result, if --draft is given.
+	proposal proposal
 }
 
 func addDryRun(cmd *cobra.Command) {
@@ -57,7 +59,11 @@ func (o *single) rehearse() error {
 }
 
 // run commits the change. The result has what the node did, and the listeners that the plan counted.
-func (o *single) run(ctx context.Context) (apiv1.ConfigResult, error) {
+func (o *single) run(ctx context.Context) (_ apiv1.ConfigResult, err error) {
+	if o.given("draft") {
+		o.proposal, err = o.propose(ctx, o.change)
+		return apiv1.ConfigResult{}, err
+	}
 	if step := o.step(); o.older != nil && step.Error != nil { // that node makes only some of the checks
 		return apiv1.ConfigResult{}, withForceAdvice(refusalOf(step))
 	}
@@ -97,6 +103,9 @@ func (o *single) publish(ctx context.Context, gray *apiv1.ConfigGray, verb strin
 
 // published reports a write that made one content, and then waits if asked to.
 func (o *single) published(ctx context.Context, gray *apiv1.ConfigGray, result apiv1.ConfigResult, verb string) error {
+	if o.given("draft") {
+		return o.reportDraft(ctx)
+	}
 	k, format, whom := keyOf(o.change), "%s %s%s: revision %d", ""
 	if gray != nil {
 		whom = " as gray content " + gray.Name + " (" + audience(*gray) + ")"

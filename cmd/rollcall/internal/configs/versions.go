@@ -35,6 +35,7 @@ func newDelete() *cobra.Command {
 	purge := cmd.Flags().Bool("purge", false, "erase the history too, for example after a password was published by mistake (administrators)")
 	cmd.PreRunE = exclusive("gray", "purge")
 	addDryRun(cmd)
+	addDraft(cmd)
 	addAllow(cmd, stopEmptyNamespace)
 	cli.AddYes(cmd)
 	addWait(cmd)
@@ -74,6 +75,7 @@ func (o *single) delete(ctx context.Context, gray, what string) error {
 	switch {
 	case err == nil && o.given("dry-run"):
 		return o.rehearse()
+	case o.given("draft"): // the approver is asked
 	case err == nil && (used || o.change.Action == apiv1.ConfigPurge):
 		err = o.Confirm("Delete " + what + " in namespace " + k.Namespace + "?")
 	}
@@ -83,6 +85,9 @@ func (o *single) delete(ctx context.Context, gray, what string) error {
 	result, err := o.run(ctx)
 	if err != nil {
 		return err
+	}
+	if o.given("draft") {
+		return o.reportDraft(ctx)
 	}
 	if err := o.Done(result, "Deleted %s", what); err != nil {
 		return err
@@ -105,6 +110,7 @@ func newRollback() *cobra.Command {
 			"content that differs, also after a deletion. The revision of a gray content comes back as that gray content.",
 	})
 	addDryRun(cmd)
+	addDraft(cmd)
 	addWait(cmd)
 	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, args []string) (err error) {
 		c := change(apiv1.ConfigRollback, k)
@@ -176,6 +182,7 @@ func newPromote() *cobra.Command {
 	})
 	cmd.Flags().Bool("strict", false, "change nothing and exit with 7 if no listener holds the text or canaries are lost, also with --yes")
 	addDryRun(cmd)
+	addDraft(cmd)
 	addAllow(cmd, apiv1.WarnLaterChange)
 	cli.AddYes(cmd)
 	addWait(cmd)
@@ -218,7 +225,11 @@ func (o *single) confirmUndoing(ctx context.Context) error {
 	o.tell()
 	k := keyOf(o.change)
 	o.Note("rollcall configs diff %s %d %d -n %s shows what all clients would get.", name(k), *o.change.IfRevision, o.change.Revision, k.Namespace)
-	if err := o.Confirm("Promote it all the same?"); err != nil {
+	question := "Promote it all the same?"
+	if o.given("draft") {
+		question = "Draft the promotion all the same?"
+	}
+	if err := o.Confirm(question); err != nil {
 		return fmt.Errorf("%w\nAdd the later change to the gray content first, or pass --allow %s", err, apiv1.WarnLaterChange)
 	}
 	return nil

@@ -1,0 +1,125 @@
+package configs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+)
+
+// This file has the author's side of drafts: the flag --draft.
+
+func addDraft(cmd *cobra.Command) {
+	cmd.Flags().Bool("draft", false, "publish nothing yet: store the change as a draft for rollcall configs approve")
+}
+
+// checkDraftFlags refuses the flags that would have to take effect at once.
+func (s session) checkDraftFlags() error {
+	_, waits := s.Wait()
+	switch {
+	case !s.given("draft"):
+	case waits:
+		return cli.Usagef("--draft and --wait do not go together: a draft reaches no listener. Pass --wait to rollcall configs approve")
+	case s.given("purge"):
+		return cli.Usagef("--draft and --purge do not go together: an administrator erases a history directly")
+	}
+	return nil
+}
+
+// asksForApproval finds the note that a plan has for a caller who may only draft the change.
+func asksForApproval(w apiv1.ConfigWarning) bool {
+	return w.Code == apiv1.WarnNote && strings.HasPrefix(w.Message, "this change needs an approval")
+}
+
+// checkApproval stops a caller who has forgotten --draft before any question. With the flag, it drops the plan's reminders.
+func (s session) checkApproval(steps []apiv1.ConfigStep) error {
+	for i, step := range steps {
+		switch {
+		case s.given("draft"):
+			steps[i].Warnings = slices.DeleteFunc(step.Warnings, asksForApproval)
+		case !s.given("dry-run") && slices.ContainsFunc(step.Warnings, asksForApproval):
+			return s.errOnlyDrafts(step.ConfigKey)
+		}
+	}
+	return nil
+}
+
+func (s session) errOnlyDrafts(k apiv1.ConfigKey) error {
+	advice := "add --draft"
+	if s.Cmd.Flags().Lookup("draft") == nil {
+		advice = "put the files into a folder, and run rollcall configs apply --draft"
+	}
+	return cli.Exitf(cli.ExitDenied, "you may not change %s without an approval, so nothing was changed.\nTo propose the change, %s", k, advice)
+}
+
+var errNoDrafts = errors.New("the node runs a release without drafts, so this command stored and published nothing.\n" +
+	"Drafts need every member to be upgraded; rollcall status shows their versions")
+
+// unlessOlder tells the 404 of a node that lacks the routes of drafts from that of a missing draft or revision.
+func unlessOlder(err error) error {
+	if api.IsNotFound(err) && strings.HasPrefix(err.Error(), "no such route") {
+		return errNoDrafts
+	}
+	return err
+}
+
+// proposal is what --draft prints.
+type proposal struct {
+	// Published is always false. The steps alone read like those of a publish.
+	Published bool `json:"published"`
+	apiv1.ConfigDraftResult
+}
+
+// propose stores changes as one draft.
+func (s session) propose(ctx context.Context, changes ...apiv1.ConfigChange) (p proposal, err error) {
+	err = s.API.Do(ctx, api.Request{Method: http.MethodPost, Path: api.Path("configs", "drafts"),
+		Query: api.Query("reason", s.Reason()), Body: s.request(changes)}, &p.ConfigDraftResult)
+	if errors.Is(err, api.ErrOutcomeUnknown) {
+		return p, fmt.Errorf("%w\nNothing was published, but the draft may be stored. Run the command again: it makes no second draft", err)
+	}
+	return p, withForceAdvice(unlessOlder(err))
+}
+
+// proposed reports a proposal, and says what to do next.
+func (s session) proposed(p proposal, namespace string) error {
+	d := p.Draft
+	if d == nil {
+		return s.Done(p, "No draft was made: nothing would change in namespace %s.", namespace)
+	}
+	state := "waits"
+	if !p.Changed {
+		state = "already waits"
+	}
+	err := s.Done(p, "Draft %d %s for approval: %s in namespace %s.", d.ID, state, changesText(*d), d.Namespace)
+	s.Note("NOTHING is published yet. To review and publish it, an approver runs: rollcall configs approve %d -n %s --wait", d.ID, d.Namespace)
+	s.Note("To take it back: rollcall configs discard %d -n %s", d.ID, d.Namespace)
+	return err
+}
+
+// reportDraft is the end of a single change with --draft.
+func (o *single) reportDraft(ctx context.Context) error {
+	o.tell()
+	o.noteMistakes(ctx, query(keyOf(o.change)))
+	o.noteOtherGroups(ctx, o.proposal.Steps)
+	return o.proposed(o.proposal, o.change.Namespace)
+}
+
+// proposeAll is the end of a batch with --draft. It asks nothing, because the approver is asked.
+func (b *batch) proposeAll(ctx context.Context) (err error) {
+	var p proposal
+	if due := b.due(); len(due) > 0 {
+		p, err = b.propose(ctx, changesOf(due)...)
+	}
+	if err != nil {
+		return err
+	}
+	return b.proposed(p, namespacesText(b.namespaces))
+}

@@ -133,6 +133,9 @@ endpoint-test: ## Java clients with only an endpoint, while all nodes are replac
 sites-test: ## two linked sites under Java consumers: evacuations, and a kept mirror; FLAGS='-rounds 30'
 	test/compat/run sites $(FLAGS)
 
+rotation-test: ## Java, Go and Python SDKs while the signing key is replaced; FLAGS='-ttl 5m'
+	test/compat/run rotation $(FLAGS)
+
 unserved-test: ## Java 3.2's errors for features that are not served
 	test/compat/run unserved
 

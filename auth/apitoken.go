@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/security/keyring"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
@@ -28,7 +29,7 @@ const (
 func (a *Authority) Mint(t *account.APIToken) (secret string) {
 	if t.Signs {
 		t.Verifier = NewKey()
-		return secretKey(a.accounts(), t)
+		return keyring.Derive(a.accounts().Key, t.Verifier)
 	}
 	secret = secretPrefix + t.Name + "_" + rand.Text()
 	t.Verifier = verifierOf(secret)
@@ -42,7 +43,7 @@ func verifierOf(secret string) string {
 }
 
 func secretKey(accounts *account.Accounts, t *account.APIToken) string {
-	return hex.EncodeToString(sign(accounts.Key, "access key "+t.Verifier))
+	return accounts.Keys.SecretOf(accounts.Key, t.Name, t.Verifier)
 }
 
 // nameInSecret returns the name in a bearer secret, "" for any other text.

@@ -29,6 +29,8 @@ type Options struct {
 	Directory Directory
 	// TokenUsed, unless nil, is told whenever the holder of an API token is checked, also after the token's end. It must be cheap.
 	TokenUsed func(t *account.APIToken, now time.Time)
+	// CatchUp, unless nil, blocks until Accounts has every acknowledged change, or until its context ends.
+	CatchUp func(context.Context) error
 }
 
 // DefaultTokenTTL is that of Nacos.
@@ -53,6 +55,7 @@ type Authority struct {
 	directory   *directoryGate // nil without one
 	renewals    renewals
 	tokenUsed   func(*account.APIToken, time.Time) // may be nil
+	catchUp     func(context.Context) error        // may be nil
 }
 
 // New makes an Authority.
@@ -68,6 +71,7 @@ func New(o Options) *Authority {
 	}
 	a := &Authority{accounts: o.Accounts, ttl: o.TokenTTL, cost: o.Cost, now: o.Now, matches: matches, minPassword: max(o.MinPassword, 1)}
 	a.tokenUsed = o.TokenUsed
+	a.catchUp = o.CatchUp
 	if o.Directory != nil {
 		a.directory = newDirectoryGate(a, o.Directory)
 	}

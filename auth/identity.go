@@ -41,6 +41,7 @@ type Identity struct {
 	token    string
 	verifier string // the user's password hash, the person's stamp or the API token's verifier
 	outside  bool   // the user is an account.Person
+	key      string // that has signed the login token, "" for any other credential
 	login    account.Login
 	scope    scope
 }
@@ -53,12 +54,12 @@ func (id Identity) Login() (login account.Login, ok bool) {
 	return id.login, id.login != account.Login{}
 }
 
-// Authenticate proves a caller. Only a user's password may have to wait: see Password. No
-// credentials are an ErrUnknownUser. Errors for which Refused is false say that this node cannot
+// Authenticate proves a caller. A user's password may have to wait, see Password, and so may a token of a key that this
+// node has yet to learn. No credentials are an ErrUnknownUser. Errors for which Refused is false say that this node cannot
 // tell now.
 func (a *Authority) Authenticate(ctx context.Context, c Credentials) (Identity, error) {
 	if c.Token != "" || c.User == "" {
-		return a.withoutPassword(c)
+		return a.byTokenOrSignature(ctx, c)
 	}
 	if nameInSecret(c.Password) == c.User {
 		if id, err := a.bySecret(c.Password); err != ErrTokenInvalid { // else it may be a user's password
@@ -73,6 +74,17 @@ func (a *Authority) Authenticate(ctx context.Context, c Credentials) (Identity, 
 func (a *Authority) byPassword(ctx context.Context, c Credentials) (Identity, error) {
 	u, err := a.password(ctx, c)
 	return Identity{Name: u.Name, verifier: u.Hash}, err
+}
+
+func (a *Authority) byTokenOrSignature(ctx context.Context, c Credentials) (Identity, error) {
+	id, err := a.withoutPassword(c)
+	if err != ErrTokenInvalid {
+		return id, err
+	}
+	if err := a.awaitKey(ctx, c.Token); err != nil {
+		return Identity{}, err
+	}
+	return a.withoutPassword(c)
 }
 
 func (a *Authority) withoutPassword(c Credentials) (Identity, error) {
@@ -91,8 +103,8 @@ func (a *Authority) withoutPassword(c Credentials) (Identity, error) {
 // knows the name: an unknown one may be a password in the wrong field.
 func (a *Authority) Claimed(c Credentials) string {
 	accounts := a.accounts()
-	if claims, _, ok := openToken(accounts.Key, c.Token); ok {
-		return claims.Subject
+	if t, ok := a.open(accounts, c.Token); ok {
+		return t.Subject
 	}
 	if u, found := accounts.User(c.User); found {
 		return u.Name
@@ -181,6 +193,8 @@ func (a *Authority) present(id Identity) (*account.Accounts, error) {
 	switch {
 	case id.Name == "":
 		return nil, ErrUnknownUser
+	case id.key != "" && !keyHolds(accounts, id.key):
+		return nil, ErrTokenInvalid
 	case id.token != "":
 		t := accounts.Token(id.token)
 		if t == nil || t.Verifier != id.verifier {

@@ -136,8 +136,8 @@ func plainNamespace(id string) string {
 	return id
 }
 
-// Calls checks callers who show a token or a signature with each call, as over gRPC. Its methods do
-// not block. Errors are those of Authenticate and Authorize.
+// Calls checks callers who show a token or a signature with each call, as over gRPC. Only Password and
+// AwaitKey block. Errors are those of Authenticate and Authorize.
 type Calls struct {
 	Authority *Authority
 	// Refused is told of each credential that is not accepted; name is that of Claimed.

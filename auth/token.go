@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/security/keyring"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
@@ -30,6 +31,8 @@ type claims struct {
 	Nonce string `json:"jti"`
 	// APIToken names the API token that logged in; it is empty for a user.
 	APIToken string `json:"api,omitempty"`
+	// Key lets a node notice that it has yet to learn the key that has signed.
+	Key keyring.Print `json:"kid,omitempty,string"`
 }
 
 // NewKey is a random key for signing tokens.
@@ -46,23 +49,23 @@ func (a *Authority) Token(u account.User) string {
 }
 
 func (a *Authority) tokenOf(id Identity) string {
-	key := a.accounts().Key
-	if key == "" {
+	accounts := a.accounts()
+	if accounts.Key == "" {
 		return ""
 	}
-	c := claims{id.Name, a.now().Add(a.ttl).Unix(), version(id.verifier), rand.Text()[:16], id.token}
+	c := claims{id.Name, a.now().Add(a.ttl).Unix(), version(id.verifier), rand.Text()[:16], id.token, keyID(accounts)}
 	if id.outside {
 		a.renewals.note(id.Name, c.Expires, a.now)
 	}
 	text, _ := json.Marshal(c) // never fails: texts and a number
 	signed := header + "." + encode(text)
-	return signed + "." + encode(sign(key, signed))
+	return signed + "." + encode(sign(accounts.Key, signed))
 }
 
 // Verify is the caller whom a login token proves; the error is ErrTokenInvalid or ErrTokenExpired.
 func (a *Authority) Verify(token string) (Identity, error) {
 	accounts := a.accounts()
-	c, ok := a.opened.open(accounts.Key, token)
+	c, ok := a.open(accounts, token)
 	if !ok {
 		return Identity{}, ErrTokenInvalid
 	}
@@ -79,6 +82,7 @@ func (a *Authority) Verify(token string) (Identity, error) {
 	if id.Name == "" || !c.issuedFor(id.verifier) {
 		return Identity{}, ErrTokenInvalid
 	}
+	id.key = c.key
 	id, err := a.confirmed(id)
 	if id.outside {
 		a.renewals.note(id.Name, c.Expires, a.now)

@@ -6,6 +6,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/configmsg"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/wire"
+	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -27,6 +28,9 @@ func (c *call) admit() error {
 		return err
 	}
 	if err := c.checkPassword(); err != nil {
+		return err
+	}
+	if err := c.awaitKey(); err != nil {
 		return err
 	}
 	if len(c.in.Body) > smallBody {
@@ -111,4 +115,21 @@ func (s *Server) Stream(stream payload.Stream) error {
 	loan := port{s}.Peer(stream.Context()).Loan()
 	defer loan.Release()
 	return s.serveStream(stream, &loan)
+}
+
+// keyAwaiter is what an Access may offer besides: it blocks while a token may be of a signing key that this node has yet to learn.
+type keyAwaiter interface {
+	AwaitKey(ctx context.Context, token string) error
+}
+
+// awaitKey keeps a node that lags from refusing a token that another node has just signed. A health check needs no account.
+func (c *call) awaitKey() error {
+	keys, awaits := c.opts.Access.(keyAwaiter)
+	if !awaits || c.in.Type == message.TypeHealthCheck {
+		return nil
+	}
+	if shown := token(c.in); shown != "" {
+		return keys.AwaitKey(c.ctx, shown)
+	}
+	return nil
 }

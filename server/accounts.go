@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/server/internal/signingkey"
 )
 
 // firstAccount is the administrator that the first start with accounts makes.
@@ -22,7 +23,21 @@ const setUpEvery = 200 * time.Millisecond
 // authOptions are those of the node's Authority.
 func (n *Node) authOptions() auth.Options {
 	return auth.Options{Accounts: n.state.Accounts, TokenTTL: n.opts.AuthTokenTTL,
-		MinPassword: n.opts.AuthMinPasswordLength, Directory: n.authDirectory(), TokenUsed: n.tokens.Used}
+		MinPassword: n.opts.AuthMinPasswordLength, Directory: n.authDirectory(), TokenUsed: n.tokens.Used, CatchUp: n.awaitAcknowledged}
+}
+
+// awaitAcknowledged blocks until this node has applied every write that was acknowledged before the call.
+func (n *Node) awaitAcknowledged(ctx context.Context) error {
+	index, err := n.raft.ReadIndex(ctx)
+	if err != nil {
+		return err
+	}
+	return n.state.WaitApplied(ctx, index)
+}
+
+func (n *Node) signingKey() signingkey.Service {
+	own := signingkey.Settings{Auth: n.opts.Auth, TokenTTL: n.authority.TokenTTL(), MaxLevel: n.opts.featureLevel()}
+	return signingkey.Service{State: n.state, Cluster: n.raft, Own: own}
 }
 
 // setUpAccounts makes the key that signs tokens and the first account, unless the cluster

@@ -79,5 +79,5 @@ func (n *Node) registryEndpoints() []rest.Endpoint {
 		Statuses: func(ctx context.Context) []apiv1.Status { return n.statusTopic().All(ctx, struct{}{}) },
 	}
 	users := &accounts.API{Accounts: n.state.Accounts, Auth: n.authority, Now: time.Now, Namespaces: n.state, SignIn: n.signIn}
-	return slices.Concat(resources.Endpoints(), users.Endpoints(), n.signInEndpoints(), n.auditEndpoints())
+	return slices.Concat(resources.Endpoints(), users.Endpoints(), n.signingKey().Endpoints(), n.signInEndpoints(), n.auditEndpoints())
 }

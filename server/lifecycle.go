@@ -42,6 +42,10 @@ func (n *Node) Start(ctx context.Context) error {
 	}
 	if !n.opts.Auth {
 		n.log.Warn("accounts are off: whoever reaches the HTTP port may read and change everything (--auth turns them on)")
+		n.group.Go(func() error {
+			n.signingKey().MarkExposed(n.base)
+			return nil
+		})
 	}
 	n.group.Go(func() error { return n.budgets.Run(n.base) })
 	n.group.Go(func() error {

@@ -33,7 +33,9 @@ func (a mistakeAccounts) Claimed(shown mistakes.Shown) string {
 }
 
 func (a mistakeAccounts) Permits(token string, s mistakes.Subject) error {
-	id, err := a.authority.Authenticate(context.Background(), auth.Credentials{Token: token}) // only a password blocks
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel() // so that an unknown signing key is not waited for
+	id, err := a.authority.Authenticate(ctx, auth.Credentials{Token: token})
 	if err != nil {
 		return err
 	}

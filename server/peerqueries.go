@@ -16,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/server/internal/linker"
 	"github.com/rollcall-io/rollcall/server/internal/reach"
 	"github.com/rollcall-io/rollcall/server/internal/rebalance"
+	"github.com/rollcall-io/rollcall/server/internal/signingkey"
 	"github.com/rollcall-io/rollcall/server/lastbeats"
 	"github.com/rollcall-io/rollcall/server/peers"
 	"github.com/rollcall-io/rollcall/server/roster"
@@ -38,6 +39,7 @@ func (n *Node) queryHandlers() map[string]raftnode.QueryHandler {
 		budgets.Topic:      func(context.Context, []byte) ([]byte, error) { return n.budgets.Answer(), nil },
 		budgets.RoomTopic:  answerRoom,
 		quotaedit.Topic:    func(ctx context.Context, q []byte) ([]byte, error) { return n.quotas.Answer(ctx, q) },
+		signingkey.Topic:   func(ctx context.Context, q []byte) ([]byte, error) { return n.signingKey().Answer(ctx, q) },
 		levelTopic:         n.offerLevel,
 		diagnostics.Topic:  func(ctx context.Context, q []byte) ([]byte, error) { return n.diagnoser().Answer(ctx, q) },
 		peers.TopicSilent:  peers.AnswerSilent(func() liveness.SilentNotes { return n.monitor.Silent() }),

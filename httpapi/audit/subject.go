@@ -13,6 +13,8 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config/secrets"
 	"github.com/rollcall-io/rollcall/internal/limits/quotaedit"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/security/keyring"
+	"github.com/rollcall-io/rollcall/internal/security/rotation"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
@@ -116,6 +118,8 @@ func (w *Recorder) adminSubjectOf(c command.Command) subject {
 		return w.token("token.create", c.Token.Name)
 	case command.TokenRevoke:
 		return w.token("token.revoke", c.Name)
+	case rotation.Change:
+		return w.signingKey(c)
 	case command.Logout:
 		return subject{ActionLogout, c.User, noValue}
 	}
@@ -297,6 +301,18 @@ func (w *Recorder) token(action, name string) subject {
 			return view.APIToken(t)
 		}
 		return nil
+	}}
+}
+
+// signingKey shows fingerprints. No request marks a key as exposed.
+func (w *Recorder) signingKey(c rotation.Change) subject {
+	return subject{"key.rotate", c.Of.String(), func() any {
+		accounts := w.State.Accounts()
+		shown := map[string]any{"fingerprint": keyring.PrintOf(accounts.Key).String()}
+		if old, _ := accounts.Keys.Find(c.Of); old.Until != 0 {
+			shown["oldKeyUntil"] = apiv1.Time(old.Until)
+		}
+		return shown
 	}}
 }
 

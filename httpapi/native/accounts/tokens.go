@@ -21,6 +21,7 @@ func (a *API) tokens(_ *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.APITok
 	return rest.Paginate(*paging, slices.Values(names), rest.ByName, func(name string) apiv1.APIToken {
 		t := view.APIToken(accounts.Token(name))
 		t.Expired = !a.Now().Before(t.ExpiresAt)
+		_, t.OldKey = accounts.Keys.Kept(name)
 		return t
 	})
 }
@@ -44,6 +45,9 @@ func (a *API) createToken(c *rest.Call, in *struct{ Body apiv1.APITokenRequest }
 		return out, err
 	}
 	result, err := c.Commit(command.TokenCreate{Token: t})
+	if accounts := a.Accounts(); err == nil && t.Signs { // the signing key may have been replaced since Mint
+		secret = accounts.Keys.SecretOf(accounts.Key, t.Name, t.Verifier)
+	}
 	return apiv1.NewAPIToken{APIToken: view.APIToken(&t), Secret: secret, Result: result}, err
 }
 

@@ -107,6 +107,7 @@ type APIToken struct {
 	CreatedAt time.Time `json:"createdAt"`
 	ExpiresAt time.Time `json:"expiresAt"`
 	Expired   bool      `json:"expired,omitempty"`
+	OldKey    bool      `json:"oldKey,omitempty" doc:"This access key derives from a signing key that has been replaced, so an old backup reveals its secret."`
 }
 
 // TokenUse is an API token that is in use.

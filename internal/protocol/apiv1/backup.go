@@ -54,7 +54,7 @@ type RestoreOptions struct {
 // RevivedAccounts lists the credentials and rights that work after a restore and did not before.
 type RevivedAccounts struct {
 	Users       []string `json:"users,omitempty" doc:"Users that the cluster did not have."`
-	Passwords   []string `json:"passwords,omitempty" doc:"Users whose former password and login tokens work again."`
+	Passwords   []string `json:"passwords,omitempty" doc:"Users whose former password works again, and its login tokens unless their signing key has ended."`
 	Logins      []string `json:"logins,omitempty" doc:"Users whose logged-out tokens work again."`
 	Tokens      []string `json:"tokens,omitempty" doc:"API tokens and access keys, by name."`
 	Roles       []string `json:"roles,omitempty"`

@@ -7,7 +7,9 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
+	"iter"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -18,6 +20,12 @@ type Print uint64
 func PrintOf(key string) Print {
 	sum := sha256.Sum256([]byte("fingerprint " + key))
 	return Print(max(binary.BigEndian.Uint64(sum[:]), 1))
+}
+
+// ParsePrint is the inverse of String.
+func ParsePrint(text string) (p Print, ok bool) {
+	n, err := strconv.ParseUint(text, 16, 64)
+	return Print(n), err == nil
 }
 
 // String has 16 hex digits.
@@ -66,6 +74,17 @@ func (r *Ring) Find(p Print) (old Replaced, found bool) {
 		return Replaced{}, false
 	}
 	return r.Replaced[i], true
+}
+
+// AcceptedAt yields the replaced keys that are accepted at a time in milliseconds since 1970.
+func (r *Ring) AcceptedAt(now int64) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for _, old := range r.Replaced {
+			if old.Accepted(now) && !yield(old.Key) {
+				return
+			}
+		}
+	}
 }
 
 // Kept returns the secret of an access key that is older than the present key.

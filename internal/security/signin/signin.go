@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"golang.org/x/time/rate"
@@ -105,7 +106,18 @@ func (s *Service) Start(ctx context.Context, port int) (flow apiv1.OIDCFlow, err
 
 // PortOf returns the port that Start was given; ok is false for a state that this cluster did not make.
 func (s *Service) PortOf(state string) (port int, ok bool) {
-	return openid.PortOf(s.store.Accounts().Key, state)
+	return openid.PortOf(s.keyOf(state), state)
+}
+
+// keyOf is the key under which a sign-in has begun, so that one outlasts a rotation. For any other state it is the present key.
+func (s *Service) keyOf(state string) string {
+	accounts := s.store.Accounts()
+	for key := range accounts.Keys.AcceptedAt(time.Now().UnixMilli()) {
+		if _, signed := openid.PortOf(key, state); signed {
+			return key
+		}
+	}
+	return accounts.Key
 }
 
 // Finish ends a sign-in that any node has started, and returns the person's account name.
@@ -113,7 +125,7 @@ func (s *Service) Finish(ctx context.Context, in apiv1.OIDCFinish) (user string,
 	if s.provider == nil {
 		return "", errNoProvider
 	}
-	p, err := s.provider.Finish(ctx, s.store.Accounts().Key, in.Flow, in.State, in.Code)
+	p, err := s.provider.Finish(ctx, s.keyOf(in.State), in.Flow, in.State, in.Code)
 	if err != nil {
 		return "", s.logged(apiv1.SourceOIDC, err)
 	}

@@ -27,7 +27,7 @@ func newAccounts() *cobra.Command {
   rollcall accounts grant shop 'prod:*:naming/*' rw
   rollcall accounts bind bob ROLE_ADMIN`,
 	}
-	cmd.AddCommand(newUserCreate(), newUserDelete(), newPassword(), newRoles(),
+	cmd.AddCommand(newUserCreate(), newUserDelete(), newPassword(), newRotateKey(), newRoles(),
 		newBind(), newUnbind(),
 		newPermission("grant", http.MethodPut, "Give a role a permission", "Granted %s on %s to %s", "Granted %s on %s to %s"),
 		newPermission("revoke", http.MethodDelete, "Take a permission from a role", "Revoked %s on %s from %s",

@@ -23,13 +23,18 @@ func newTokens() *cobra.Command {
 	}
 	cmd.AddCommand(newTokenCreate(), newTokenRevoke())
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
+		tokens, err := api.List[apiv1.APIToken](ctx, s.API, api.Path("tokens"), nil)
+		if err != nil {
+			return err
+		}
+		defer noteOldAccessKeys(s, tokens)
 		return cli.Listing[apiv1.APIToken]{
 			Header: []any{"NAME", "KIND", "NAMESPACES", "ACTION", "EXPIRED", "EXPIRES", "CONFIGS"},
 			Row: func(t apiv1.APIToken) []any {
 				return []any{t.Name, t.Kind, t.Namespaces, t.Action, t.Expired, t.ExpiresAt, t.ConfigAction}
 			},
 			Empty: "No API tokens. Create one with rollcall tokens create NAME NAMESPACES r.",
-		}.Fetch(ctx, s, "tokens", nil)
+		}.Print(s, tokens)
 	})
 }
 

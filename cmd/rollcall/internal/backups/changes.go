@@ -107,9 +107,15 @@ func listChanges(c outline.Changes) string {
 		for _, f := range c.Fallbacks {
 			t.Row(fallbackRow(f))
 		}
-		for _, name := range c.LostTokens {
-			t.Row("delete", "API token "+name)
+		named := func(verb, what string, names []string) {
+			for _, name := range names {
+				t.Row(verb, what+" "+name)
+			}
 		}
+		named("delete", "API token", c.LostTokens)
+		named("bring back", "the user", c.Credentials.Users)
+		named("bring back", "the backup's password of", c.Credentials.Passwords)
+		named("bring back", "API token", c.Credentials.Tokens)
 		for _, what := range c.Others {
 			t.Row("restore", what)
 		}

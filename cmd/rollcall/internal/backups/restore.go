@@ -30,6 +30,8 @@ type restorer struct {
 	undoFile, reason                                string
 	// onlyExact says that the cluster's feature level knows no other restore.
 	onlyExact bool
+	// credentials are those of the plan.
+	credentials outline.Credentials
 }
 
 func restoreCommand() *cobra.Command {
@@ -48,9 +50,9 @@ that the backup lacks, and brings back those that have ended since.
 A v1 or v2 hook that sets "enabled" on a persistent instance registered over HTTP changes the
 registration. That is no drain, so every restore undoes it; use "rollcall drain" instead.
 
-Accounts, passwords and tokens that were removed or changed since the backup work again, and are
-listed afterwards; newer API tokens, such as a link's, are deleted, and listed beforehand.
---keep-accounts keeps the present ones instead.
+Accounts, passwords and tokens that were removed or changed since the backup work again, and newer
+API tokens, such as a link's, are deleted. The plan lists both. --keep-accounts keeps the present ones
+instead. A signing key that the cluster has replaced never comes back.
 
 The command verifies the file, lists what it changes, asks, and saves the present state to
 an undo file before it changes anything. The undo file of an encrypted backup is encrypted to
@@ -175,6 +177,7 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 	if result.Revived != nil {
 		fmt.Fprintln(s.Cmd.ErrOrStderr(), revivals(result.Revived))
 	}
+	noteSigningKey(s, r.credentials, b.ClusterID)
 	return done(s, undo, result, "restored %s: %s", b.File, b.summary())
 }
 
@@ -199,6 +202,7 @@ func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error 
 	if !changes.None() || changes.Skips() || changes.ReplacesDrains() {
 		fmt.Fprint(s.Cmd.ErrOrStderr(), "\n", listChanges(changes), "\n")
 	}
+	r.credentials = changes.Credentials
 	r.warn(s, now, b, changes)
 	warnOfEndedFailovers(s, changes)
 	warnOfLostTokens(ctx, s, changes.LostTokens)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/backups/outline"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -54,4 +55,18 @@ func linkNames(ctx context.Context, s *cli.Session) (names []string) {
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
+}
+
+// noteSigningKey says what a restore has done to the key that signs logins.
+func noteSigningKey(s *cli.Session, c outline.Credentials, origin string) {
+	if c.KeepsKey {
+		s.Note("the cluster has replaced the backup's signing key, so it kept its present one")
+	}
+	if c.SharesKey {
+		s.Note("this cluster now shares its signing key with cluster %s, so each accepts the other's logins. If that cluster still exists, "+
+			"run `%s` here and the same there, and replace the passwords and tokens that both have", origin, s.CommandLine("accounts", "rotate-key"))
+	}
+	if n := len(c.OldAccessKeys); n > 0 {
+		s.Note("these access keys derive from a replaced signing key, and `rollcall tokens` says how to replace them: %s", cli.SomeOf(c.OldAccessKeys, n, ", "))
+	}
 }

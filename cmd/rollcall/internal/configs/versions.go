@@ -87,6 +87,9 @@ func (o *single) delete(ctx context.Context, gray, what string) error {
 	if err := o.Done(result, "Deleted %s", what); err != nil {
 		return err
 	}
+	if o.change.Action == apiv1.ConfigPurge {
+		o.Note("The nodes' logs and snapshots still hold the text until they are compacted, and so do older backups. If it had a secret, replace that secret.")
+	}
 	return o.await(ctx, k)
 }
 

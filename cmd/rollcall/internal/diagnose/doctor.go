@@ -58,7 +58,7 @@ warnings do not count.`,
 			return err
 		}
 		findings := slices.Concat(examine(st, d), checkCredentials(d.Nodes, time.Now()), checkFounding(d.Nodes), checkOldMembers(d.Nodes),
-			checkNacosImage(d.Nodes), checkTokens(d.Nodes, time.Now()),
+			checkNacosImage(d.Nodes), checkTokens(d.Nodes, time.Now()), checkSigningKey(ctx, s, d.Nodes),
 			checkRecoveredVoters(st), checkOpenNodes(d.Nodes), checkLists(d.Nodes), checkConfigs(d.Nodes), checkSignIn(ctx, s.API, d.Nodes, st.FeatureLevel),
 			checkPermissions(ctx, s.API, st, d.Nodes), checkServices(ctx, s.API), reachAll(ctx, s.API, d.Nodes))
 		findings = slices.Concat(findings, checkWebhooks(ctx, s.API), checkSites(ctx, s, st.Links))

@@ -36,7 +36,8 @@ type Changes struct {
 	Fallbacks                  []FallbackChange
 	Failovers                  EndedFailovers
 	// LostTokens are API tokens that would stop working.
-	LostTokens []string
+	LostTokens  []string
+	Credentials Credentials
 	// Others names each further part of the state that differs.
 	Others []string
 
@@ -97,9 +98,8 @@ func Compare(live, backup *Outline, r Restore) Changes {
 		c.KeepsHold = hold.AfterRestore(backup.globals.ConfigRevision) == config.HoldSet
 		c.EndsHold = hold == config.HoldSet && !c.KeepsHold
 	}
-	if !r.KeepAccounts && backup.hasAccounts {
-		c.other("accounts", live.accounts != backup.accounts)
-		c.LostTokens = c.lostTokens()
+	if !r.KeepAccounts && backup.credentials.Key != "" {
+		c.accounts()
 	}
 	c.other("namespaces, quotas or switches", live.settings != backup.settings)
 	c.other("settings of services", c.services())

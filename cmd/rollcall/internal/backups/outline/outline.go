@@ -19,6 +19,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 type checksum = [sha256.Size]byte
@@ -35,11 +36,10 @@ func sumOf(values ...any) checksum {
 type Outline struct {
 	globals            codec.Globals
 	settings, accounts state.Sum
-	hasAccounts        bool
-	authKey            checksum
-	tokens             map[string]token
-	services           map[registry.ServiceKey]*service
-	persistent         map[registry.InstanceKey]registration
+	// credentials has only the signing keys, users and API tokens.
+	credentials account.Accounts
+	services    map[registry.ServiceKey]*service
+	persistent  map[registry.InstanceKey]registration
 	// ephemeral tells of each whether a connection owns it.
 	ephemeral map[registry.InstanceKey]bool
 	edits     map[registry.InstanceKey]overlay
@@ -102,7 +102,7 @@ func Read(file io.Reader) (*Outline, error) {
 		services: map[registry.ServiceKey]*service{}, persistent: map[registry.InstanceKey]registration{},
 		ephemeral: map[registry.InstanceKey]bool{}, edits: map[registry.InstanceKey]overlay{}, overrides: map[registry.InstanceKey]overlay{},
 		contents: map[config.Key]map[string]checksum{}, mappings: map[config.Key]string{}, texts: intern.New(),
-		fallbacks: map[fallback.Scope]*fallback.Rule{}, mirrors: map[string]string{}, tokens: map[string]token{},
+		fallbacks: map[fallback.Scope]*fallback.Rule{}, mirrors: map[string]string{},
 		sources: map[registry.ServiceKey]registry.ServiceKey{}, stale: map[string]bool{}, serving: map[registry.ServiceKey]bool{},
 	}
 	unpacker := &codec.Unpacker{Level: header.Level}
@@ -162,17 +162,11 @@ func (o *Outline) add(r *codec.Record, text string) {
 	case codec.RecordMirror:
 		o.mirrors[o.texts.Get(r.Mirror.Namespace)] = o.texts.Get(r.Mirror.Link)
 		o.stale[o.texts.Get(r.Mirror.Namespace)] = r.Mirror.Stale
-	case codec.RecordAuthKey:
-		o.authKey = sumOf(text)
-	case codec.RecordAPIToken:
-		t := r.APIToken.Clone()
-		o.tokens[t.Name] = token{verifier: t.Verifier, expires: t.Expires, signs: t.Signs}
 	case codec.RecordConfigVersion:
 		o.addVersion(r.Config.Key.Clone(), &r.Config.Version)
 	}
 	if r.Kind.Info().Domain == codec.DomainAccounts {
-		o.accounts.Add(state.HashOf([]byte(text)))
-		o.hasAccounts = o.hasAccounts || r.Kind == codec.RecordAuthKey
+		o.addAccount(r, text)
 	}
 }
 

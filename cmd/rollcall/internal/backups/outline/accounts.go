@@ -1,0 +1,77 @@
+package outline
+
+import (
+	"strings"
+
+	"github.com/rollcall-io/rollcall/fsm/state"
+	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/security/rotation"
+	"github.com/rollcall-io/rollcall/registry/account"
+)
+
+// Credentials are what a restore would do to the accounts. The lists are sorted.
+type Credentials struct {
+	// Users are those that the cluster lacks, Passwords the users who would get an earlier one, and Tokens the valid API
+	// tokens that would work again.
+	Users, Passwords, Tokens []string
+	// KeepsKey says that the cluster has replaced the backup's signing key, and SharesKey that it would have another cluster's.
+	KeepsKey, SharesKey bool
+	// OldAccessKeys are the valid access keys that would derive from a replaced signing key.
+	OldAccessKeys []string
+}
+
+// addAccount leaves the signing keys out of the sum, because a restore does not simply replace them.
+func (o *Outline) addAccount(r *codec.Record, text string) {
+	a := &o.credentials
+	switch r.Kind {
+	case codec.RecordAuthKey:
+		a.Key = strings.Clone(r.AuthKey)
+		return
+	case codec.RecordKeyRing:
+		a.Keys = r.KeyRing.Clone()
+		return
+	case codec.RecordUser:
+		a.Users = append(a.Users, r.User.Clone())
+	case codec.RecordAPIToken:
+		a.Tokens = append(a.Tokens, r.APIToken.Clone())
+	}
+	o.accounts.Add(state.HashOf([]byte(text)))
+}
+
+func (c *comparison) accounts() {
+	live, saved := &c.live.credentials, &c.backup.credentials
+	next := rotation.Restored(saved, live)
+	c.other("accounts", c.live.accounts != c.backup.accounts || next.Key != live.Key)
+	r := &c.Credentials
+	r.KeepsKey = next.Key != saved.Key
+	r.SharesKey = !r.KeepsKey && !c.sameOrigin
+	for _, u := range next.Users {
+		if present, found := live.User(u.Name); !found {
+			r.Users = append(r.Users, u.Name)
+		} else if present.Hash != u.Hash && u.Hash != account.NoPassword {
+			r.Passwords = append(r.Passwords, u.Name)
+		}
+	}
+	c.LostTokens = c.onlyIn(live, next)
+	r.Tokens = c.onlyIn(next, live)
+	for _, s := range next.Keys.Secrets {
+		if t := next.Token(s.Name); t != nil && t.Expires > c.NowMs {
+			r.OldAccessKeys = append(r.OldAccessKeys, s.Name)
+		}
+	}
+}
+
+// onlyIn names the valid API tokens of a whose secrets b would refuse.
+func (c *comparison) onlyIn(a, b *account.Accounts) (names []string) {
+	for _, t := range a.Tokens {
+		other := b.Token(t.Name)
+		same := other != nil && other.Verifier == t.Verifier
+		if same && t.Signs {
+			same = a.Keys.SecretOf(a.Key, t.Name, t.Verifier) == b.Keys.SecretOf(b.Key, t.Name, t.Verifier)
+		}
+		if !same && t.Expires > c.NowMs {
+			names = append(names, t.Name)
+		}
+	}
+	return names
+}

@@ -32,6 +32,7 @@ waiting_sdks=(
   "directory-test"
   "endpoint-test"
   "sites-test"
+  "rotation-test"
   "unserved-test"
   "oversized-test"
   "proxy-test"

@@ -23,7 +23,7 @@ import (
 var aboutNoGroup = regexp.MustCompile(strings.Join([]string{
 	`/(operator|ops|core|loader|auth|actuator|console/(health|server|namespaces?))(/|$)`,
 	`/health(/server|/checkers|/liveness|/readiness)?$`, `/selector/types$`, `/client/distro$`, `/serverlist$`, `/ai/capabilities$`, `^GET /(metrics|livez|readyz)$`,
-	`/api/v1/(members|namespace|mirror/keep|quota|user|role|permission|token|switch|whoami|login|sign-in|oidc|webhook|clients/rebalance|configs/namespace|configs/hold|configs/trim|configs/secrets)`,
+	`/api/v1/(members|namespace|mirror/keep|quota|user|role|permission|token|signing-key|switch|whoami|login|sign-in|oidc|webhook|clients/rebalance|configs/namespace|configs/hold|configs/trim|configs/secrets)`,
 	`/api/v1/(status|cluster|budget|leases|verification|diagnostics|openapi.json|backup/manifest|backup/restore)$`,
 }, "|"))
 

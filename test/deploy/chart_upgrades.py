@@ -278,7 +278,7 @@ class Upgrades(unittest.TestCase):
     def test_accounts_are_prepared_first(self):
         pod = self.install("auth.adminPasswordSecret=admin")[0]
         self.assertNotIn("--auth", pod["spec"]["containers"][0]["args"])
-        self.assertNotIn("were not prepared", self.allowed("auth.enabled=true", "turns accounts on", "- --auth\n"))
+        self.assertNotIn("were not prepared", self.allowed("auth.enabled=true", "turns accounts on", "accounts rotate-key", "- --auth\n"))
 
     def test_a_removed_link_is_named(self):
         link = "links[0].servers={http://127.0.0.1:1},links[0].name="

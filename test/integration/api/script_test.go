@@ -15,7 +15,7 @@ import (
 
 // TestScripts plays each file of testdata against a fresh node. A step is a line
 // `USER METHOD TARGET [BODY]`, lines `+ Header: value`, and a line `= STATUS [JSON]` (see contains).
-// $ETAG and $NEXT are those of the last answer that had one. Together the scripts must make every
+// $ETAG, $NEXT and $KEY are those of the last answer that had one. Together the scripts must make every
 // kind of change; TestEveryRoute_ChecksPermissions makes every read.
 func TestScripts(t *testing.T) {
 	files, played := must(filepath.Glob("testdata/*.txt")), 0
@@ -59,6 +59,9 @@ func play(c *client, file string) {
 			vars["ETAG"] = cmp.Or(a.Header.Get("ETag"), vars["ETAG"])
 			if strings.Contains(a.Body, `"secret":"`) {
 				c.tokens["token"] = decode[apiv1.NewAPIToken](a).Secret
+			}
+			if step.target == "/signing-key" && step.user == "admin" {
+				vars["KEY"] = decode[apiv1.SigningKey](a).Fingerprint
 			}
 			if strings.Contains(a.Body, `"next":"`) {
 				vars["NEXT"] = decode[apiv1.Feed[any]](a).Next

@@ -125,3 +125,18 @@ func TestOIDC_RefusesWhatIsNotThisSignIn(t *testing.T) {
 	provider.Close()
 	c.expect(c.finish(late), 503, "unavailable")
 }
+
+func TestOIDC_ASignInLastsAsLongAsItsSigningKey(t *testing.T) {
+	provider := signintest.StartProvider(t)
+	c := start(t, 1, func(o *server.Options) { o.OIDC = provider.Settings() })
+	rotate := func(now bool) {
+		key := decode[apiv1.SigningKey](c.call(0, c.admin, "GET /signing-key", nil))
+		c.expect(c.call(0, c.admin, "POST /signing-key/rotate", apiv1.KeyRotation{Replaces: key.Fingerprint, Now: now}), 200, "")
+	}
+	provider.Next(claims{"sub": "1", "groups": "developers"}, nil)
+	first, second := c.visit(), c.visit()
+	rotate(false)
+	c.token(c.finish(first), "OIDC_1")
+	rotate(true)
+	c.expect(c.finish(second), 403, "")
+}

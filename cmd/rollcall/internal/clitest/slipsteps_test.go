@@ -46,6 +46,14 @@ func watchesMinimum(s *shop, _ clitest.Result) bool {
 
 func admitsOrders(s *shop, _ clitest.Result) bool { return s.admits(s.login("orders")) }
 
+// outdatesBackup wants the key of old.rcbak to be replaced, and still accepted or not.
+func outdatesBackup(accepted bool) func(*shop, clitest.Result) bool {
+	return func(s *shop, _ clitest.Result) bool {
+		old := keySite{twoSites: twoSites{Shell: s.Shell}}.tokenFrom("old.rcbak")
+		return len(s.node.Node.State().Accounts().Keys.Replaced) > 0 && s.admits(old) == accepted && s.admits(s.login("admin"))
+	}
+}
+
 var (
 	inGray   = []string{"configs set orders.yaml -f orders.yaml -n prod --gray-ips 10.0.0.5 --wait"}
 	withUser = []string{"accounts create orders"}
@@ -74,6 +82,8 @@ var steps = []step{
 	{text: "accounts bind {word:orders} {word:shop}", accounts: true, took: admitsOrders,
 		before: append(withUser, "accounts bind admin shop", "accounts grant shop prod:*:naming/* rw")},
 	{text: "accounts grant {word:shop} '{namespace:prod}:*:{word:naming}/*' {word:rw}", accounts: true, took: admitsOrders, before: append(withUser, "accounts bind orders shop")},
+	{text: "accounts rotate-key", accounts: true, before: []string{"backup save old.rcbak"}, took: outdatesBackup(true)},
+	{text: `accounts rotate-key --now --reason "a backup has leaked"`, accounts: true, before: []string{"backup save old.rcbak"}, took: outdatesBackup(false)},
 
 	{text: "overrides:\n  - {namespace: {namespace:prod}, service: {service:orders}, ip: {ip:10.0.1.6}, port: {port:8080}, weight: 0.1, reason: canary}", run: applyManifest, took: serves(1, 0.1, 1)},
 	{text: `standingDrains:` + "\n" + `  - {namespace: {namespace:prod}, select: ["metadata.{label:zone}={label:a}"], reason: power work}`, run: applyManifest, took: serves(0, 1, 1)},
@@ -139,7 +149,7 @@ func runHook(s *shop, text string) clitest.Result {
 }
 
 // changingLine is a command of the guide that changes what applications get.
-var changingLine = regexp.MustCompile("(?m)(?:^|`)rollcall ((?:drain|undrain|set|deregister|apply|(?:services|namespaces) set|configs (?:set|delete|promote|rollback|apply)|accounts (?:bind|grant)|tokens create) [^`\n&]*)")
+var changingLine = regexp.MustCompile("(?m)(?:^|`)rollcall ((?:drain|undrain|set|deregister|apply|(?:services|namespaces) set|configs (?:set|delete|promote|rollback|apply)|accounts (?:bind|grant)|tokens create) [^`\n&]*|accounts rotate-key[^`\n&]*)")
 
 // shape leaves of a line what decides the code that runs: its command, and the flags that choose a target.
 func shape(line string) string {

@@ -13,6 +13,9 @@ type refusal string
 // Error is the text.
 func (r refusal) Error() string { return string(r) }
 
+// EndsWithLogin reports whether the client's next login may end the refusal.
+func (r refusal) EndsWithLogin() bool { return r == ErrTokenInvalid || r == ErrTokenExpired }
+
 // Refusals, with the texts of Nacos 1.4.7.
 var (
 	// ErrUnknownUser says that no account proved itself: no credentials, no such user or

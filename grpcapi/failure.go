@@ -17,6 +17,19 @@ import (
 // denied is an error of Access.
 type denied struct{ error }
 
+// loginCure is what an error of Access may offer besides.
+type loginCure interface {
+	error
+	EndsWithLogin() bool
+}
+
+// endsWithLogin reports whether a call was denied for a token that the client's next login replaces.
+func endsWithLogin(err error) bool {
+	d, _ := errors.AsType[denied](err)
+	cure, tells := errors.AsType[loginCure](d.error)
+	return tells && cure.EndsWithLogin()
+}
+
 // badBody is a body that is JSON, but not of the request's form.
 type badBody struct{ error }
 
@@ -41,6 +54,7 @@ func (c *call) failure(err error) *payload.Payload {
 	switch {
 	case errors.As(err, new(denied)):
 		r.Cause, r.Code, outcome = refusal.Denied, message.ErrorDenied, outcomeDenied
+		r.EndsWithLogin = endsWithLogin(err)
 	case errors.Is(err, registry.ErrSessionClosed), errors.Is(err, conn.ErrEnded):
 		return c.unregistered(kind, c.conn)
 	case errors.As(err, new(render.Oversized)), errors.As(err, new(*inflight.TooLargeError)) && !largeTypes[kind].writes:

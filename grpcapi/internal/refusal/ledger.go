@@ -14,6 +14,9 @@ import (
 // redoPause is the least time between two checks whether a Go client should repeat what it was refused.
 const redoPause = 5 * time.Second
 
+// loginPause is how often a Go client with an outdated token is asked to repeat. A node cannot see when it has logged in again.
+const loginPause = 30 * time.Second
+
 // Connection is what a Ledger asks of its connection. The methods must not call the Ledger.
 type Connection interface {
 	// Subscriptions are those that the node follows for the client.
@@ -36,6 +39,7 @@ type Ledger struct {
 	// The rest is for the Go SDK.
 	rounds     rounds
 	denied     time.Time // the oldest denial since the last redo
+	outdated   time.Time // the oldest of those that a login may end
 	overloaded bool
 	repeats    bool // a subscription or write was refused, which the SDK keeps for its rounds
 	nextRedo   time.Time
@@ -76,6 +80,9 @@ func (l *Ledger) failsGo(r Refusal) bool {
 		if r.Cause == Denied && l.denied.IsZero() {
 			l.denied = now
 		}
+		if r.EndsWithLogin && l.outdated.IsZero() {
+			l.outdated = now
+		}
 	}
 	return r.wantsGoError() && l.rounds.fails(r.Subject.id(), l.conn, now)
 }
@@ -101,6 +108,7 @@ func (l *Ledger) RedoDue(now, accounts time.Time) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	due := l.overloaded || !l.denied.IsZero() && !accounts.Before(l.denied)
+	due = due || !l.outdated.IsZero() && now.Sub(l.outdated) >= loginPause
 	if !l.rounds.idle(now) || !due && l.shortage.bytes == 0 || now.Before(l.nextRedo) {
 		return false
 	}
@@ -108,6 +116,7 @@ func (l *Ledger) RedoDue(now, accounts time.Time) bool {
 		return false
 	}
 	l.denied, l.overloaded, l.shortage = time.Time{}, false, shortage{}
+	l.outdated = time.Time{}
 	l.rounds.await(l.conn, now)
 	return true
 }

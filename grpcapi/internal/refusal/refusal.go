@@ -35,6 +35,8 @@ type Refusal struct {
 	Request string
 	Subject Subject
 	Cause   Cause
+	// EndsWithLogin marks a denial that needs only a new token.
+	EndsWithLogin bool
 	// Code and Text are the error that the client gets.
 	Code int
 	Text string

@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
 func TestRotateKey_NoClientNotices(t *testing.T) {
@@ -254,5 +255,39 @@ func TestPurge_SaysWhereTheTextRemains(t *testing.T) {
 		s.Must("configs set db.txt -f password")
 		s.neverSays("configs delete db.txt", "older backups")
 		s.says("configs delete db.txt --purge --yes", 0, `logs and snapshots still hold the text.*older backups`)
+	})
+}
+
+// The Go SDK registers once after a reconnect, and its next login does not make it try again.
+func TestRotateKey_AGoClientIsAskedToRepeatUntilItHasLoggedInAgain(t *testing.T) {
+	inKeySite(t, nil, func(t *testing.T, s keySite) {
+		n1 := s.nodes.Members()[0]
+		old, reader := s.login(n1, adminSecret), strings.TrimSpace(s.Must("tokens create reader public r"))
+		s.Must("accounts rotate-key --now --yes")
+		time.Sleep(2 * time.Second)
+		outdated, forbidden := s.dial(n1, bearer(old)), s.dial(n1, bearer(reader))
+		registration := grpcclient.InstanceBody("orders", "registerInstance", "127.1.0.1", 80)
+		asked := func(c *grpcclient.Client) (resets int) {
+			for len(c.Pushes) > 0 {
+				if push := <-c.Pushes; push.Type == "ConnectResetRequest" {
+					resets++
+				}
+			}
+			return resets
+		}
+		forbidden.Call("InstanceRequest", registration)
+		for i, want := range []int{1, 1, 0} {
+			if want == 0 {
+				outdated.Headers = bearer(s.login(n1, adminSecret))
+			}
+			outdated.Call("InstanceRequest", registration)
+			time.Sleep(35 * time.Second)
+			if got := asked(outdated); got != want {
+				t.Errorf("after registration %d it was asked %d times, want %d", i+1, got, want)
+			}
+		}
+		if asked(forbidden) > 0 {
+			t.Error("a client was asked to repeat what no login allows")
+		}
 	})
 }

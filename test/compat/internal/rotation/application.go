@@ -16,6 +16,7 @@ import (
 
 const (
 	group = "SHOP"
+	quiet = "quiet"
 	// pace is that of each application's calls, and of the looks at its instance.
 	pace = 500 * time.Millisecond
 )
@@ -25,7 +26,7 @@ var (
 	refusal = regexp.MustCompile(`\b40[13]\b|token|unknown user|signature|signing key`)
 )
 
-// application provides one instance, which it registers once. It also lists services and registers another in turns.
+// application provides one instance, which it registers once, and subscribes to it. Unless it is quiet, it also lists services and registers another in turns.
 type application struct {
 	kind, role string
 	client     *agent.Client
@@ -65,6 +66,9 @@ func (t *trial) open(ctx context.Context, role, servers string) error {
 			err = client.Once(ctx, "register", group, app.name(), host)
 		}
 		if err == nil {
+			_, err = client.Subscribe(ctx, group, app.name())
+		}
+		if err == nil {
 			err = cluster.Poll(time.Minute, "its instance is not listed", func() bool { return t.lists(ctx, app) })
 		}
 		if err != nil {
@@ -72,7 +76,9 @@ func (t *trial) open(ctx context.Context, role, servers string) error {
 		}
 		app.client = client
 		t.apps = append(t.apps, app)
-		t.running.Go(func() { repeat(ctx, func(i int) { app.call(ctx, i) }) })
+		if role != quiet {
+			t.running.Go(func() { repeat(ctx, func(i int) { app.call(ctx, i) }) })
+		}
 		t.running.Go(func() { repeat(ctx, func(int) { app.looked(t.lists(ctx, app)) }) })
 	}
 	return nil

@@ -82,12 +82,8 @@ func (t *trial) run(programs []string) (err error) {
 	}
 	defer t.running.Wait()
 	defer cancel()
-	graceful := t.rotate(ctx)
-	if errors.Is(graceful, errCosts) {
-		return errors.Join(graceful, t.endAtOnce(ctx))
-	}
-	if graceful != nil {
-		return graceful
+	if err := t.rotate(ctx); err != nil {
+		return err
 	}
 	return t.endAtOnce(ctx)
 }
@@ -135,8 +131,6 @@ func (t *trial) asAdmin(args ...string) (string, error) {
 	return strings.TrimSpace(string(out)), nil
 }
 
-var errCosts = errors.New("a default rotation has cost calls or instances")
-
 // rotate gives each SDK an application that knows all nodes, and one that knows only the followers. The first may lose
 // calls with its connection to the leader, as without a rotation, but none of them for its token.
 func (t *trial) rotate(ctx context.Context) error {
@@ -174,7 +168,7 @@ func (t *trial) rotate(ctx context.Context) error {
 		c := app.take()
 		verdict := "ok  "
 		if c.refused > 0 || c.missed > 0 || c.failed > 0 && app.role == "followers" {
-			verdict, err = "FAIL", errCosts
+			verdict, err = "FAIL", errors.New("a default rotation has cost calls or instances")
 		}
 		fmt.Printf("%s  %-22s rotation, leader killed, end of the grace: %d calls, %d failed, %d of them refused; instance missed %d times %s\n",
 			verdict, app.name(), c.calls, c.failed, c.refused, c.missed, c.cause)
@@ -182,9 +176,12 @@ func (t *trial) rotate(ctx context.Context) error {
 	return err
 }
 
-// endAtOnce adds applications that have just logged in, which is the worst case.
+// endAtOnce adds applications that have just logged in, which is the worst case. The quiet ones then make no call.
 func (t *trial) endAtOnce(ctx context.Context) error {
 	if err := t.open(ctx, "new-login", t.Servers()); err != nil {
+		return err
+	}
+	if err := t.open(ctx, quiet, t.Servers()); err != nil {
 		return err
 	}
 	began := time.Now()
@@ -192,7 +189,7 @@ func (t *trial) endAtOnce(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	time.Sleep(t.ttl + 40*time.Second)
+	time.Sleep(t.ttl + time.Minute)
 	for _, app := range t.apps {
 		c := app.take()
 		verdict := "figure"

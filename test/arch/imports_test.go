@@ -16,11 +16,11 @@ const module = "github.com/rollcall-io/rollcall"
 // import in code that is not a test. "raft" among them stands for hashicorp/raft, "registry"
 // for the whole domain.
 var allowed = map[string][]string{
-	"registry":                        {"registry", "registry/...", "internal/security/keyring"},
-	"internal/codec":                  {"internal/security/keyring", "internal/traffic/...", "internal/webhook/outbox", "internal/config", "registry", "internal/codec/..."},
+	"registry":                        {"registry", "registry/..."},
+	"internal/codec":                  {"internal/traffic/...", "internal/webhook/outbox", "internal/config", "registry", "internal/codec/..."},
 	"internal/codec/body":             {"internal/traffic/standing", "internal/webhook/outbox", "internal/config", "registry", "internal/codec/value", "internal/codec/wire"},
 	"internal/codec/peermsg":          {"registry", "internal/codec/peerpb"},
-	"internal/codec/value":            {"internal/security/keyring", "internal/security/rotation", "internal/traffic/...", "internal/webhook/outbox", "internal/config", "registry", "internal/codec/wire"},
+	"internal/codec/value":            {"internal/security/rotation", "internal/traffic/...", "internal/webhook/outbox", "internal/config", "registry", "internal/codec/wire"},
 	"internal/codec/wire":             {"registry"},
 	"internal/codec/peerpb":           {},
 	"internal/protocol/apiv1":         {},
@@ -95,8 +95,8 @@ var allowed = map[string][]string{
 	"test/integration/backup":         {},
 	"console":                         {"internal/protocol/contextpath"},
 	"dnsapi":                          {"internal/system/sockets", "internal/protocol/readyonce", "registry"},
-	"auth":                            {"internal/security/keyring", "internal/security/signin/outside", "internal/security/wildcard", "registry"},
-	"httpapi":                         {"internal/security/keyring", "internal/security/rotation", "internal/observe/mistakes", "internal/protocol/anycluster", "internal/link", "internal/traffic/...", "internal/protocol/sdk", "internal/observe/waits", "internal/observe/history", "internal/observe/problems", "internal/observe/topology", "internal/observe/consumers", "internal/security/permcheck", "internal/security/signin", "internal/security/signin/outside", "internal/security/pwhash", "internal/limits/quotaedit", "internal/limits/inflight", "internal/protocol/jsonwrite", "internal/text/printable", "internal/protocol/contextpath", "internal/config", "internal/config/airegistry", "internal/config/configplan", "internal/config/configservice", "internal/config/configsyntax", "internal/config/configzip", "internal/config/secrets", "internal/security/wildcard", "internal/protocol/jsonscan", "internal/limits/usage", "internal/protocol/readyonce", "internal/observe/tracing", "internal/protocol/listcache", "internal/observe/note", "registry", "auth", "internal/protocol/apiv1", "httpapi/...", "internal/webhook/outbox"},
+	"auth":                            {"internal/security/signin/outside", "internal/security/wildcard", "registry"},
+	"httpapi":                         {"internal/security/rotation", "internal/observe/mistakes", "internal/protocol/anycluster", "internal/link", "internal/traffic/...", "internal/protocol/sdk", "internal/observe/waits", "internal/observe/history", "internal/observe/problems", "internal/observe/topology", "internal/observe/consumers", "internal/security/permcheck", "internal/security/signin", "internal/security/signin/outside", "internal/security/pwhash", "internal/limits/quotaedit", "internal/limits/inflight", "internal/protocol/jsonwrite", "internal/text/printable", "internal/protocol/contextpath", "internal/config", "internal/config/airegistry", "internal/config/configplan", "internal/config/configservice", "internal/config/configsyntax", "internal/config/configzip", "internal/config/secrets", "internal/security/wildcard", "internal/protocol/jsonscan", "internal/limits/usage", "internal/protocol/readyonce", "internal/observe/tracing", "internal/protocol/listcache", "internal/observe/note", "registry", "auth", "internal/protocol/apiv1", "httpapi/...", "internal/webhook/outbox"},
 	"server/internal/checks":          {"registry", "internal/protocol/apiv1", "health/probe"},
 	"server/internal/cleanup":         {"registry"},
 	"push":                            {"internal/observe/consumers", "internal/system/sockets", "internal/protocol/listsize", "registry", "push/..."},
@@ -105,7 +105,7 @@ var allowed = map[string][]string{
 	"server/internal/hangup":          {},
 	"server/internal/catchup":         {"internal/system/clock", "internal/system/pause"},
 	"server":                          {"internal/observe/mistakes", "internal/protocol/anycluster", "internal/text/input", "internal/link", "internal/traffic/...", "internal/observe/consumers", "internal/system/sockets", "internal/webhook", "internal/webhook/dispatch", "internal/security/signin", "internal/security/signin/directory", "internal/security/signin/openid", "internal/security/signin/outside", "internal/limits/usage", "internal/limits/quotaedit", "internal/limits/inflight", "internal/protocol/contextpath", "internal/protocol/proxyhint", "internal/config", "internal/config/configservice", "server/internal/quickio", "internal/limits/admission", "internal/limits/memlimit", "grpcapi/conn", "grpcapi/publish", "server/internal/catchup", "server/internal/hangup", "internal/observe/tracing", "backup", "backup/schedule", "internal/security/tlsconf", "registry", "fsm", "raftnode", "raftnode/store", "raftnode/transport", "health", "health/session", "httpapi", "httpapi/...", "internal/protocol/apiv1", "console", "dnsapi", "grpcapi", "grpcapi/transport", "auth", "push", "server/..."},
-	"server/internal/signingkey":      {"auth", "httpapi/native/rest", "httpapi/native/view", "httpapi/request", "internal/protocol/apiv1", "internal/security/keyring", "internal/security/rotation", "internal/system/clock", "registry", "server/gather"},
+	"server/internal/signingkey":      {"auth", "httpapi/native/rest", "httpapi/native/view", "httpapi/request", "internal/protocol/apiv1", "internal/security/rotation", "internal/system/clock", "registry", "server/gather"},
 	"server/internal/tokenwatch":      {"internal/protocol/apiv1", "registry"},
 	"server/internal/certwatch":       {"internal/protocol/apiv1", "internal/security/tlsconf"},
 	"server/peers":                    {"registry", "internal/codec/peermsg", "internal/codec/peerpb"},
@@ -195,7 +195,7 @@ var allowed = map[string][]string{
 	"internal/config/secrets":       {"internal/protocol/jsonscan"},
 	"internal/security/wildcard":    {},
 	"internal/security/keyring":     {},
-	"internal/security/rotation":    {"registry", "internal/security/keyring"},
+	"internal/security/rotation":    {"registry"},
 	"internal/security/permcheck":   {"registry", "internal/protocol/apiv1", "internal/config", "internal/text/input", "internal/security/wildcard"},
 	"internal/config":               {"internal/security/wildcard", "registry"},
 	"internal/config/configsyntax":  {"internal/config", "internal/config/configsyntax/snakeyaml"},
@@ -323,7 +323,8 @@ func judge(path string, may []string, imp string) string {
 
 // inDomain tells whether a package is registry, one of its sub-packages, or one of the two helpers that they import.
 func inDomain(path string) bool {
-	return path == "registry" || strings.HasPrefix(path, "registry/") || path == "internal/text/ipaddr" || path == "internal/protocol/dubbo"
+	return path == "registry" || strings.HasPrefix(path, "registry/") || path == "internal/text/ipaddr" || path == "internal/protocol/dubbo" ||
+		path == "internal/security/keyring"
 }
 
 func permits(may []string, inside string) bool {

@@ -59,7 +59,8 @@ func showRotation(s *cli.Session, plan apiv1.SigningKey, now bool) {
 	ttl := time.Duration(plan.TokenTTL)
 	if now {
 		s.Note("Signing key %s and all earlier ones end at once, with every login token, also yours, and the watches and gRPC connections "+
-			"that used one. Until a client has logged in again or is restarted, its calls fail and its instances leave their lists:", plan.Fingerprint)
+			"that used one. That includes SDKs that have an API token as their password. "+
+			"Until a client has logged in again or is restarted, its calls fail and its instances leave their lists:", plan.Fingerprint)
 		fmt.Fprint(s.Cmd.ErrOrStderr(), "\n", output.Render(func(t *output.Text) { renderLoginCosts(t, ttl) }), "\n")
 	} else {
 		s.Note("Signing key %s is replaced. It stays accepted for %s, which outlasts every token that it has signed, so no client notices. "+
@@ -81,12 +82,12 @@ func showRotation(s *cli.Session, plan apiv1.SigningKey, now bool) {
 	}
 }
 
-// renderLoginCosts says when each SDK logs in again, as their sources have it: Java 1.4.7 and 2.5.1, Go 1.1.6 and 2.3.5, Python 1.0.0 to 3.2.0.
+// renderLoginCosts says when each SDK logs in again, as their sources have it: Java 1.4.7 to 3.1.1, Go 1.1.6 and 2.3.5, Python 1.0.0 to 3.2.0.
 func renderLoginCosts(t *output.Text, ttl time.Duration) {
 	const javaTimer = 5 * time.Second
-	t.Row("CLIENT WITH A PASSWORD", "LOGS IN AGAIN", "FAILS FOR UP TO")
+	t.Row("CLIENT THAT LOGS IN", "LOGS IN AGAIN", "FAILS FOR UP TO")
 	t.Row("Java 2.5 and later", "after a 403, once its last login is a minute old", time.Minute+javaTimer)
-	t.Row("Java 1.4", "only after 90% of a token's lifetime", ttl-ttl/10+javaTimer)
+	t.Row("Java 1.4 to 2.4", "only after about 90% of a token's lifetime", ttl-ttl/15+javaTimer)
 	t.Row("Go 1.x and 2.x", "only after 80 to 90% of a token's lifetime", ttl-ttl/10)
 	t.Row("Python", "only 10 s before a token's end", ttl-10*time.Second)
 	t.Row("rollcall's Go client", "after a 403", "a moment")

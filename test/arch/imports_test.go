@@ -272,6 +272,9 @@ func clientParts(names ...string) (paths []string) {
 // pureStd is all that the domain may use of the standard library.
 var pureStd = []string{"cmp", "errors", "fmt", "maps", "math", "net/netip", "slices", "strconv", "strings", "time", "unicode/utf8"}
 
+// hashingStd is what internal/security/keyring may use besides, for fingerprints and secrets. It is pure too.
+var hashingStd = []string{"crypto/hmac", "crypto/sha256", "encoding/binary", "encoding/hex", "iter"}
+
 // pkg is a package with its imports, both without the module's prefix.
 type pkg struct {
 	path    string
@@ -315,6 +318,7 @@ func judge(path string, may []string, imp string) string {
 		return "not among its arrows"
 	case strings.HasPrefix(imp, "github.com/hashicorp/raft") && !slices.Contains(may, "raft"):
 		return "only fsm, raftnode and test/cluster touch the Raft library"
+	case path == "internal/security/keyring" && slices.Contains(hashingStd, imp):
 	case inDomain(path) && !ours && !slices.Contains(pureStd, imp):
 		return "the domain uses a few pure packages of the standard library only"
 	}

@@ -136,6 +136,9 @@ sites-test: ## two linked sites under Java consumers: evacuations, and a kept mi
 gray-test: ## gray shares and lost canaries under ten Java applications, and a share with each SDK
 	test/compat/run gray
 
+rotation-test: ## Java, Go and Python SDKs while the signing key is replaced; FLAGS='-ttl 5m'
+	test/compat/run rotation $(FLAGS)
+
 unserved-test: ## Java 3.2's errors for features that are not served
 	test/compat/run unserved
 

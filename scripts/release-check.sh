@@ -33,6 +33,7 @@ waiting_sdks=(
   "endpoint-test"
   "sites-test"
   "gray-test"
+  "rotation-test"
   "unserved-test"
   "oversized-test"
   "proxy-test"

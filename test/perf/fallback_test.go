@@ -38,7 +38,7 @@ func (s *drainedSite) rate(calls int, call func(client, i int) error) float64 {
 // are for different services, so that no entry serves several with one update of the borrowers.
 func BenchmarkFallbackRate(b *testing.B) {
 	const clients, services, registrations = 64, 100, 12_800
-	plain, ruled := newDrainedSite(b, clients), newDrainedSite(b, clients)
+	plain, ruled := newDrainedSite(b, binary(b), clients), newDrainedSite(b, binary(b), clients)
 	lenders := map[string]int{"lends-to-1": 1, "lends-to-8": 8, "lends-to-64": fallback.MaxBorrowers}
 	rules := fallback.MaxRules
 	for source, borrowers := range lenders {
@@ -62,10 +62,36 @@ func BenchmarkFallbackRate(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 }
 
+// BenchmarkFallbackLending registers in a namespace with the most borrowers, in turns with -previous.
+func BenchmarkFallbackLending(b *testing.B) {
+	const clients, services, registrations = 64, 100, 6400
+	var sites []*drainedSite
+	var order []int
+	for i, path := range builds(b) {
+		s := newDrainedSite(b, path, clients)
+		s.each(fallback.MaxBorrowers, func(i int) error { return s.fallBack(fmt.Sprint("borrower-", i), "lender") })
+		sites = append(sites, s)
+		order = append(order, i)
+	}
+	rates := make([]turns.Series, len(sites))
+	micros := make([]turns.Series, len(sites))
+	profiled := sites[0].fleet.profile("lending", sites[0].fleet.Nodes())
+	for _, i := range turns.Alternate(besideTurns, order...) {
+		s := sites[i]
+		used := s.fleet.cpuSeconds(s.fleet.Nodes())
+		rates[i].Add(s.rate(registrations, func(client, i int) error { return s.register(client, "lender", (client+i)%services) }))
+		micros[i].Add(1e6 * (s.fleet.cpuSeconds(s.fleet.Nodes()) - used) / registrations)
+	}
+	profiled()
+	besidePrevious("lends to 64", "registrations a second", rates...)
+	besidePrevious("", "µs of CPU each", micros...)
+	b.ReportMetric(0, "ns/op")
+}
+
 // BenchmarkFallbackList reads a borrowed list of 16 instances over gRPC, in turns with its source.
 func BenchmarkFallbackList(b *testing.B) {
 	const clients, reads = 16, 16_000
-	s := newDrainedSite(b, clients)
+	s := newDrainedSite(b, binary(b), clients)
 	s.each(clients, func(i int) error { return s.register(i, "source", 0) })
 	s.each(1, func(int) error { return s.fallBack("laptop", "source") })
 	rates := map[string]turns.Series{}

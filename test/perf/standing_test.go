@@ -20,14 +20,14 @@ import (
 type drainedSite struct {
 	b       *testing.B
 	node    *nodes.Node
+	fleet   *clientFleet // nil in a linkedSite
 	clients []*grpcclient.Light
 	writes  atomic.Int64
 }
 
-func newDrainedSite(b *testing.B, clients int) *drainedSite {
-	c := nodes.New(b, binary(b), 1)
-	s := &drainedSite{b: b, node: c.Nodes()[0], clients: make([]*grpcclient.Light, clients)}
-	s.node.GRPC = c.FreeAddress()
+func newDrainedSite(b *testing.B, path string, clients int) *drainedSite {
+	c := newClientFleet(b, path, nodes.New(b, path, 1))
+	s := &drainedSite{b: b, fleet: c, node: c.Nodes()[0], clients: make([]*grpcclient.Light, clients)}
 	s.node.Start()
 	c.WaitReady(s.node)
 	c.Until("the feature level", func() bool { return s.node.Get(b.Context(), "/standing-drain/plan?select=all", new(struct{})) == nil })
@@ -86,49 +86,78 @@ func (s *drainedSite) slowestWrite(meanwhile func() error) (slowest time.Duratio
 	return slowest
 }
 
+// zoneInstances is the size of the zone that BenchmarkStandingDrainDelay drains.
+const zoneInstances = 100_000
+
+// fillZone registers the zone's instances, and gives each client ten subscriptions.
+func (s *drainedSite) fillZone(services int) {
+	s.each(zoneInstances, func(i int) error { return s.register(i%len(s.clients), "public", i/(zoneInstances/services)) })
+	s.each(10*len(s.clients), func(i int) error {
+		_, err := s.clients[i/10].Call("SubscribeServiceRequest", fmt.Appendf(nil, `{"serviceName":"s%d","groupName":"DEFAULT_GROUP","subscribe":true}`, i%services))
+		return err
+	})
+}
+
+// drainZone sets or ends the rule, and waits until all consumers have the change.
+func (s *drainedSite) drainZone(method string) error {
+	const selector = "?select=metadata.zone=a"
+	if err := s.send(method, "/standing-drain"+selector, fmt.Sprint(`"instances":`, zoneInstances)); err != nil {
+		return err
+	}
+	return s.send(http.MethodGet, fmt.Sprint("/standing-drain/wait", selector, "&end=", method == http.MethodDelete), `"done":true`)
+}
+
 // BenchmarkStandingDrainDelay sets and ends a rule over 100,000 instances of 1,000 clients with 10,000 subscriptions, and
 // times another client's slowest write until all consumers have the change.
 func BenchmarkStandingDrainDelay(b *testing.B) {
-	const instances, clients, selector = 100_000, 1000, "?select=metadata.zone=a"
 	for _, services := range []int{1000, 10_000} {
-		b.Run(fmt.Sprint("services=", services), func(b *testing.B) {
-			s := newDrainedSite(b, clients)
-			s.each(instances, func(i int) error { return s.register(i%clients, "public", i/(instances/services)) })
-			s.each(10*clients, func(i int) error {
-				_, err := s.clients[i/10].Call("SubscribeServiceRequest", fmt.Appendf(nil, `{"serviceName":"s%d","groupName":"DEFAULT_GROUP","subscribe":true}`, i%services))
-				return err
-			})
-			slowest, took := map[string]turns.Series{}, map[string]turns.Series{}
-			steps := []string{"idle", http.MethodPut, http.MethodDelete}
-			for range turns.Enough {
-				for _, step := range steps {
-					time.Sleep(2 * time.Second)
-					began := time.Now()
-					slowest[step] = append(slowest[step], millis(s.slowestWrite(func() error {
-						if step == "idle" {
-							time.Sleep(time.Second)
-							return nil
-						}
-						if err := s.send(step, "/standing-drain"+selector, fmt.Sprint(`"instances":`, instances)); err != nil {
-							return err
-						}
-						return s.send(http.MethodGet, fmt.Sprint("/standing-drain/wait", selector, "&end=", step == http.MethodDelete), `"done":true`)
-					})))
-					took[step] = append(took[step], millis(time.Since(began)))
-				}
-			}
-			for _, step := range steps {
-				figure(step, "the slowest other write %s ms within %s ms", slowest[step].Text(0), took[step].Text(0))
-			}
-			b.ReportMetric(0, "ns/op")
-		})
+		b.Run(fmt.Sprint("services=", services), func(b *testing.B) { measureDrainDelay(b, services) })
 	}
+}
+
+func measureDrainDelay(b *testing.B, services int) {
+	var sites []*drainedSite
+	var order []int
+	for i, path := range builds(b) {
+		sites = append(sites, newDrainedSite(b, path, 1000))
+		sites[i].fillZone(services)
+		order = append(order, i)
+	}
+	type step struct {
+		name               string
+		do                 func(*drainedSite) error
+		slowest, took, cpu [2]turns.Series
+	}
+	steps := []*step{
+		{name: "idle", do: func(*drainedSite) error { time.Sleep(time.Second); return nil }},
+		{name: "the drain", do: func(s *drainedSite) error { return s.drainZone(http.MethodPut) }},
+		{name: "its end", do: func(s *drainedSite) error { return s.drainZone(http.MethodDelete) }},
+	}
+	profiled := sites[0].fleet.profile("drain", sites[0].fleet.Nodes())
+	for _, i := range turns.Alternate(besideTurns, order...) {
+		s := sites[i]
+		for _, step := range steps {
+			time.Sleep(time.Second)
+			used := s.fleet.cpuSeconds(s.fleet.Nodes())
+			began := time.Now()
+			step.slowest[i].Add(millis(s.slowestWrite(func() error { return step.do(s) })))
+			step.took[i].Add(millis(time.Since(began)))
+			step.cpu[i].Add(1000 * (s.fleet.cpuSeconds(s.fleet.Nodes()) - used))
+		}
+	}
+	profiled()
+	for _, step := range steps {
+		besidePrevious(step.name, "ms for the slowest other write", step.slowest[:len(sites)]...)
+		besidePrevious("", "ms in all", step.took[:len(sites)]...)
+		besidePrevious("", "ms of CPU", step.cpu[:len(sites)]...)
+	}
+	b.ReportMetric(0, "ns/op")
 }
 
 // BenchmarkStandingDrainRate registers under the most rules with the most terms, of which only the last fails, in turns with no rule.
 func BenchmarkStandingDrainRate(b *testing.B) {
 	const clients, registrations = 64, 20_000
-	s := newDrainedSite(b, clients)
+	s := newDrainedSite(b, binary(b), clients)
 	s.each(standing.MaxInNamespace, func(i int) error {
 		route := fmt.Sprintf("/standing-drain?namespace=ruled&select=network=10.%d.0.0/16", i)
 		for key := range standing.MaxTerms - 1 {

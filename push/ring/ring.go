@@ -3,7 +3,7 @@
 package ring
 
 import (
-	"sort"
+	"slices"
 	"sync"
 	"time"
 
@@ -20,7 +20,7 @@ type Ring struct {
 
 	// mu guards all below. It is held inside Apply, so only for a moment.
 	mu     sync.Mutex
-	events []Event
+	events queue
 	base   uint64 // number of the first event in events; numbers never repeat
 	bytes  int64
 	// fresh is the number of the first event after the last Replace. Only Find sees earlier ones.
@@ -61,7 +61,7 @@ func (r *Ring) Replace(at time.Time, applied uint64, difference []notify.Service
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.add(at, difference, skipped)
-	r.fresh = r.base + uint64(len(r.events))
+	r.fresh = r.base + uint64(r.events.len())
 	r.floor = applied
 	r.last = applied
 	r.resets++
@@ -77,34 +77,33 @@ func (r *Ring) add(at time.Time, events []notify.ServiceEvent, skipped bool) {
 			shared, k.bytes = e.Borrowed, k.bytes+borrowed+change*int64(len(e.Borrowed.Changes))
 		}
 		r.bytes += k.bytes
-		r.events = append(r.events, k)
+		r.events.push(k)
 		r.last = e.Index
 	}
-	n := 0
-	for n < len(r.events) && (len(r.events)-n > r.maxEvents || r.bytes > r.maxBytes || n > 0 && r.events[n].Index == r.events[n-1].Index) {
-		r.bytes -= r.events[n].bytes
-		r.floor = max(r.floor, r.events[n].Index)
-		n++
+	for r.events.len() > r.maxEvents || r.events.len() > 0 && r.bytes > r.maxBytes {
+		r.dropOldestEntry()
 	}
-	r.drop(n)
 }
 
-// drop forgets the first n events. The array moves up when append needs room.
-func (r *Ring) drop(n int) {
-	for i := range n {
-		delete(r.places, r.events[i].Index)
+// dropOldestEntry forgets the first event, and all others of its entry.
+func (r *Ring) dropOldestEntry() {
+	index := r.events.at(0).Index
+	for r.events.len() > 0 && r.events.at(0).Index == index {
+		r.bytes -= r.events.at(0).bytes
+		r.events.pop()
+		r.base++
 	}
-	clear(r.events[:n])
-	r.events = r.events[n:]
-	r.base += uint64(n)
+	r.floor = max(r.floor, index)
+	delete(r.places, index)
 }
 
 // Reset forgets everything: the state jumped to an index.
 func (r *Ring) Reset(applied uint64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.drop(len(r.events))
-	r.events, r.bytes = nil, 0
+	r.base += uint64(r.events.len())
+	r.events, r.bytes = queue{}, 0
+	clear(r.places)
 	r.floor, r.last = applied, applied
 	r.resets++
 }
@@ -142,12 +141,16 @@ func (r *Ring) From(number uint64) (events []Event, next uint64, resets uint64, 
 		number = first
 		missed = true
 	}
-	rest := r.events[number-r.base:]
-	n := min(chunk, len(rest))
-	for n > 0 && n < len(rest) && rest[n].Index == rest[n-1].Index {
-		n++
+	from := int(number - r.base)
+	to := min(from+chunk, r.events.len())
+	for to > from && to < r.events.len() && r.events.at(to).Index == r.events.at(to-1).Index {
+		to++
 	}
-	return append([]Event(nil), rest[:n]...), number + uint64(n), r.resets, missed
+	events = slices.Grow(events, to-from)
+	for i := from; i < to; i++ {
+		events = append(events, *r.events.at(i))
+	}
+	return events, number + uint64(len(events)), r.resets, missed
 }
 
 // After lists the events of watched services with a higher index, and the index up to
@@ -158,10 +161,9 @@ func (r *Ring) After(w notify.Watch) (events []Event, upTo uint64, ok bool) {
 	if w.After < r.floor {
 		return nil, 0, false
 	}
-	first := sort.Search(len(r.events), func(i int) bool { return r.events[i].Index > w.After })
-	for _, k := range r.events[first:] {
-		if w.Matches(k.Service) {
-			events = append(events, k)
+	for i := r.events.firstAfter(w.After); i < r.events.len(); i++ {
+		if k := r.events.at(i); w.Matches(k.Service) {
+			events = append(events, *k)
 		}
 	}
 	return events, max(r.last, w.After), true
@@ -171,8 +173,8 @@ func (r *Ring) After(w notify.Watch) (events []Event, upTo uint64, ok bool) {
 func (r *Ring) LastChangeIn(namespace string) uint64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for i := len(r.events) - 1; i >= 0 && r.events[i].Index > r.floor; i-- {
-		if e := &r.events[i]; len(e.Changes) > 0 && e.Service.Namespace == namespace {
+	for i := r.events.len() - 1; i >= 0 && r.events.at(i).Index > r.floor; i-- {
+		if e := r.events.at(i); len(e.Changes) > 0 && e.Service.Namespace == namespace {
 			return e.Index
 		}
 	}
@@ -183,13 +185,13 @@ func (r *Ring) LastChangeIn(namespace string) uint64 {
 func (r *Ring) Find(service registry.ServiceKey, index uint64) (e Event, found bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	i := sort.Search(len(r.events), func(i int) bool { return r.events[i].Index >= index })
-	if i+largeEntry < len(r.events) && r.events[i+largeEntry].Index == index {
-		i += r.placesIn(r.events[i:])[service]
+	from := r.events.firstFrom(index)
+	if from+largeEntry < r.events.len() && r.events.at(from+largeEntry).Index == index {
+		from += r.placesFrom(from)[service]
 	}
-	for ; i < len(r.events) && r.events[i].Index == index; i++ {
-		if r.events[i].Service == service {
-			return r.events[i], true
+	for i := from; i < r.events.len() && r.events.at(i).Index == index; i++ {
+		if k := r.events.at(i); k.Service == service {
+			return *k, true
 		}
 	}
 	return e, false
@@ -198,13 +200,14 @@ func (r *Ring) Find(service registry.ServiceKey, index uint64) (e Event, found b
 // largeEntry is more events than one entry's registrations make. A standing drain changes thousands of services, and its wait looks up each.
 const largeEntry = 256
 
-// placesIn is the places of the entry with which some events begin. It needs mu.
-func (r *Ring) placesIn(events []Event) map[registry.ServiceKey]int {
-	index := events[0].Index
+// placesFrom is the places of the entry that begins with the event at a position. It needs mu.
+func (r *Ring) placesFrom(first int) map[registry.ServiceKey]int {
+	index := r.events.at(first).Index
 	if r.places[index] == nil {
-		places := map[registry.ServiceKey]int{}
-		for i := sort.Search(len(events), func(i int) bool { return events[i].Index > index }) - 1; i >= 0; i-- {
-			places[events[i].Service] = i
+		size := r.events.firstAfter(index) - first
+		places := make(map[registry.ServiceKey]int, size)
+		for i := size - 1; i >= 0; i-- {
+			places[r.events.at(first+i).Service] = i
 		}
 		r.places[index] = places
 	}
@@ -215,5 +218,5 @@ func (r *Ring) placesIn(events []Event) map[registry.ServiceKey]int {
 func (r *Ring) Size() (events int, bytes int64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return len(r.events), r.bytes
+	return r.events.len(), r.bytes
 }

@@ -2,6 +2,7 @@ package ring
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -28,7 +29,7 @@ func TestRing_IsBoundedByBytesAndForgetsWholeEntries(t *testing.T) {
 	}
 	w := notify.Watch{Namespace: "public", Group: "DEFAULT_GROUP", Name: "s"}
 	w.After = r.floor
-	if got, upTo, ok := r.After(w); !ok || upTo != 100 || len(got) != len(r.events) {
+	if got, upTo, ok := r.After(w); !ok || upTo != 100 || len(got) != r.events.len() {
 		t.Errorf("%d events up to %d, %t", len(got), upTo, ok)
 	}
 	w.After--
@@ -73,5 +74,27 @@ func TestRing_KeepsEventsFromBeforeAReplacementOnlyForFind(t *testing.T) {
 	}
 	if _, _, ok := r.After(notify.Watch{After: 8}); ok {
 		t.Error("a watch resumes across the replacement")
+	}
+}
+
+func TestRing_ReturnsEventsInOrderAcrossBlocks(t *testing.T) {
+	const kept, perEntry = 3*blockEvents + 2, 7
+	key := registry.NewServiceKey("", "", "s")
+	r := New(kept, 1<<30)
+	next := uint64(1)
+	for index := uint64(1); index <= 2*blockEvents; index++ {
+		r.Add(time.Now(), slices.Repeat([]notify.ServiceEvent{{Service: key, Index: index}}, perEntry))
+		events, after, _, missed := r.From(next)
+		if missed || len(events) != perEntry || events[0].Index != index || events[perEntry-1].Index != index {
+			t.Fatalf("entry %d: missed %t, %+v", index, missed, events)
+		}
+		next = after
+	}
+	events, _, ok := r.After(notify.Watch{Namespace: "public", Group: "DEFAULT_GROUP", Name: "s", After: r.floor})
+	if !ok || len(events) != kept || events[0].Index != r.floor+1 {
+		t.Errorf("%d events above %d, %t", len(events), r.floor, ok)
+	}
+	if blocks := len(r.events.blocks); blocks > kept/blockEvents+2 {
+		t.Errorf("%d blocks hold %d events", blocks, kept)
 	}
 }

@@ -52,10 +52,16 @@ func (s *State) Link(borrower *Service) bool {
 	if source == nil {
 		return false
 	}
-	list := *borrower
+	// One allocation, since each change of a source links all its borrowers again.
+	both := &struct {
+		list Service
+		loan loan
+	}{list: *borrower}
+	list := &both.list
 	list.instances, list.Clusters, list.EmptySince = source.instances, source.Clusters, 0
 	list.ProtectThreshold, list.Manual = source.ProtectThreshold, source.Manual
-	list.loan = &loan{source.Key, &list}
+	both.loan = loan{source.Key, list}
+	list.loan = &both.loan
 	borrower.loan = list.loan
 	return true
 }

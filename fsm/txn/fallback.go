@@ -84,7 +84,7 @@ func (b *borrowing) endEntry() {
 	for _, scope := range b.changed {
 		t.Timeline.origin = scope.by
 		for _, k := range rules.Candidates(scope.Scope, b) {
-			b.choose(k, !scope.reranked)
+			b.choose(k, rules.For(k), !scope.reranked)
 		}
 	}
 	b.changed, t.Timeline.origin = nil, nil
@@ -92,28 +92,35 @@ func (b *borrowing) endEntry() {
 		if e.changed != t.Index {
 			continue
 		}
-		b.choose(e.Key, false)
-		for k := range rules.Borrowers(e.Key) {
-			b.choose(k, false)
+		b.choose(e.Key, rules.For(e.Key), false)
+		for k, rule := range rules.BorrowersWithRules(e.Key) {
+			b.choose(k, rule, false)
 		}
 	}
 }
 
 // choose gives a service a new revision and stamp if its source, or that source's list, has changed in this entry.
-func (b *borrowing) choose(k registry.ServiceKey, byRule bool) {
-	t, own := b.tx, b.changeOf(k)
+// rule is the one that applies to it, or nil. It runs for each borrower of each change, so it looks the service up once.
+func (b *borrowing) choose(k registry.ServiceKey, rule *fallback.Rule, byRule bool) {
+	t := b.tx
+	e := t.Services.find(k)
+	own := b.ifChanged(e)
 	if own != nil && own.borrowed != nil {
 		return
 	}
-	was, _ := b.Service(k).Source()
-	source := t.State.Fallbacks.Choose(k, b)
+	svc := t.Services.present(k, e)
+	was, _ := svc.Source()
+	source := t.State.Fallbacks.ChooseBy(rule, k, svc, b)
 	// What consumers had before the entry was the list of this service.
 	before := cmp.Or(was, k)
-	change := b.changeOf(before)
+	change := b.ifChanged(t.Services.find(before))
 	if source == was && (before == k || change == nil && own == nil) {
 		return
 	}
-	e := t.Services.Edit(k)
+	if e == nil {
+		e = t.Services.begin(k, svc)
+	}
+	t.Services.resume(e)
 	e.borrowed = b.event(e, was, source, change)
 	e.urgent = e.urgent || source != was || change != nil && change.urgent
 	if source != was {
@@ -126,9 +133,9 @@ func (b *borrowing) choose(k registry.ServiceKey, byRule bool) {
 	}
 }
 
-// changeOf is the edit of a service that the current entry has changed visibly, or nil.
-func (b *borrowing) changeOf(k registry.ServiceKey) *Edit {
-	if e := b.tx.Services.find(k); e != nil && e.changed == b.tx.Index {
+// ifChanged returns an edit, which may be nil, only if the current entry has changed its service visibly.
+func (b *borrowing) ifChanged(e *Edit) *Edit {
+	if e != nil && e.changed == b.tx.Index {
 		return e
 	}
 	return nil

@@ -19,6 +19,9 @@ type Services struct {
 	order []*Edit // as they were begun
 	dirty []*Edit // changed since the entry began
 	last  *Edit
+	// hashes has the hash of the record of each service that Publish has published. Published services are
+	// immutable, so the next edit need not hash the same record again to take it out of the digest.
+	hashes map[*registry.Service]state.Sum
 	// deletedIn are the namespaces of the services that the current entry deleted.
 	deletedIn []string
 
@@ -51,8 +54,11 @@ type Edit struct {
 }
 
 // Get is a service as it stands after the commands so far, nil when it is not there.
-func (s *Services) Get(k registry.ServiceKey) *registry.Service {
-	switch e := s.find(k); {
+func (s *Services) Get(k registry.ServiceKey) *registry.Service { return s.present(k, s.find(k)) }
+
+// present is Get for a caller that has looked for the service's edit already.
+func (s *Services) present(k registry.ServiceKey, e *Edit) *registry.Service {
+	switch {
 	case e == nil:
 		return s.tx.State.Reg.Service(k)
 	case e.Draft == nil:
@@ -90,11 +96,17 @@ func (s *Services) Prune(namespace string) int {
 
 // Edit begins or continues the edit of a service, which it creates when it is not there.
 func (s *Services) Edit(k registry.ServiceKey) *Edit {
-	t := s.tx
 	e := s.find(k)
 	if e == nil {
-		e = s.begin(k)
+		e = s.begin(k, s.tx.State.Reg.Service(k))
 	}
+	s.resume(e)
+	return e
+}
+
+// resume makes an edit part of the current entry.
+func (s *Services) resume(e *Edit) {
+	t := s.tx
 	if e.Draft == nil {
 		if t.State.Reg.AddNamespace(e.Key.Namespace) {
 			t.AddRecord(codec.AppendKnown(t.Scratch(), e.Key.Namespace))
@@ -106,7 +118,6 @@ func (s *Services) Edit(k registry.ServiceKey) *Edit {
 		e.dirty, e.previous = true, e.Draft.Service().Revision
 		s.dirty = append(s.dirty, e)
 	}
-	return e
 }
 
 // SettingsChanged records a visible change of the settings of a service or of its clusters.
@@ -132,6 +143,9 @@ func (s *Services) Publish() {
 			s.tx.State.Publish(e.Draft.Service())
 		} else {
 			s.tx.State.Remove(e.Key)
+		}
+		if e.Draft != nil && !e.dirty { // within an entry, the hash is still that from before it
+			s.hashes[e.Draft.Service()] = e.hash
 		}
 		if e.visible {
 			s.announce(e)
@@ -178,10 +192,13 @@ func (s *Services) find(k registry.ServiceKey) *Edit {
 	return e
 }
 
-func (s *Services) begin(k registry.ServiceKey) *Edit {
+// begin starts the edit of a service. before is its published value, or nil.
+func (s *Services) begin(k registry.ServiceKey, before *registry.Service) *Edit {
 	e := new(Edit)
-	if before := s.tx.State.Reg.Service(k); before != nil {
-		e.Key, e.Draft, e.hash = before.Key, registry.Edit(before), s.hash(before)
+	if before != nil {
+		e.Key = before.Key
+		e.Draft = registry.Edit(before)
+		e.hash = s.takeHash(before)
 	} else {
 		e.Key = s.tx.Texts.ServiceKey(k)
 	}
@@ -215,6 +232,9 @@ func (s *Services) show(e *Edit) {
 // endEntry hashes each changed service once and makes its event.
 func (s *Services) endEntry() {
 	sum := &s.tx.State.Sum
+	if s.wantEvents {
+		s.events = slices.Grow(s.events, len(s.dirty))
+	}
 	for _, e := range s.dirty {
 		if s.wantEvents && (len(e.changes) > 0 || e.edited) {
 			s.events = append(s.events, notify.ServiceEvent{
@@ -238,6 +258,16 @@ func (s *Services) endEntry() {
 		}
 	}
 	s.deletedIn = s.deletedIn[:0]
+}
+
+// takeHash returns the hash of a published service that is about to be replaced, and forgets it.
+func (s *Services) takeHash(svc *registry.Service) state.Sum {
+	hash, kept := s.hashes[svc]
+	if !kept { // it comes from a snapshot
+		return s.hash(svc)
+	}
+	delete(s.hashes, svc)
+	return hash
 }
 
 func (s *Services) hash(svc *registry.Service) state.Sum {

@@ -55,7 +55,7 @@ type Switch struct {
 // New makes a Tx that works on s.
 func New(s *state.State, o Observer) *Tx {
 	t := &Tx{State: s, Texts: intern.New(), Observer: o}
-	t.Services = Services{tx: t, edits: make(map[registry.ServiceKey]*Edit)}
+	t.Services = Services{tx: t, edits: make(map[registry.ServiceKey]*Edit), hashes: make(map[*registry.Service]state.Sum)}
 	t.Instances = Instances{t}
 	t.Tombstones = Tombstones{t}
 	t.Overrides = Overrides{t}
@@ -67,7 +67,11 @@ func New(s *state.State, o Observer) *Tx {
 }
 
 // Restart goes on with another state and its texts. Call it between batches only.
-func (t *Tx) Restart(s *state.State, texts intern.Table) { t.State, t.Texts = s, texts }
+func (t *Tx) Restart(s *state.State, texts intern.Table) {
+	t.State = s
+	t.Texts = texts
+	t.Services.hashes = make(map[*registry.Service]state.Sum)
+}
 
 // BeginEntry starts an entry that its proposer stamped with timeMs.
 func (t *Tx) BeginEntry(index, term uint64, timeMs int64) {

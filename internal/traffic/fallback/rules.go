@@ -146,11 +146,22 @@ func (rs Rules) Sources(k registry.ServiceKey) iter.Seq[registry.ServiceKey] {
 // Borrowers yields the services that may borrow from k, whether they do so now or not.
 func (rs Rules) Borrowers(k registry.ServiceKey) iter.Seq[registry.ServiceKey] {
 	return func(yield func(registry.ServiceKey) bool) {
+		for borrower := range rs.BorrowersWithRules(k) {
+			if !yield(borrower) {
+				return
+			}
+		}
+	}
+}
+
+// BorrowersWithRules is Borrowers, each with the rule that applies to it.
+func (rs Rules) BorrowersWithRules(k registry.ServiceKey) iter.Seq2[registry.ServiceKey, *Rule] {
+	return func(yield func(registry.ServiceKey, *Rule) bool) {
 		for _, e := range rs.byLender[k.Namespace] {
 			if !e.lender.Covers(k) {
 				continue
 			}
-			if borrower := e.rule.namesake(k); rs.For(borrower) == e.rule && !yield(borrower) {
+			if borrower := e.rule.namesake(k); rs.For(borrower) == e.rule && !yield(borrower, e.rule) {
 				return
 			}
 		}
@@ -168,8 +179,17 @@ func (rs Rules) WithBorrowers(keys []registry.ServiceKey) []registry.ServiceKey 
 
 // Choose is the service that k borrows from, or the zero key if it serves itself or nobody does. Only a source's own
 // instances count, so rules form no chains or loops.
-func (rs Rules) Choose(k registry.ServiceKey, c Finder) (stale registry.ServiceKey) {
-	if r := rs.For(k); r != nil && !outbox.Serves(c.Service(k)) {
+func (rs Rules) Choose(k registry.ServiceKey, c Finder) registry.ServiceKey {
+	r := rs.For(k)
+	if r == nil {
+		return registry.ServiceKey{}
+	}
+	return rs.ChooseBy(r, k, c.Service(k), c)
+}
+
+// ChooseBy is Choose for a caller that has the rule of k and its own service. Either may be nil.
+func (rs Rules) ChooseBy(r *Rule, k registry.ServiceKey, own *registry.Service, c Finder) (stale registry.ServiceKey) {
+	if r != nil && !outbox.Serves(own) {
 		for _, scope := range r.Sources {
 			switch source := c.Service(scope.namesake(k)); {
 			case !outbox.Serves(source):

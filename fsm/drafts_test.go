@@ -148,6 +148,30 @@ func TestDraft_StaysWhenItsWriteIsRefused(t *testing.T) {
 	}
 }
 
+// The operation's own condition, that the key has no formal content, holds again in the first case and all the time in the second.
+func TestDraft_IsStaleAfterAnyChangeOfItsKey(t *testing.T) {
+	beta := putConfig("a", "gray")
+	beta.Gray = config.Beta("10.0.0.1")
+	for name, changes := range map[string][]config.Op{
+		"created and deleted": {putConfig("a", "theirs"), deleteConfig("a")},
+		"a gray content":      {beta},
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := clusterNamed(t, "own")
+			d := n.store(draftOf("ann", putConfig("a", "1")))
+			for _, op := range changes {
+				n.ok(writeOf(op))
+			}
+			n.refused(approvalOf(d), registry.ErrGuardFailed)
+
+			again := draftOf("ann", putConfig("a", "1"))
+			again.Draft.AsOf = n.Applied()
+			n.ok(approvalOf(n.store(again)))
+			n.wantDrafts("a")
+		})
+	}
+}
+
 func TestDraft_IDsAreNeverGivenOutAgain(t *testing.T) {
 	n := clusterNamed(t, "own")
 	n.Apply(n.entry(draftOf("ann", putConfig("a", "1")), draftOf("ann", putConfig("b", "1")), draftOf("ann", putConfig("c", "1"))))

@@ -50,9 +50,9 @@ func (n *Node) storeWebhooks(ctx context.Context, term uint64, level uint32) err
 		return nil
 	}
 	for _, c := range n.webhooks.Unstored() {
-		// A webhook too many stops no write, nor does one with an event of a higher level.
+		// A webhook too many stops no write.
 		_, err := n.raft.ProposeAsLeader(ctx, term, c)
-		if err != nil && !errors.Is(err, registry.ErrInvalid) && !errors.Is(err, registry.ErrUnsupported) {
+		if err != nil && !errors.Is(err, registry.ErrInvalid) {
 			return err
 		}
 	}

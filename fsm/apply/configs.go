@@ -18,6 +18,11 @@ func configWrite(t *txn.Tx, w config.Write) command.Result {
 		if approved == nil {
 			return t.Refuse(draft.ErrGone)
 		}
+		for _, change := range draft.Changes(approved) {
+			if err := draft.Stale(approved, change, t.State.Configs.Get(change[0].Key)); err != nil {
+				return t.Refuse(err)
+			}
+		}
 		drafter = draft.AuthorOf(approved)
 	}
 	last := max(t.State.Globals.ConfigRevision, t.Index-1)

@@ -6832,6 +6832,7 @@ type ConfigDraft struct {
 	Owner         string                 `protobuf:"bytes,6,opt,name=owner,proto3" json:"owner,omitempty"` // "user NAME", "token NAME" or "person ISSUER SUBJECT"; empty without accounts
 	Id            uint64                 `protobuf:"varint,7,opt,name=id,proto3" json:"id,omitempty"`
 	Time          int64                  `protobuf:"varint,8,opt,name=time,proto3" json:"time,omitempty"`
+	AsOf          uint64                 `protobuf:"varint,9,opt,name=as_of,json=asOf,proto3" json:"as_of,omitempty"` // the newest revision of its keys when it was made
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6918,6 +6919,13 @@ func (x *ConfigDraft) GetId() uint64 {
 func (x *ConfigDraft) GetTime() int64 {
 	if x != nil {
 		return x.Time
+	}
+	return 0
+}
+
+func (x *ConfigDraft) GetAsOf() uint64 {
+	if x != nil {
+		return x.AsOf
 	}
 	return 0
 }
@@ -7492,7 +7500,7 @@ const file_log_proto_rawDesc = "" +
 	"\bgrace_ms\x18\x03 \x01(\x03R\agraceMs\"a\n" +
 	"\x11ConfigDraftChange\x122\n" +
 	"\x05draft\x18\x01 \x01(\v2\x1c.rollcall.log.v1.ConfigDraftR\x05draft\x12\x18\n" +
-	"\adiscard\x18\x02 \x01(\x04R\adiscard\"\xca\x01\n" +
+	"\adiscard\x18\x02 \x01(\x04R\adiscard\"\xdf\x01\n" +
 	"\vConfigDraft\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04addr\x18\x02 \x01(\tR\x04addr\x12\x14\n" +
@@ -7501,7 +7509,8 @@ const file_log_proto_rawDesc = "" +
 	"\x06reason\x18\x05 \x01(\tR\x06reason\x12\x14\n" +
 	"\x05owner\x18\x06 \x01(\tR\x05owner\x12\x0e\n" +
 	"\x02id\x18\a \x01(\x04R\x02id\x12\x12\n" +
-	"\x04time\x18\b \x01(\x03R\x04timeb\x06proto3"
+	"\x04time\x18\b \x01(\x03R\x04time\x12\x13\n" +
+	"\x05as_of\x18\t \x01(\x04R\x04asOfb\x06proto3"
 
 var (
 	file_log_proto_rawDescOnce sync.Once

@@ -198,7 +198,7 @@ var sampleVersion = codec.ConfigVersion{Key: config.NewKey("dev", "shop", "db.ya
 
 var sampleQuota = registry.Quota{Namespace: "dev", Limit: registry.Amount{Instances: 1000, Services: 50, Bytes: 1 << 33}}
 
-var sampleDraft = config.Draft{ID: 7, Time: 8, Owner: "user ann", Author: registry.Origin{User: "ann", Addr: "10.0.0.1", Agent: "cli"}, Reason: "why",
+var sampleDraft = config.Draft{ID: 7, Time: 8, AsOf: 6, Owner: "user ann", Author: registry.Origin{User: "ann", Addr: "10.0.0.1", Agent: "cli"}, Reason: "why",
 	Ops: []config.Op{{Action: config.Put, Key: config.NewKey("dev", "shop", "db.yaml"), Value: config.Value{Content: "a: 1"}, IfRevision: new(uint64(6))}}}
 
 var sampleDrafted = outbox.Event{Seq: 1, Kind: outbox.ConfigDrafted, Namespace: "dev", Draft: 7, Drafter: "ann"}

@@ -17,6 +17,8 @@ type Draft struct {
 	Owner  string
 	Author registry.Origin
 	Reason string
+	// AsOf is the newest revision that its keys had when it was made. A later version of any content of one makes it stale.
+	AsOf uint64
 	// Ops lie in one namespace. Each has an IfRevision, so it does exactly what its author saw, or nothing.
 	Ops []Op
 }

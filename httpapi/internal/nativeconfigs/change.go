@@ -28,7 +28,8 @@ func (h handlers) change(c *call, in *changeInput) (out apiv1.ConfigResult, err 
 		if s.Err != nil {
 			return out, about(s.Key.Group+"/"+s.Key.DataID, s.Err)
 		}
-		ops, differs = append(ops, s.Ops...), differs || s.Changes() || p.purgesDrafts(s)
+		ops = append(ops, s.Ops...)
+		differs = differs || s.Changes() || p.purgesDrafts(s)
 	}
 	out.Index = c.Request.Index
 	if differs {

@@ -39,15 +39,12 @@ func (h handlers) replay(c *call, ref DraftRef, check configplan.Syntax) (*repla
 			return nil, err
 		}
 		stored := p.state.Get(entry)
-		step, err := configplan.Replay(ops, stored, p.targets.of(d.Namespace()), p.state.Stale(ops), check)
+		step, err := configplan.Replay(ops, stored, p.targets.of(d.Namespace()), p.state.Stale(d, ops), check)
 		if err != nil {
 			return nil, err
 		}
 		if err := c.Request.HoldMore(int64(costOf(step))); err != nil {
 			return nil, err
-		}
-		if stored != nil {
-			p.asOf = max(p.asOf, lastVersion(stored).Revision)
 		}
 		p.steps = append(p.steps, step)
 		r.stored = append(r.stored, stored)
@@ -62,7 +59,7 @@ func (h handlers) reviewDraft(c *call, in *DraftRef) (out apiv1.ConfigDraftRevie
 	}
 	r.countListeners()
 	reviewer := c.configs.Reviewer(r.draft)
-	out = apiv1.ConfigDraftReview{ConfigDraft: c.describeDraft(r.state, r.draft), ConfigPlan: r.describe(), Texts: r.texts(), AsOf: r.asOf,
+	out = apiv1.ConfigDraftReview{ConfigDraft: c.describeDraft(r.state, r.draft), ConfigPlan: r.describe(), Texts: r.texts(),
 		Approve: right(reviewer.ToApprove(r.draft)), Discard: right(reviewer.ToDiscard(r.draft))}
 	for _, change := range out.Changes {
 		if change.Stale != "" && out.Approve.Allowed {
@@ -102,6 +99,7 @@ func (r *replaying) texts() []apiv1.ConfigDraftTexts {
 			continue
 		}
 		t.Old = new(version(old))
+		t.OldEncryptedDataKey = old.EncryptedDataKey
 		t.Omitted = len(old.Content) > room
 		if !t.Omitted {
 			t.OldText = old.Content
@@ -119,24 +117,10 @@ func graysRemoved(op *config.Op, stored *config.Config) []*config.Version {
 	return stored.Grays
 }
 
-type approveInput struct {
-	DraftRef
-	AsOf uint64 `query:"asOf" doc:"That of the review. The approval is refused if it would delete a gray content that was published later."`
-}
-
-func (h handlers) approveDraft(c *call, in *approveInput) (out apiv1.ConfigResult, _ error) {
-	r, err := h.replay(c, in.DraftRef, nil)
+func (h handlers) approveDraft(c *call, in *DraftRef) (out apiv1.ConfigResult, _ error) {
+	r, err := h.replay(c, *in, nil)
 	if err != nil {
 		return out, err
-	}
-	for i, stored := range r.stored {
-		for _, v := range graysRemoved(&r.changes[i][0], stored) {
-			if in.AsOf != 0 && v.Revision > in.AsOf {
-				return out, rest.Errorf(apiv1.CodePreconditionFailed,
-					"draft %d would also delete the gray content %s of %s, which was published after your review. Nothing was changed: review it again",
-					in.ID, v.Gray.Name, stored.Key)
-			}
-		}
 	}
 	if err := c.reserveWrites(r.draft.Ops); err != nil {
 		return out, err

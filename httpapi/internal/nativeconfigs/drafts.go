@@ -45,7 +45,7 @@ func (h handlers) createDraft(c *call, in *changeInput) (out apiv1.ConfigDraftRe
 	if err := c.reserveWrites(ops); err != nil {
 		return out, err
 	}
-	stored, result, err := c.configs.Writer().Draft(c, config.Write{Author: c.Request.Origin, Reason: c.Request.Optional("reason", ""), Ops: ops})
+	stored, result, err := c.configs.Writer().Draft(c, p.state, config.Write{Author: c.Request.Origin, Reason: c.Request.Optional("reason", ""), Ops: ops})
 	if errors.Is(err, registry.ErrUnsupported) { // as a 503 it would be repeated on every node
 		err = rest.Errorf(apiv1.CodeConflict, "drafts need feature level %d, which the cluster reaches when every member is upgraded "+
 			"and none has --max-feature-level. Nothing was stored or published", command.LevelDrafts)
@@ -107,7 +107,7 @@ func (c *call) describeDraft(state configservice.View, d *config.Draft) apiv1.Co
 		if gray := ops[len(ops)-1].Gray; gray.Name != "" {
 			change.Gray = new(apiv1.ConfigGray(gray))
 		}
-		if err := state.Stale(ops); err != nil {
+		if err := state.Stale(d, ops); err != nil {
 			change.Stale = explain(err).Message
 			out.Stale = true
 		}

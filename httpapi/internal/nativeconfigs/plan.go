@@ -91,6 +91,9 @@ func (p *planning) add(change apiv1.ConfigChange) (*configplan.Step, error) {
 		}
 		step.Warnings = append(step.Warnings, apiv1.ConfigWarning{Code: apiv1.WarnNote, Message: note})
 	}
+	if p.purgesDrafts(step) {
+		step.Warnings = append(step.Warnings, apiv1.ConfigWarning{Code: apiv1.WarnNote, Message: "the purge also drops every draft that changes this configuration"})
+	}
 	p.steps = append(p.steps, step)
 	return step, p.c.Request.HoldMore(int64(costOf(step)))
 }

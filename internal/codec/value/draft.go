@@ -14,11 +14,15 @@ func WriteDraft(e *wire.Encoder, d *config.Draft) {
 	e.Str(6, d.Owner)
 	e.Uint(7, d.ID)
 	e.Int(8, d.Time)
+	e.Uint(9, d.AsOf)
 }
 
 // ReadDraft is the inverse of WriteDraft.
 func ReadDraft(d *wire.Decoder) config.Draft {
-	return config.Draft{Author: ReadOrigin(d, 1), Ops: ReadConfigOps(d, 4), Reason: d.Str(5), Owner: d.Str(6), ID: d.Uint64(7), Time: d.Int(8)}
+	return config.Draft{
+		Author: ReadOrigin(d, 1), Ops: ReadConfigOps(d, 4), Reason: d.Str(5), Owner: d.Str(6),
+		ID: d.Uint64(7), Time: d.Int(8), AsOf: d.Uint64(9),
+	}
 }
 
 // WriteDraftChange writes the fields of that command.

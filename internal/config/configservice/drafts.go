@@ -25,8 +25,8 @@ type DraftCaller interface {
 // ErrNoDraft stands for a draft that is gone, never existed, or that the caller may not see.
 var ErrNoDraft = errors.New("no such draft")
 
-// ErrNotDrafter is the cause of a Denied for a draft.
-var ErrNotDrafter = errors.New("a draft needs the permission rd or rw")
+// errNotDrafter is the cause of a Denied for a draft.
+var errNotDrafter = errors.New("a draft needs the permission rd or rw")
 
 func (a Access) rights() draft.Rights {
 	if caller, takesPart := a.who.Caller.(DraftCaller); takesPart {
@@ -65,25 +65,35 @@ func (v View) Drafted(t Target) bool {
 }
 
 // Stale is draft.Stale for one change of a draft that the caller may see.
-func (v View) Stale(change []config.Op) error { return draft.Stale(change, v.state.Get(change[0].Key)) }
+func (v View) Stale(d *config.Draft, change []config.Op) error {
+	return draft.Stale(d, change, v.state.Get(change[0].Key))
+}
 
 // Drafts reports whether the caller may propose a change of a key.
 func (w Writer) Drafts(k config.Key) bool { return w.access.rights().Drafts(k) }
 
-// Draft stores the operations of a write as a draft, unless its author has an equal one. It returns the stored draft
-// once this node has applied it. Errors: those of Write, of draft.Validate and of draft.Room.
-func (w Writer) Draft(ctx context.Context, write config.Write) (_ *config.Draft, result command.Result, err error) {
+// Draft stores the operations of a write as a draft, unless its author has an equal one. They were planned on the confirmed view v.
+// It returns the stored draft once this node has applied it. Errors: those of Write, of draft.Validate and of draft.Room.
+func (w Writer) Draft(ctx context.Context, v View, write config.Write) (_ *config.Draft, result command.Result, err error) {
 	d := config.Draft{Author: write.Author.Clean(), Reason: config.CutReason(write.Reason), Ops: write.Ops}
 	if caller, takesPart := w.access.who.Caller.(DraftCaller); takesPart {
 		d.Owner = caller.Owner()
 	}
 	for i := range d.Ops {
 		if !w.Drafts(d.Ops[i].Key) {
-			return nil, result, &Denied{d.Ops[i].Key, true, ErrNotDrafter}
+			return nil, result, &Denied{d.Ops[i].Key, true, errNotDrafter}
+		}
+		if stored := v.state.Get(d.Ops[i].Key); stored != nil {
+			d.AsOf = max(d.AsOf, stored.Versions[len(stored.Versions)-1].Revision)
 		}
 	}
 	if err := draft.Validate(&d); err != nil {
 		return nil, result, err
+	}
+	if draft.Find(v.state.Drafts, &d) == nil {
+		if err := draft.Room(v.state.Drafts, &d); err != nil { // Apply decides, but a refused draft would fill the log too
+			return nil, result, err
+		}
 	}
 	s := w.access.gate.service
 	result, err = s.inLane(ctx, w.access.gate.via, draft.Change{Draft: d}, write.Size())
@@ -108,7 +118,7 @@ func (w Writer) Approve(ctx context.Context, v View, id uint64, approver registr
 		return none, refusal
 	}
 	for _, change := range draft.Changes(d) {
-		if err := v.Stale(change); err != nil {
+		if err := v.Stale(d, change); err != nil {
 			return none, err
 		}
 	}

@@ -4,6 +4,7 @@
 package draft
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -72,6 +73,50 @@ func Validate(d *config.Draft) error {
 	return nil
 }
 
+// Stale says why the change of one key no longer applies to what that key holds, with a registry.ErrGuardFailed. c may be nil. Every
+// content of the key counts: a gray text that was drafted before the formal one got a new password would bring the old one back.
+func Stale(d *config.Draft, change []config.Op, c *config.Config) error {
+	key := change[0].Key
+	if c != nil && c.Versions[len(c.Versions)-1].Revision > d.AsOf {
+		return changedBy(key, c.Versions[len(c.Versions)-1])
+	}
+	for i := range change {
+		if change[i].Refusal(c) != nil { // the history has lost the version that deleted it
+			return registry.ErrGuardFailed.Because("configuration " + key.String() + " has been deleted since the draft was made")
+		}
+	}
+	return nil
+}
+
+func changedBy(key config.Key, v *config.Version) error {
+	what := "configuration " + key.String()
+	if v.Gray.Name != "" {
+		what = "the gray content " + v.Gray.Name + " of " + key.String()
+	}
+	if v.Deleted() {
+		return registry.ErrGuardFailed.Because(what + " has been deleted since the draft was made")
+	}
+	return registry.ErrGuardFailed.Because(fmt.Sprintf("%s has changed since the draft was made: %s published revision %d", what, nameOf(v.Author), v.Revision))
+}
+
+// Changes groups the operations of a draft by key. Only a promotion has two.
+func Changes(d *config.Draft) (changes [][]config.Op) {
+	for ops := d.Ops; len(ops) > 0; {
+		n := 1
+		for n < len(ops) && ops[n].Key == ops[0].Key {
+			n++
+		}
+		changes = append(changes, ops[:n:n])
+		ops = ops[n:]
+	}
+	return changes
+}
+
+func nameOf(o registry.Origin) string { return cmp.Or(o.User, o.Addr, "someone") }
+
+// AuthorOf is the author's name, or without accounts the address.
+func AuthorOf(d *config.Draft) string { return nameOf(d.Author) }
+
 // sameAuthor goes by the address where there are no accounts.
 func sameAuthor(a, b *config.Draft) bool {
 	return a.Owner == b.Owner && (a.Owner != "" || a.Author.Addr == b.Author.Addr)
@@ -80,7 +125,7 @@ func sameAuthor(a, b *config.Draft) bool {
 // Find is the stored draft that repeats d, or nil. A request whose response was lost can thus be sent again.
 func Find(all config.Drafts, d *config.Draft) *config.Draft {
 	for _, stored := range all {
-		if sameAuthor(stored, d) && stored.Reason == d.Reason && slices.EqualFunc(stored.Ops, d.Ops, sameOp) {
+		if sameAuthor(stored, d) && stored.Reason == d.Reason && stored.AsOf == d.AsOf && slices.EqualFunc(stored.Ops, d.Ops, sameOp) {
 			return stored
 		}
 	}

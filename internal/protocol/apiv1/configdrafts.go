@@ -10,7 +10,7 @@ type ConfigDraft struct {
 	Reason    string              `json:"reason,omitempty" doc:"As the author gave it."`
 	Time      time.Time           `json:"time"`
 	Own       bool                `json:"own,omitempty" doc:"The caller is its author."`
-	Stale     bool                `json:"stale" doc:"A content that it replaces has changed since, so it can only be discarded."`
+	Stale     bool                `json:"stale" doc:"One of its keys has changed since, so it can only be discarded."`
 	Changes   []ConfigDraftChange `json:"changes" doc:"One for each key."`
 }
 
@@ -35,7 +35,6 @@ type ConfigDraftReview struct {
 	ConfigDraft
 	ConfigPlan
 	Texts []ConfigDraftTexts `json:"texts"`
-	AsOf  uint64             `json:"asOf" doc:"Pass it with the approval, so that no gray content is deleted that this review did not show."`
 
 	Approve ConfigDraftRight `json:"approve"`
 	Discard ConfigDraftRight `json:"discard"`
@@ -47,9 +46,10 @@ type ConfigDraftTexts struct {
 	OldText string          `json:"oldText,omitempty"`
 	Omitted bool            `json:"oldTextOmitted,omitempty" doc:"The old texts of the draft exceed 4 MiB: read this one by its revision."`
 	NewText string          `json:"newText,omitempty" doc:"Absent for a deletion."`
-	Removes []ConfigVersion `json:"removes,omitempty" doc:"The gray contents that go with a deleted formal one, also those that began after the draft."`
+	Removes []ConfigVersion `json:"removes,omitempty" doc:"The gray contents that go with a deleted formal one."`
 
 	NewAttributes       *ConfigAttributes `json:"newAttributes,omitempty" doc:"All that the new version has; absent for a deletion."`
+	OldEncryptedDataKey string            `json:"oldEncryptedDataKey,omitempty"`
 	NewEncryptedDataKey string            `json:"newEncryptedDataKey,omitempty"`
 }
 

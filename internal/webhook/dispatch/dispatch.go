@@ -71,11 +71,21 @@ func New(o Options) *Dispatcher {
 // Unstored returns the commands that store the webhooks of the settings which the outbox lacks, or has with another filter.
 func (d *Dispatcher) Unstored() (commands []command.Command) {
 	for _, t := range d.targets {
-		if b, stored := d.backlog(t.Name, 0); !stored || !b.Equal(t.Filter()) {
-			commands = append(commands, outbox.Subscribe{Name: t.Name, Filter: t.Filter()})
+		c := d.subscription(t)
+		if b, stored := d.backlog(t.Name, 0); !stored || !b.Equal(c.Filter) {
+			commands = append(commands, c)
 		}
 	}
 	return commands
+}
+
+// subscription leaves out the kind that the cluster's feature level does not have yet, so that the webhook gets the others.
+func (d *Dispatcher) subscription(t *target) outbox.Subscribe {
+	c := outbox.Subscribe{Name: t.Name, Filter: t.Filter()}
+	if c.Level() > d.opts.State.FeatureLevel() {
+		c.Kinds &= outbox.AllKinds
+	}
+	return c
 }
 
 // Lead does the work of one term, and returns when ctx has ended and all of that has stopped.

@@ -229,6 +229,30 @@ func TestBacklog_StaysUntilNoMemberHasTheWebhook(t *testing.T) {
 	})
 }
 
+func TestSender_DeliversTheOtherKindsBelowTheLevelOfDrafts(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, webhook.Standard)
+		hook := w.hook(webhook.Standard)
+		hook.Events = []string{"config.changed", "config.drafted"}
+		w.start("n2", hook)
+		w.elect("n2")
+		happenBoth := func() int {
+			w.happen(1, "")
+			w.locked(func() { w.box.Append(noDigest{}, outbox.Event{Kind: outbox.ConfigDrafted, Draft: 1}) })
+			time.Sleep(time.Second)
+			return len(w.take())
+		}
+		if got := happenBoth(); got != 1 {
+			t.Errorf("%d messages below the level, want that of the change", got)
+		}
+		w.locked(func() { w.level = command.LevelDrafts })
+		time.Sleep(time.Second)
+		if got := happenBoth(); got != 2 {
+			t.Errorf("%d messages at the level, want 2", got)
+		}
+	})
+}
+
 func TestStatus_SaysWhyNothingIsDelivered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, webhook.Standard)

@@ -36,10 +36,14 @@ type sender struct {
 
 func (s *sender) run(ctx context.Context) {
 	defer s.target.setOutcome(outcome{})
-	if !s.commit(ctx, outbox.Subscribe{Name: s.target.Name, Filter: s.target.Filter()}) {
-		return
-	}
+	var stored outbox.Subscribe
 	for ctx.Err() == nil {
+		if wanted := s.subscription(s.target); stored.Name == "" || wanted.Kinds != stored.Kinds {
+			if !s.commit(ctx, wanted) {
+				return
+			}
+			stored = wanted
+		}
 		select {
 		case <-s.target.recovered: // this attempt comes after it
 		default:

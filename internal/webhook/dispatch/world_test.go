@@ -168,6 +168,10 @@ func (m member) ProposeAsLeader(ctx context.Context, _ uint64, cmd command.Comma
 		m.commits++
 		switch c := cmd.(type) {
 		case outbox.Subscribe:
+			if c.Level() > m.level {
+				err = registry.ErrUnsupported
+				return
+			}
 			_, err = m.box.Subscribe(noDigest{}, c)
 		case outbox.Advance:
 			_, err = m.box.Advance(noDigest{}, c, m.level >= command.LevelOutages)

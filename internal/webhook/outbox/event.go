@@ -26,8 +26,8 @@ const (
 	BackupRestored
 	// ServiceSwitched has no bit in Kinds, so that stored filters stay valid. It goes to those that have ServiceDown and ServiceUp.
 	ServiceSwitched
-	// ConfigDrafted goes to those that have ConfigChanged and ConfigDeleted, so that stored filters get it. From
-	// command.LevelDrafts on a filter can also have its own bit.
+	// ConfigDrafted goes to those that have AllKinds, and to those that have its own bit, which needs command.LevelDrafts.
+	// A receiver that has asked for changes of configurations may act on every message, and a draft is no change.
 	ConfigDrafted
 	// KindEnd is above all kinds.
 	KindEnd
@@ -93,8 +93,8 @@ func (f Filter) Wants(k Kind, namespace string) bool {
 	if k == ServiceSwitched {
 		return f.Wants(ServiceDown, namespace) && f.Kinds.Has(ServiceUp)
 	}
-	if k == ConfigDrafted && !f.Kinds.Has(k) {
-		return f.Wants(ConfigChanged, namespace) && f.Kinds.Has(ConfigDeleted)
+	if k == ConfigDrafted && f.Kinds == AllKinds {
+		return f.Wants(ConfigChanged, namespace)
 	}
 	return f.Kinds.Has(k) && (k >= MemberLost && k <= BackupRestored || len(f.Namespaces) == 0 || slices.Contains(f.Namespaces, namespace))
 }

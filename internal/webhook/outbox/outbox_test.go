@@ -189,11 +189,11 @@ func TestSubscribe_AnotherFilterCountsWhatItDropsAndReplaysNothing(t *testing.T)
 	}
 }
 
-func TestFilter_DraftsGoToAllOfTheirFamilyOrByName(t *testing.T) {
-	for name, wanted := range map[string]bool{"config": true, "config.drafted": true, "config.changed": false, "service": false} {
-		f := Filter{KindsNamed(name), []string{"prod"}}
+func TestFilter_DraftsGoToThoseWithAllKindsOrByName(t *testing.T) {
+	for kinds, wanted := range map[Kinds]bool{AllKinds: true, KindsNamed("config.drafted"): true, KindsNamed("config"): false, KindsNamed("service"): false} {
+		f := Filter{kinds, []string{"prod"}}
 		if f.Wants(ConfigDrafted, "prod") != wanted || f.Wants(ConfigDrafted, "dev") {
-			t.Errorf("the filter %s is wrong about drafts", name)
+			t.Errorf("the filter %s is wrong about drafts", kinds.Names())
 		}
 	}
 }

@@ -230,6 +230,7 @@ func staleDrafts(m team) {
 	ids := map[string]string{
 		"has changed since the draft was made: admin published revision": m.dev.draft(setting("ready", "x"), setting("a.yaml", "pool: 2")),
 		"public/shop/new has changed":                                    m.dev.draft(setting("ready", "x"), setting("new", "x")),
+		"public/shop/a.yaml has changed":                                 m.dev.draft(setting("ready", "x"), setting("a.yaml", "pool: 2")+`,"gray":{"name":"beta","rule":"10.0.0.1"}`),
 		"has been deleted since":                                         m.dev.draft(setting("ready", "x"), setting("gone", "y")),
 	}
 	m.admin.put("a.yaml", "password: new")
@@ -270,12 +271,13 @@ func draftedActions(m team) {
 
 func draftedDeletion(m team) {
 	id := m.dev.draft(`"action":"delete","dataId":"a.yaml"`)
-	early := m.lead.review(id).shows("texts.0.removes", "<missing>").at("asOf")
+	m.lead.review(id).shows("texts.0.removes", "<missing>")
 	m.admin.with("betaIps: 10.0.0.1").put("a.yaml", "pool: 2")
-	m.lead.approve(id+"&asOf="+early).has(412, "gray content beta")
+	m.lead.approve(id).has(412, "the gray content beta of public/shop/a.yaml has changed")
 	m.reader.holds("a.yaml", "pool: 1")
-	now := m.lead.review(id).shows("texts.0.removes.*.gray.name", "beta", "texts.0.newText", "<missing>").at("asOf")
-	m.lead.approve(id+"&asOf="+now).shows("steps.*.outcome", "deleted")
+	id = m.dev.draft(`"action":"delete","dataId":"a.yaml"`)
+	m.lead.review(id).shows("texts.0.removes.*.gray.name", "beta", "texts.0.newText", "<missing>")
+	m.lead.approve(id).shows("steps.*.outcome", "deleted")
 	m.reader.lacks("a.yaml")
 
 	var deletions []string
@@ -329,7 +331,9 @@ func purgedDrafts(m team) {
 	kept := m.dev.draft(setting("other", "x"))
 	for _, name := range []string{"a.yaml", "absent"} {
 		m.dev.draft(setting("other", "y"), setting(name, "password: leaked"))
-		m.admin.native("POST", "/configs/changes", m.admin.changes(`"action":"purge","dataId":"`+name+`"`)).shows("changed", "true")
+		purge := m.admin.changes(`"action":"purge","dataId":"` + name + `"`)
+		m.admin.native("POST", "/configs/plan", purge).has(200, "also drops every draft")
+		m.admin.native("POST", "/configs/changes", purge).shows("changed", "true")
 		m.admin.hasDrafts(kept)
 	}
 	id := m.admin.draft(setting("a", "x") + `,"namespace":"prod"`)

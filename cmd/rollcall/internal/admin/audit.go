@@ -65,7 +65,8 @@ of what a node keeps, it says how far back that is.`,
 
 // actionOf tells a rollback from another publish. The action itself is the same, since scripts select by it.
 func actionOf(r apiv1.AuditRecord) string {
-	if value, is := r.New.(map[string]any); is && r.Outcome == "ok" && r.Action == "config.publish" {
+	publishes := r.Action == "config.publish" || r.Action == "config.approve"
+	if value, is := r.New.(map[string]any); is && r.Outcome == "ok" && publishes {
 		if to, is := value["rolledBackTo"].(float64); is {
 			return fmt.Sprintf("%s (rolled back to %.0f)", r.Action, to)
 		}

@@ -218,7 +218,7 @@ func isDoubtful(step apiv1.ConfigStep) bool {
 func (s session) approve(ctx context.Context, r apiv1.ConfigDraftReview) error {
 	var result apiv1.ConfigResult
 	err := s.API.Do(ctx, api.Request{Method: http.MethodPost, Path: api.Path("configs", "draft", "approve"),
-		Query: api.Query("id", fmt.Sprint(r.ID), "asOf", fmt.Sprint(r.AsOf), "reason", s.Reason())}, &result)
+		Query: api.Query("id", fmt.Sprint(r.ID), "reason", s.Reason())}, &result)
 	if err != nil {
 		return draftError(r.ID, err)
 	}

@@ -16,8 +16,8 @@ import (
 
 func (w *world) rotate(t *testing.T, grace time.Duration) {
 	t.Helper()
-	c := rotation.Change{Of: keyring.PrintOf(w.accounts.Key), Next: NewKey(), GraceMs: grace.Milliseconds()}
-	next, err := c.Apply(w.accounts, w.clock.UnixMilli())
+	c := rotation.Change{Of: keyring.PrintOf(w.accounts.Key), Next: NewKey(), GraceMs: grace.Milliseconds(), At: w.clock.UnixMilli()}
+	next, err := c.Apply(w.accounts)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,8 +16,11 @@ const keyGrace = 3600 * second
 
 func keyOf(letter string) string { return strings.Repeat(letter, 32) }
 
+// rotatedAt is about when a script begins.
+const rotatedAt = 1_000_000
+
 func rotate(of, next string, grace int64) rotation.Change {
-	return rotation.Change{Of: keyring.PrintOf(of), Next: next, GraceMs: grace}
+	return rotation.Change{Of: keyring.PrintOf(of), Next: next, GraceMs: grace, At: rotatedAt}
 }
 
 func exposed(key string) rotation.Change { return rotate(key, "", 0) }
@@ -104,7 +107,9 @@ func TestKeys_EachGraceRunsToItsOwnEnd(t *testing.T) {
 	n.all(rotate(keyOf("a"), keyOf("b"), keyGrace), rotate(keyOf("b"), keyOf("c"), 60*second))
 	n.wantKeys("cab")
 	n.time += 60 * second
-	n.ok(rotate(keyOf("c"), keyOf("d"), 1<<62))
+	later := rotate(keyOf("c"), keyOf("d"), 1<<62)
+	later.At = n.time
+	n.ok(later)
 	n.wantKeys("dac")
 	if b := n.Accounts().Keys.Replaced[1]; b.Key != "" || b.Ended {
 		t.Errorf("after its grace the key is %+v", b)
@@ -114,6 +119,30 @@ func TestKeys_EachGraceRunsToItsOwnEnd(t *testing.T) {
 	if slices.ContainsFunc(n.Accounts().Keys.Replaced, func(old keyring.Replaced) bool { return !old.Ended }) {
 		t.Error("a key has not ended")
 	}
+}
+
+func TestKeys_AGraceIgnoresThatTheLogsClockIsAhead(t *testing.T) {
+	n := keyed(t, "own", "a")
+	n.time += 10 * 365 * 24 * 3600 * second
+	n.ok(rotate(keyOf("a"), keyOf("b"), keyGrace))
+	if until := n.Accounts().Keys.Replaced[0].Until; until != rotatedAt+keyGrace {
+		t.Errorf("the grace ends %d s after the rotation", (until-rotatedAt)/second)
+	}
+}
+
+func TestKeys_AKeyThatARestoreDisplacedReturnsOnlyUntilTheNextRotation(t *testing.T) {
+	n := keyed(t, "own", "a")
+	undo := save(t, n.FSM)
+	foreign := save(t, keyed(t, "other", "y").FSM)
+	n.restoreExactly(foreign)
+	n.wantKeys("y")
+	n.restoreExactly(undo)
+	n.wantKeys("a")
+
+	n.restoreExactly(foreign)
+	n.ok(rotate(keyOf("y"), keyOf("z"), 0))
+	n.restoreExactly(undo)
+	n.wantKeys("z")
 }
 
 func TestKeys_TheLimitOfGracesDoesNotStopAnEnd(t *testing.T) {

@@ -21,7 +21,7 @@ func accounts(t *txn.Tx, c command.Command) command.Result {
 }
 
 func signingKey(t *txn.Tx, c rotation.Change) command.Result {
-	next, err := c.Apply(t.State.Accounts, t.Now)
+	next, err := c.Apply(t.State.Accounts)
 	if err != nil {
 		return t.Refuse(err)
 	}

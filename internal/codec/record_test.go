@@ -205,7 +205,7 @@ var sampleDrafted = outbox.Event{Seq: 1, Kind: outbox.ConfigDrafted, Namespace: 
 
 var sampleRing = keyring.Ring{
 	Exposed:  true,
-	Replaced: []keyring.Replaced{{Print: 1<<63 | 5, Ended: true}, {Print: 6, Key: "k", Until: 7, Exposed: true}},
+	Replaced: []keyring.Replaced{{Print: 1<<63 | 5, Ended: true, Displaced: true}, {Print: 6, Key: "k", Until: 7, Exposed: true}},
 	Secrets:  []keyring.Secret{{Name: "ci", Secret: "s"}},
 }
 

@@ -68,7 +68,7 @@ var samples = map[string]command.Command{
 	"config-draft":   draft.Change{Draft: sampleDraft},
 	"config-discard": draft.Change{Discard: 1<<63 | 5},
 	"config-approve": config.Write{Author: sampleDraft.Author, Ops: sampleDraft.Ops, Reason: "draft 7 by ann", Draft: 7},
-	"signing-key":    rotation.Change{Of: 1<<63 | 5, Next: "fedcba9876543210fedcba9876543210", GraceMs: 18_060_000},
+	"signing-key":    rotation.Change{Of: 1<<63 | 5, Next: "fedcba9876543210fedcba9876543210", GraceMs: 18_060_000, At: 1_700_000_000_000},
 	"lend":           mirror.Lend{Loans: []mirror.Loan{sampleLoan}, Forget: true},
 	"mirror": mirror.Update{Term: 3, Mirrors: []mirror.Mirror{sampleMirror}, Bulk: true, Drop: "north", Services: []mirror.Change{{
 		Key: registry.NewServiceKey("west", "g", "pay"), Remove: []registry.Address{{Cluster: "c", IP: "10.2.0.2", Port: 81}},

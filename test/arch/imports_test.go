@@ -33,7 +33,7 @@ var allowed = map[string][]string{
 	"grpcapi/internal/busy":           {},
 	"grpcapi/internal/fairshare":      {"internal/system/coalesce"},
 	"internal/limits/usage":           {"internal/config/draft", "internal/traffic/fallback", "internal/config", "registry"},
-	"internal/limits/admission":       {"internal/traffic/mirror", "internal/config", "registry", "internal/limits/usage"},
+	"internal/limits/admission":       {"internal/security/rotation", "internal/traffic/mirror", "internal/config", "registry", "internal/limits/usage"},
 	"internal/limits/inflight":        {"registry"},
 	"internal/limits/quotaedit":       {"registry"},
 	"internal/limits/memlimit":        {},

@@ -11,11 +11,12 @@ func WriteKeyChange(e *wire.Encoder, c rotation.Change) {
 	e.Uint(1, uint64(c.Of))
 	e.Str(2, c.Next)
 	e.Int(3, c.GraceMs)
+	e.Int(4, c.At)
 }
 
 // ReadKeyChange is the inverse of WriteKeyChange.
 func ReadKeyChange(d *wire.Decoder) rotation.Change {
-	return rotation.Change{Of: keyring.Print(d.Uint64(1)), Next: d.Str(2), GraceMs: d.Int(3)}
+	return rotation.Change{Of: keyring.Print(d.Uint64(1)), Next: d.Str(2), GraceMs: d.Int(3), At: d.Int(4)}
 }
 
 // WriteKeyRing writes the fields of that record.
@@ -27,6 +28,7 @@ func WriteKeyRing(e *wire.Encoder, r *keyring.Ring) {
 		e.Int(3, old.Until)
 		e.Bool(4, old.Exposed)
 		e.Bool(5, old.Ended)
+		e.Bool(6, old.Displaced)
 	})
 	writeEach(e, 3, r.Secrets, func(e *wire.Encoder, s *keyring.Secret) {
 		e.Str(1, s.Name)
@@ -38,7 +40,7 @@ func WriteKeyRing(e *wire.Encoder, r *keyring.Ring) {
 func ReadKeyRing(d *wire.Decoder) *keyring.Ring {
 	r := &keyring.Ring{Exposed: d.Bool(1)}
 	r.Replaced = readEach(d, 2, "ReplacedKey", func(d *wire.Decoder) keyring.Replaced {
-		return keyring.Replaced{Print: keyring.Print(d.Uint64(1)), Key: d.Str(2), Until: d.Int(3), Exposed: d.Bool(4), Ended: d.Bool(5)}
+		return keyring.Replaced{Print: keyring.Print(d.Uint64(1)), Key: d.Str(2), Until: d.Int(3), Exposed: d.Bool(4), Ended: d.Bool(5), Displaced: d.Bool(6)}
 	})
 	r.Secrets = readEach(d, 3, "KeptSecret", func(d *wire.Decoder) keyring.Secret {
 		return keyring.Secret{Name: d.Str(1), Secret: d.Str(2)}

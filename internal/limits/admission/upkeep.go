@@ -2,6 +2,7 @@ package admission
 
 import (
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
+	"github.com/rollcall-io/rollcall/internal/security/rotation"
 	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -19,6 +20,8 @@ func (g *Gate) Upkeep(c command.Command) (upkeep bool) {
 	case mirror.Lend: // without which no removal crosses a link
 		return true
 	case mirror.Keep: // without which a mirror is emptied
+		return true
+	case rotation.Change: // without which a leaked key stays valid
 		return true
 	case command.SessionPublish:
 		if len(opened.Specs) == 0 {

@@ -53,6 +53,8 @@ type Replaced struct {
 	Exposed bool
 	// Ended also revokes the subscriptions and watches that its tokens have opened, which outlast a token's expiry.
 	Ended bool
+	// Displaced says that a restore has put another key in its place, and that no rotation has followed.
+	Displaced bool
 }
 
 // Accepted reports whether the key's tokens are accepted at a time in milliseconds since 1970.

@@ -33,13 +33,16 @@ type Change struct {
 	Next string
 	// GraceMs is how long the replaced key is still accepted. 0 ends it and all earlier ones.
 	GraceMs int64
+	// At is the proposer's time in milliseconds since 1970, from which the grace runs. Nodes compare its end with their clocks.
+	// The time of the entry would not do: it never goes back, so it stays ahead after a leader's clock was wrong.
+	At int64
 }
 
 // CommandKind is command.KindSigningKey.
 func (Change) CommandKind() command.Kind { return command.KindSigningKey }
 
-// Apply returns the accounts after c at a time in milliseconds since 1970, or a itself if nothing changes.
-func (c Change) Apply(a *account.Accounts, now int64) (*account.Accounts, error) {
+// Apply returns the accounts after c, or a itself if nothing changes.
+func (c Change) Apply(a *account.Accounts) (*account.Accounts, error) {
 	switch {
 	case a.Key == "":
 		return a, registry.ErrInvalid.Because("accounts are not set up, so there is no signing key")
@@ -48,7 +51,7 @@ func (c Change) Apply(a *account.Accounts, now int64) (*account.Accounts, error)
 	case c.Of != keyring.PrintOf(a.Key):
 		return a, ErrOtherKey
 	case c.Next != "":
-		return c.replace(a, now)
+		return c.replace(a)
 	case a.Keys.Exposed:
 		return a, nil
 	}
@@ -57,7 +60,7 @@ func (c Change) Apply(a *account.Accounts, now int64) (*account.Accounts, error)
 	return &next, nil
 }
 
-func (c Change) replace(a *account.Accounts, now int64) (*account.Accounts, error) {
+func (c Change) replace(a *account.Accounts) (*account.Accounts, error) {
 	if err := account.ValidateAuthKey(c.Next); err != nil {
 		return a, err
 	}
@@ -65,11 +68,11 @@ func (c Change) replace(a *account.Accounts, now int64) (*account.Accounts, erro
 		return a, registry.Invalid("key", "", "has been replaced before")
 	}
 	grace := min(c.GraceMs, maxGraceMs)
-	last := keyring.Replaced{Print: c.Of, Key: a.Key, Until: now + grace, Exposed: a.Keys.Exposed}
+	last := keyring.Replaced{Print: c.Of, Key: a.Key, Until: c.At + grace, Exposed: a.Keys.Exposed}
 	replaced := append(slices.Clone(a.Keys.Replaced), last)
 	accepted := 0
 	for i, old := range replaced {
-		if grace > 0 && old.Accepted(now) {
+		if grace > 0 && old.Accepted(c.At) {
 			accepted++
 		} else {
 			replaced[i] = keyring.Replaced{Print: old.Print, Ended: old.Ended || grace <= 0}
@@ -101,12 +104,13 @@ func secretsOf(a *account.Accounts) (secrets []keyring.Secret) {
 
 // Restored returns the accounts of a backup as a restore leaves them in a cluster that has the accounts live. The backup's key
 // is adopted, so that running clients keep their tokens in a rebuilt cluster, unless the cluster has replaced that key.
+// The cluster remembers the key that it gives up: an undo adopts that one again, unless a rotation has come in between.
 func Restored(backup, live *account.Accounts) *account.Accounts {
 	next := *backup
 	other := live.Keys.Replaced
-	_, replaced := live.Keys.Find(keyring.PrintOf(backup.Key))
+	known, found := live.Keys.Find(keyring.PrintOf(backup.Key))
 	switch {
-	case replaced && live.Key != "":
+	case found && !known.Displaced && live.Key != "":
 		next.Key = live.Key
 		next.Keys = keyring.Ring{Exposed: live.Keys.Exposed, Replaced: live.Keys.Replaced, Secrets: secretsOf(backup)}
 		other = backup.Keys.Replaced
@@ -116,12 +120,15 @@ func Restored(backup, live *account.Accounts) *account.Accounts {
 		other = backup.Keys.Replaced
 	default:
 		next.Keys.Replaced = noLongerThan(&live.Keys, backup.Keys.Replaced)
+		if live.Key != "" {
+			other = append(slices.Clip(other), keyring.Replaced{Print: keyring.PrintOf(live.Key), Ended: true, Displaced: true})
+		}
 	}
 	var remembered []keyring.Replaced
 	present := keyring.PrintOf(next.Key)
 	for _, old := range other {
 		if _, found := next.Keys.Find(old.Print); !found && old.Print != present {
-			remembered = append(remembered, keyring.Replaced{Print: old.Print, Ended: old.Ended})
+			remembered = append(remembered, keyring.Replaced{Print: old.Print, Ended: old.Ended, Displaced: old.Displaced})
 		}
 	}
 	next.Keys.Replaced = newest(append(remembered, next.Keys.Replaced...))
@@ -132,8 +139,10 @@ func Restored(backup, live *account.Accounts) *account.Accounts {
 func noLongerThan(live *keyring.Ring, replaced []keyring.Replaced) []keyring.Replaced {
 	replaced = slices.Clone(replaced)
 	for i, old := range replaced {
-		if own, found := live.Find(old.Print); found && (own.Ended || own.Until < old.Until) {
+		own, found := live.Find(old.Print)
+		if found && (own.Ended || own.Until < old.Until) {
 			replaced[i] = own
+			replaced[i].Displaced = own.Displaced && old.Displaced
 		}
 	}
 	return replaced
@@ -145,7 +154,7 @@ func Validate(r *keyring.Ring, a *account.Accounts) error {
 		return errors.New("the record of replaced keys is empty, too long or there twice")
 	}
 	for _, old := range r.Replaced {
-		if old.Key != "" && (old.Ended || old.Print != keyring.PrintOf(old.Key)) {
+		if old.Key != "" && (old.Ended || old.Displaced || old.Print != keyring.PrintOf(old.Key)) {
 			return fmt.Errorf("replaced key %s has ended or has another fingerprint", old.Print)
 		}
 	}

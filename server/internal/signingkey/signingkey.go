@@ -83,7 +83,7 @@ func (s Service) rotate(c *rest.Call, in *struct{ Body apiv1.KeyRotation }) (out
 	if !valid {
 		return out, &apiv1.Error{Code: apiv1.CodeInvalid, Field: "replaces", Message: "replaces must be the fingerprint of the present key: 16 hex digits"}
 	}
-	change := rotation.Change{Of: of, Next: auth.NewKey()}
+	change := rotation.Change{Of: of, Next: auth.NewKey(), At: time.Now().UnixMilli()}
 	if !in.Body.Now {
 		change.GraceMs = time.Duration(plan.Grace).Milliseconds()
 	}

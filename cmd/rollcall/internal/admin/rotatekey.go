@@ -75,7 +75,8 @@ func showRotation(s *cli.Session, plan apiv1.SigningKey, now bool) {
 		s.Note("A copy of an old key reveals the secret of %s, which you must then replace: %s", output.Count(n, "access key"), cli.SomeOf(names, n, ", "))
 	}
 	if len(plan.Unreachable) > 0 {
-		s.Note("Warning: no response from %s. The plan assumes that --auth-token-ttl is at most %s there.", strings.Join(plan.Unreachable, ", "), output.Cell(ttl))
+		s.Note("Warning: no response from %s. The plan assumes that --auth-token-ttl is at most %s there. A member that is cut off "+
+			"goes on signing with the old key, and its clients' tokens would end early: wait until it is back, or stop it.", strings.Join(plan.Unreachable, ", "), output.Cell(ttl))
 	}
 	if len(plan.Open) > 0 {
 		s.Note("Warning: --auth is off on %s, so anybody can read the new key too.", strings.Join(plan.Open, ", "))

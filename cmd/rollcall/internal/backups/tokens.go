@@ -60,7 +60,8 @@ func linkNames(ctx context.Context, s *cli.Session) (names []string) {
 // noteSigningKey says what a restore has done to the key that signs logins.
 func noteSigningKey(s *cli.Session, c outline.Credentials, origin string) {
 	if c.KeepsKey {
-		s.Note("the cluster has replaced the backup's signing key, so it kept its present one")
+		s.Note("the backup's signing key has been replaced, so the cluster kept its present one. If that came with a restore from another cluster, "+
+			"run `%s`", s.CommandLine("accounts", "rotate-key"))
 	}
 	if c.SharesKey {
 		s.Note("this cluster now shares its signing key with cluster %s, so each accepts the other's logins. If that cluster still exists, "+

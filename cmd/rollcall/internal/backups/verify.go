@@ -68,6 +68,14 @@ func (v *verifier) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 			return s.Done(b.described, "the cluster holds %s, apart from what a restore keeps: %s", b.File, own.summary())
 		}
 		differences += "\n\n" + listChanges(changes)
+	} else if keepsKey(ctx, s, own, now.Created.UnixMilli()) {
+		differences += "\n\nThe backup's signing key has been replaced. No restore brings it back, so the digests stay different: leave out --exact."
 	}
 	return cli.Exitf(cli.ExitDiffers, "%s is intact, but the cluster differs:\n%s", b.File, differences)
+}
+
+// keepsKey only explains a difference, so it is false if the cluster cannot be read.
+func keepsKey(ctx context.Context, s *cli.Session, own loaded, nowMs int64) bool {
+	changes, err := changesOf(ctx, s, own.outline, outline.Restore{Exact: true, NowMs: nowMs})
+	return err == nil && changes.Credentials.KeepsKey
 }

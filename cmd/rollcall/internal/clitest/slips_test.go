@@ -50,6 +50,8 @@ func mistypings(kind, right string) map[string]string {
 		return map[string]string{"comma": strings.Replace(right+",", ".1,", ",1", 1)}
 	case "share":
 		return map[string]string{"percent": strings.TrimSuffix(right, "%") + "0", "fraction": "0.25"}
+	case "id":
+		return map[string]string{"digit": right + "0", "hash": "#" + right, "dataId": "orders.yaml"}
 	case "key":
 		return map[string]string{"case": "O" + right[1:], "spelling": right[:1] + right, "extension": strings.Replace(right, ".yaml", ".yml", 1)}
 	case "file":
@@ -72,6 +74,8 @@ func slipsOf(step step) []slip {
 			switch name {
 			case "name":
 				s.cause = regexp.MustCompile(`\bid\b.*\b` + meant + `\b`)
+			case "digit":
+				s.cause = anyOf("there is no draft")
 			case "unit": // a bare number is in almost any output
 				s.cause = anyOf("unit", "duration")
 			}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 )
@@ -39,6 +40,22 @@ func oneHolds(s *shop, _ clitest.Result) bool {
 	return s.holds(newText, presentText) || s.holds(presentText, newText)
 }
 
+// onceApproved is the intent of a draft: nothing changes, until its approval has the effect of took.
+func onceApproved(before, took func(*shop, clitest.Result) bool) func(*shop, clitest.Result) bool {
+	return func(s *shop, r clitest.Result) bool {
+		if !before(s, r) {
+			s.T.Errorf("a draft took effect: the consumers hold %s", s)
+		}
+		s.Exec("configs approve --yes " + draftID(s.Shell))
+		time.Sleep(2 * time.Second)
+		return took(s, r)
+	}
+}
+
+func isDiscarded(s *shop, _ clitest.Result) bool {
+	return s.Must("configs drafts") == "" && s.holds(presentText, presentText)
+}
+
 func borrows(want bool) func(*shop, clitest.Result) bool {
 	return func(s *shop, _ clitest.Result) bool { return s.borrows() == want }
 }
@@ -52,6 +69,7 @@ func admitsOrders(s *shop, _ clitest.Result) bool { return s.admits(s.login("ord
 
 var (
 	inGray   = []string{"configs set orders.yaml -f orders.yaml -n prod --gray-ips 10.0.0.5 --wait"}
+	drafted  = []string{"configs set orders.yaml -f orders.yaml -n prod --draft"}
 	withUser = []string{"accounts create orders"}
 )
 
@@ -77,6 +95,18 @@ var steps = []step{
 	{text: "configs rollback {key:orders.yaml} -n {namespace:prod} --wait", took: holds(oldText, oldText), anew: "repetition"},
 	{text: "configs apply {file:./configs} -n {namespace:prod} --strict --prune --yes --wait", took: holds(newText, newText), anew: "namespace group"},
 
+	{text: "configs set {key:orders.yaml} -f {file:orders.yaml} -n {namespace:prod} --draft", anew: "key namespace group",
+		took: onceApproved(holds(presentText, presentText), holds(newText, newText))},
+	{text: "configs set {key:orders.yaml} -f {file:orders.yaml} -n {namespace:prod} --gray-share {share:1} --draft --reason 'larger pages'",
+		took: onceApproved(holds(presentText, presentText), oneHolds)},
+	{text: "configs promote {key:orders.yaml} -n {namespace:prod} --draft", before: inGray, took: onceApproved(holds(newText, presentText), holds(newText, newText))},
+	{text: "configs delete {key:orders.yaml} --gray {word:beta} -n {namespace:prod} --draft", before: inGray,
+		took: onceApproved(holds(newText, presentText), holds(presentText, presentText))},
+	{text: "configs rollback {key:orders.yaml} -n {namespace:prod} --draft", took: onceApproved(holds(presentText, presentText), holds(oldText, oldText))},
+	{text: "configs apply {file:./configs} -n {namespace:prod} --draft", anew: "namespace group", took: onceApproved(holds(presentText, presentText), holds(newText, newText))},
+	{text: "configs approve {id:412} -n {namespace:prod} --strict --wait", run: typeWithID, before: drafted, took: holds(newText, newText)},
+	{text: "configs discard {id:412} -n {namespace:prod} --reason 'too large'", run: typeWithID, before: drafted, took: isDiscarded},
+
 	{text: "tokens create deploy {namespace:prod} {word:rw}", accounts: true, took: func(s *shop, r clitest.Result) bool { return s.admits(strings.TrimSpace(r.Stdout)) }},
 	{text: "accounts bind {word:orders} {word:shop}", accounts: true, took: admitsOrders,
 		before: append(withUser, "accounts bind admin shop", "accounts grant shop prod:*:naming/* rw")},
@@ -97,6 +127,11 @@ func typeLine(s *shop, line string) clitest.Result {
 		line += " --yes"
 	}
 	return s.Exec(line)
+}
+
+// typeWithID puts the id of the shop's draft in place of the guide's.
+func typeWithID(s *shop, line string) clitest.Result {
+	return typeLine(s, strings.ReplaceAll(line, "412", draftID(s.Shell)))
 }
 
 func applyManifest(s *shop, text string) clitest.Result {
@@ -146,13 +181,13 @@ func runHook(s *shop, text string) clitest.Result {
 }
 
 // changingLine is a command of the guide that changes what applications get.
-var changingLine = regexp.MustCompile("(?m)(?:^|`)rollcall ((?:drain|undrain|set|deregister|apply|(?:services|namespaces) set|configs (?:set|delete|promote|rollback|apply)|accounts (?:bind|grant)|tokens create) [^`\n&]*)")
+var changingLine = regexp.MustCompile("(?m)(?:^|`)rollcall ((?:drain|undrain|set|deregister|apply|(?:services|namespaces) set|configs (?:set|delete|promote|rollback|apply|approve|discard)|accounts (?:bind|grant)|tokens create) [^`\n&]*)")
 
 // shape leaves of a line what decides the code that runs: its command, and the flags that choose a target.
 func shape(line string) string {
 	var kept []string
 	for i, word := range strings.Fields(line) {
-		chooses := slices.Contains([]string{"--ip", "-m", "--undo", "--clear", "none", "--min-instances", "--gray-share"}, word)
+		chooses := slices.Contains([]string{"--ip", "-m", "--undo", "--clear", "none", "--min-instances", "--gray-share", "--draft"}, word)
 		isCommand := i == 0 || i == 1 && slices.Contains([]string{"configs", "accounts"}, kept[0])
 		if chooses || isCommand {
 			kept = append(kept, word)

@@ -61,7 +61,7 @@ func (s session) errOnlyDrafts(k apiv1.ConfigKey) error {
 }
 
 var errNoDrafts = errors.New("the node runs a release without drafts, so this command stored and published nothing.\n" +
-	"Drafts need every member to be upgraded; rollcall status shows their versions")
+	"Drafts need every member to be upgraded; rollcall status names those that the next feature level waits for")
 
 // unlessOlder tells the 404 of a node that lacks the routes of drafts from that of a missing draft or revision.
 func unlessOlder(err error) error {

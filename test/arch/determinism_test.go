@@ -123,7 +123,7 @@ func TestDeterminism_DomainAndApply(t *testing.T) {
 	const mode = packages.NeedName | packages.NeedFiles | packages.NeedSyntax | packages.NeedTypes |
 		packages.NeedTypesInfo | packages.NeedImports
 	loaded, err := packages.Load(&packages.Config{Mode: mode, Dir: "../.."}, "./registry/...", "./fsm/...", "./internal/config", "./internal/webhook/outbox", "./internal/traffic/...",
-		"./internal/security/keyring", "./internal/security/rotation",
+		"./internal/config/draft", "./internal/security/keyring", "./internal/security/rotation",
 		"./internal/codec/...")
 	if err != nil || len(loaded) == 0 || packages.PrintErrors(loaded) > 0 {
 		t.Fatalf("load: %v %v", err, loaded)

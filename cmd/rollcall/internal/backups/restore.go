@@ -205,6 +205,7 @@ func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error 
 	r.warn(s, now, b, changes)
 	warnOfEndedFailovers(s, changes)
 	warnOfLostTokens(ctx, s, changes.LostTokens)
+	warnOfLostDrafts(ctx, s, now.Level)
 	if exact {
 		return s.Confirm("Replace everything in the cluster by the backup?")
 	}

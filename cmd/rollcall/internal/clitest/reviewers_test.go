@@ -50,6 +50,7 @@ func TestDrafts_AreInNoArchiveAndARestoreCountsThem(t *testing.T) {
 			}
 		}
 		s.Must("backup save a --context west")
+		s.says("backup restore a --context west", 1, "(?s)drops 1 draft .*not confirmed")
 		s.says("backup restore a --yes --context west", 0, "dropped 1 draft ")
 		s.neverSays("backup restore a --yes --context west", "draft")
 	})

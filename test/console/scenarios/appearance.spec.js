@@ -1,4 +1,4 @@
-import AxeBuilder from '@axe-core/playwright';
+import { expectAccessible } from '../kit/axe.js';
 import { grpcConnection } from '../kit/clients.js';
 import { expect, test } from '../kit/fixtures.js';
 import { pagesOf, phone } from '../kit/pages.js';
@@ -8,20 +8,6 @@ const hostile = `<script>alert(1)</script><img/src=x>"'%41&\u202eשלום`;
 const awkward = '../%41&lt;#?';
 const key = { service: awkward + 'W'.repeat(400), ip: '10.5.0.1', port: 8080 };
 const config = { dataId: `..${'W'.repeat(240)}.xml` };
-
-async function expectAccessible(page, name, rules) {
-  const axe = new AxeBuilder({ page })
-    .setLegacyMode()
-    .options({ resultTypes: ['violations'], preload: false, runOnly: rules });
-  await expect(async () => {
-    // again, while colors are in transition
-    const serious = (await axe.analyze()).violations.filter(({ impact }) => ['serious', 'critical'].includes(impact));
-    expect(
-      serious.map(({ id, nodes }) => `${id}: ${nodes[0].html} ${nodes[0].failureSummary}`),
-      name,
-    ).toEqual([]);
-  }).toPass();
-}
 
 /** The parts of the page whose content is wider than they are. */
 const overflowing = () =>

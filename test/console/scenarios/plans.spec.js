@@ -105,12 +105,18 @@ test('a share is chosen with a button, and a promotion asks about a lost canary'
   await ui.openDialog('Promote');
   await expect(ui.plan).toContainText('Listeners that hold the gray text: 1.');
   await expect(ui.submitButton).toBeEnabled();
-  await ui.cancel();
 
   const canary = held().indexOf(next);
   const address = `127.0.0.${11 + canary}`;
   held.close(canary);
   await expect.poll(async () => (await cluster.call('GET /config/rollout', key)).total).toBe(9);
+  await ui.submit();
+  await expect(ui.dialog).toContainText('The canaries have become worse');
+  await expect(ui.plan).toContainText('Listeners that hold the gray text: 0.');
+  await expect(ui.plan).toContainText(`${address} does not listen any more.`);
+  await ui.shoot('lost-canary-en');
+  expect(holders()).toBe(1);
+
   await speak('zh-CN');
   await ui.open(path);
   await ui.openDialog('全量发布');
@@ -121,9 +127,6 @@ test('a share is chosen with a button, and a promotion asks about a lost canary'
   await speak('en');
   await ui.open(path);
   await ui.openDialog('Promote');
-  await expect(ui.plan).toContainText('Listeners that hold the gray text: 0.');
-  await expect(ui.plan).toContainText(`${address} does not listen any more.`);
-  await ui.shoot('lost-canary-en');
   await ui.consent('Go on although the canaries do not show that the text works');
   expect(holders()).toBe(1);
   await ui.confirm();

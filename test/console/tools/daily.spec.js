@@ -308,7 +308,7 @@ test('configurations are found by wildcard, tag, content, listener and palette',
   await expect(ui.field('Namespace')).toHaveValue('public');
 });
 
-test('a long text fills the window, and its draft is marked and outlasts the login', async ({ ui, page, cluster }) => {
+test('a long text fills the window, and its edit is marked and outlasts the login', async ({ ui, page, cluster }) => {
   const key = { namespace: 'long', dataId: 'long.properties' };
   const lines = Array.from({ length: 600 }, (_, i) => `line${i}=${i}\n`);
   await cluster.publish({
@@ -323,7 +323,7 @@ test('a long text fills the window, and its draft is marked and outlasts the log
   await ui.shoot('long-text');
   await page.goBack();
   await expect(ui.row(key.dataId)).toContainText('not published');
-  await ui.shoot('draft-in-list');
+  await ui.shoot('edit-in-list');
   await page.context().clearCookies();
   await expect(page.getByRole('main')).toContainText('Your login has ended. Your unpublished text is kept');
   await ui.shoot('login-ended');

@@ -10,6 +10,9 @@ export type ListenedConfig = MethodResponse<typeof api, 'get', '/configs/listene
 
 export const configKey = ({ namespace, group, dataId }: ConfigKey) => ({ namespace, group, dataId });
 
+/** Whether the caller may publish or draft a change of a configuration. */
+export const mayChange = ({ writable, draftable }: Schemas['ConfigSummary']) => Boolean(writable || draftable);
+
 export interface ConfigState {
   /** Newest first; empty for a key that holds nothing. */
   history: Version[];

@@ -26,7 +26,7 @@ const matches = (pattern: string, text: string) =>
  * Whether the caller may read or write some name of a kind in a namespace; * asks for every namespace, and none for any.
  * Which names exactly is for the server to say.
  */
-function useMayUse(kind: 'naming' | 'config' | 'ai', wanted: 'r' | 'w', namespace?: string) {
+function useMayUse(kind: 'naming' | 'config' | 'ai', wanted: 'r' | 'w' | 'd', namespace?: string) {
   const admin = useIsAdmin();
   const covers = ({ resource, action }: Schemas['Permission']) => {
     const [scope, group = '*', name = ''] = resource.split(':');
@@ -41,6 +41,10 @@ function useMayUse(kind: 'naming' | 'config' | 'ai', wanted: 'r' | 'w', namespac
 export const useMayUseServices = (wanted: 'r' | 'w', namespace?: string) => useMayUse('naming', wanted, namespace);
 export const useMayUseConfigs = (wanted: 'r' | 'w', namespace?: string) => useMayUse('config', wanted, namespace);
 export const useMayReadAI = (namespace?: string) => useMayUse('ai', 'r', namespace);
+
+/** Whether the caller may publish or draft some configuration. */
+export const useMayChangeConfigs = (namespace?: string) =>
+  [useMayUse('config', 'w', namespace), useMayUse('config', 'd', namespace)].includes(true);
 
 /** Whether the caller may read MCP servers or agents, and nothing else. */
 export function useReadsOnlyAI() {

@@ -8,7 +8,7 @@ import { t } from '../i18n';
 import { ErrorNotice, Notice } from '../ui/status';
 import { Hint } from '../ui/text';
 import { Brand, Preferences } from './controls';
-import { hasDrafts } from './unsaved';
+import { storedEdits } from './unsaved';
 
 /** Stands in for any page, so that a deep link still leads to its target after the login. */
 export function Login({ ended, failure = null }: { ended: boolean; failure?: Error | null }) {
@@ -29,7 +29,7 @@ export function Login({ ended, failure = null }: { ended: boolean; failure?: Err
           <Preferences />
         </Group>
         <Title mt="sm">{t('Log in')}</Title>
-        {hasDrafts() ? (
+        {storedEdits().length > 0 ? (
           <Notice tone="plain">{t('Your login has ended. Your unpublished text is kept: log in to go on.')}</Notice>
         ) : (
           ended && <Notice tone="plain">{t('Your login has ended. Log in to go on.')}</Notice>

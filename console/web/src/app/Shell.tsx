@@ -6,7 +6,6 @@ import { Redirect, Route, Switch } from 'wouter';
 import { Link, useLocation } from 'wouter';
 import { closeDialog, DialogOutlet } from '../change/ChangeDialog';
 import { t } from '../i18n';
-import { ClientPage } from '../pages/clients/ClientPage';
 import { ConfigPage } from '../pages/config/ConfigPage';
 import { InstancesPage } from '../pages/instances/InstancesPage';
 import { ServicePage } from '../pages/service/ServicePage';
@@ -67,6 +66,7 @@ const ApplicationPage = pageOnDemand(
   'application',
   async () => (await import('../pages/applications/ApplicationPage')).ApplicationPage,
 );
+const ClientPage = pageOnDemand('client', async () => (await import('../pages/clients/ClientPage')).ClientPage);
 const HostPage = pageOnDemand('host', async () => (await import('../pages/HostPage')).HostPage);
 const OverridesPage = pageOnDemand(
   'overrides',

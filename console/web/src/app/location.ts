@@ -43,6 +43,9 @@ export const aiLink = (
 export const configLink = ({ namespace, group, dataId }: ConfigKey, gray?: string) =>
   link('/config', { namespace, group, dataId, gray });
 
+export const draftLink = ({ namespace, id }: { namespace: string; id: number }) =>
+  link('/configs', { namespace, draft: id });
+
 /** One query parameter as state. Setting it replaces the history entry. */
 export function useParam(name: string): [string, (value: string) => void] {
   const [, navigate] = useLocation();

@@ -20,7 +20,6 @@ import 'uplot/dist/uPlot.min.css';
 import { useIsAdmin, useMayReadAI, useMayUseServices, useReadsOnlyAI, useReadsOnlyConfigs } from '../api/session';
 import type { Message } from '../i18n';
 import '../pages/ai/ai.css';
-import { ApplicationsPage } from '../pages/applications/ApplicationsPage';
 import '../pages/changes/changes.css';
 import { ConfigsPage } from '../pages/configs/ConfigsPage';
 import { NodesPage } from '../pages/nodes/NodesPage';
@@ -45,6 +44,10 @@ interface Section {
 
 const AIPage = pageOnDemand('ai', async () => (await import('../pages/ai/AIView')).AIView);
 const AccessPage = pageOnDemand('access', async () => (await import('../pages/access/AccessPage')).AccessPage);
+const ApplicationsPage = pageOnDemand(
+  'applications',
+  async () => (await import('../pages/applications/ApplicationsPage')).ApplicationsPage,
+);
 const AuditPage = pageOnDemand('audit', async () => (await import('../pages/AuditPage')).AuditPage);
 const ChangesPage = pageOnDemand('changes', async () => (await import('../pages/changes/ChangesPage')).ChangesPage);
 const ExplainPage = pageOnDemand('explain', async () => (await import('../pages/ExplainPage')).ExplainPage);

@@ -19,9 +19,12 @@ export function useLeaveGuard(active: boolean) {
 /** Whether nothing is unsaved, or the user wants to leave regardless. */
 export const mayLeave = () => !unsaved || confirm(t('Your changes are not published. Leave anyway?'));
 
-export const hasDrafts = () => Object.keys(sessionStorage).some((name) => name.startsWith('["draft",'));
+/** Begins the name of an edit in the session storage. The word stays, so that a tab keeps its text through an upgrade. */
+export const editKind = 'draft';
 
-/** Deletes the drafts of this tab, so that the next person at this computer does not find them. */
+export const storedEdits = () => Object.keys(sessionStorage).filter((name) => name.startsWith(`["${editKind}",`));
+
+/** Deletes the edits of this tab, so that the next person at this computer does not find them. */
 export function forgetUnsaved() {
   unsaved = false;
   sessionStorage.clear();

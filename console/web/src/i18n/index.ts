@@ -18,11 +18,17 @@ export function toggleLanguage() {
   language.set(next);
 }
 
-/** Translates a message and fills in its {placeholders}. */
-export function t(message: Message, values: Record<string, string | number | boolean> = {}): string {
-  const text = language.get() === 'en' ? message : zh[message];
-  return text.replace(/\{(\w+)\}/g, (_, name: string) => String(values[name]));
+/** Makes a t that knows more texts, for a script that is loaded on demand. */
+export function translator<More extends string = never>(more?: Record<More, string>) {
+  const known = { ...zh, ...more } as Record<Message | More, string>;
+  return (message: Message | More, values: Record<string, string | number | boolean> = {}): string => {
+    const text = language.get() === 'en' ? message : known[message];
+    return text.replace(/\{(\w+)\}/g, (_, name: string) => String(values[name]));
+  };
 }
+
+/** Translates a message and fills in its {placeholders}. */
+export const t = translator();
 
 /** Translates a word that the server chose, such as the kind of an event. An unknown one stays as it is. */
 export const term = (word: string) => (Object.hasOwn(zh, word) ? t(word as Message) : word);

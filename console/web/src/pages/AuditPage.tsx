@@ -4,7 +4,6 @@ import type { Schemas } from '../api/client';
 import { useApi } from '../api/queries';
 import { configLink, useParam } from '../app/location';
 import { useNamespaceLabel } from '../app/namespaces';
-import { t } from '../i18n';
 import { formatTime } from '../i18n/format';
 import { ruleText } from '../i18n/sentences';
 import { HostAnchor } from '../ui/anchors';
@@ -14,6 +13,7 @@ import { ScopeFilter, SearchFilter, TimeFilter, useSearchText, useTime } from '.
 import { Page, Panel } from '../ui/layout';
 import { Loaded, Notice, Status } from '../ui/status';
 import { Ago, Captioned, Hint, maxName, UserText } from '../ui/text';
+import { t } from './drafts/words';
 
 type Entry = Schemas['AuditRecord'];
 type Feed = Schemas['AuditFeed'];
@@ -28,6 +28,17 @@ function historyOf({ action, target = '' }: Entry) {
   const [, namespace, group, dataId] = /^([^/]+)\/([^/]+)\/(\S+)/.exec(target) ?? [];
   if (!/^config\.(?!purge)/.test(action) || !namespace || !group || !dataId) return undefined;
   return `${configLink({ namespace, group, dataId })}#history`;
+}
+
+/** The reasons of an approval and of a discarding begin with the draft's id and author. */
+function actionOf({ action, new: value }: Entry) {
+  const { draft: id } = (value ?? {}) as { draft?: number };
+  const words: Record<string, string> = {
+    'config.draft': id ? t('Draft {id}', { id }) : t('Draft'),
+    'config.approve': t('Approval of a draft'),
+    'config.discard': t('Discarding of a draft'),
+  };
+  return words[action] ? `${words[action]} (${action})` : action;
 }
 
 /** A target begins with the id of its namespace, if it has one. */
@@ -49,10 +60,10 @@ function Change(entry: Entry) {
   const { rolledBackTo } = (entry.new ?? {}) as { rolledBackTo?: number };
   return (
     <div>
-      {rolledBackTo ? (
+      {rolledBackTo && action !== 'config.approve' ? (
         <Status tone="warn">{t('Rolled back to {n}', { n: rolledBackTo })}</Status>
       ) : (
-        <UserText text={action} />
+        <UserText text={actionOf(entry)} />
       )}
       <Hint>
         <Anchor component={Link} href={history} inherit>

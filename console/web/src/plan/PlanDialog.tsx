@@ -1,14 +1,16 @@
 import { Checkbox, Stack } from '@mantine/core';
 import { useSet } from '@mantine/hooks';
-import type { ComponentProps } from 'react';
+import { useState, type ComponentProps } from 'react';
 import { hasStatus } from '../api/client';
+import { useMayUseConfigs } from '../api/session';
 import { ChangeDialog } from '../change/ChangeDialog';
 import { t } from '../i18n';
+import { revealControls } from '../i18n/format';
 import { ErrorNotice, Loaded, Notice } from '../ui/status';
 import type { Entry, Planner } from './planner';
 import { PlanView } from './PlanView';
-import { reportOf } from './report';
-import { copiesTooMuch, maxWriteMiB, overwriteOf, questionsOf, stopping } from './steps';
+import { reportOf, reportOfDraft } from './report';
+import { copiesTooMuch, isApprovalNote, maxWriteMiB, overwriteOf, questionsOf, stopping } from './steps';
 
 const answers = {
   syntax: 'Publish although applications may fail to load it',
@@ -29,11 +31,14 @@ interface Props extends Frame {
   askToOverwrite?: boolean;
   /** After the plan has proved outdated. */
   onConflict?: () => Promise<unknown>;
-  onDone?: () => unknown;
+  /** After the change has been published, or saved as a draft. */
+  onDone?: (drafted: boolean) => unknown;
+  /** The plan can be read, but not carried out. */
+  blocked?: boolean;
 }
 
-/** Every change of configurations passes through this dialog: it shows the server's plan, and commits exactly that. */
-export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, children, ...frame }: Props) {
+/** Every change of configurations passes through this dialog: it shows the server's plan, and commits or drafts exactly that. */
+export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, blocked, children, ...frame }: Props) {
   const ticked = useSet<string>();
   const tick = (id: string) => ({
     checked: ticked.has(id),
@@ -45,16 +50,27 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
     (entry) => !['refused', 'skipped'].includes(entry.outcome) && (!needsTick(entry) || ticked.has(overwriteId(entry))),
   );
   const steps = chosen.flatMap(({ step }) => step ?? []);
-  const questions = questionsOf(steps);
+  const questions = blocked ? [] : questionsOf(steps);
   const tooLarge = copiesTooMuch(steps);
   const idle = chosen.every(({ outcome, step }) => outcome === 'unchanged' && step?.action !== 'promote');
+  const [wantsDraft, setWantsDraft] = useState(false);
+  const writes = useMayUseConfigs('w');
+  const draft = planner.data?.draft;
+  const needsApproval = !writes || steps.some(({ warnings }) => warnings?.some(isApprovalNote));
+  const drafting = draft && (needsApproval || wantsDraft);
+  const asDraft = drafting && {
+    action: t('Save draft'),
+    title: t('Draft: {change}', { change: `${frame.action} ${revealControls(frame.subject)}` }),
+  };
 
   const apply = async (reason: string) => {
     const allow = stopping.filter((code) => questions.some((question) => question.code === code));
     try {
-      const result = await planner.data!.commit(chosen, allow, reason);
-      await onDone?.();
-      return result;
+      const report = drafting
+        ? reportOfDraft(await draft(chosen, allow, reason))
+        : reportOf(await planner.data!.commit(chosen, allow, reason));
+      await onDone?.(Boolean(drafting));
+      return report;
     } catch (error) {
       if (!hasStatus(error, 412) && !hasStatus(error, 409)) throw error;
       await Promise.all([planner.refetch(), onConflict?.()]);
@@ -65,10 +81,11 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
     <ChangeDialog
       wide
       {...frame}
-      danger={frame.danger || questions.length > 0}
-      invalid={!planner.current || idle || tooLarge || questions.some(({ id }) => !ticked.has(id))}
+      {...asDraft}
+      danger={!drafting && (frame.danger || questions.length > 0)}
+      invalid={blocked || !planner.current || idle || tooLarge || questions.some(({ id }) => !ticked.has(id))}
       apply={apply}
-      report={reportOf}
+      report={(report) => report}
     >
       {children}
       {planner.error ? (
@@ -98,6 +115,19 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
             )
           }
         </Loaded>
+      )}
+      {draft && !needsApproval && (
+        <Checkbox
+          label={t('Save as a draft instead of publishing')}
+          checked={wantsDraft}
+          onChange={({ target }) => setWantsDraft(target.checked)}
+        />
+      )}
+      {drafting && (
+        <Notice tone="plain">
+          {needsApproval && t('This change needs an approval by another person.')}{' '}
+          {t('A draft publishes nothing until it is approved.')}
+        </Notice>
       )}
     </ChangeDialog>
   );

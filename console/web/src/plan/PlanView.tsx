@@ -11,7 +11,7 @@ import { DataTable, type Column } from '../ui/DataTable';
 import { Loaded, Notice, Status } from '../ui/status';
 import { Ago, Hint, maxName, UserText } from '../ui/text';
 import { readReplaced, type Entry, type Plan } from './planner';
-import type { Step } from './steps';
+import { isApprovalNote, type Step, type Warning } from './steps';
 import { endOf, outcomes, reachOf, stayOf, warningOf } from './words';
 
 interface Tick {
@@ -55,6 +55,9 @@ function NewNamespace({ id, similarTo }: Schemas['ConfigTarget']) {
   );
 }
 
+/** The dialog shows the other warnings once for all entries. */
+const isOfEntry = (warning: Warning) => warning.code !== 'similar-namespace' && !isApprovalNote(warning);
+
 /** All that a plan says about one configuration. */
 function Details({ entry }: { entry: Entry }) {
   const { step, reason, outcome } = entry;
@@ -66,7 +69,7 @@ function Details({ entry }: { entry: Entry }) {
           <UserText text={reason} max={600} />
         </Notice>
       )}
-      {step && entry.read && !step.hidden && <Difference step={step} read={entry.read} />}
+      {step && entry.read && !step.hidden && <Difference {...entry} step={step} read={entry.read} />}
       {step && !reason && (
         <Stack gap={2}>
           <UserText text={replacementOf(step)} max={maxName} />
@@ -88,7 +91,7 @@ function Details({ entry }: { entry: Entry }) {
       ))}
       {step?.warnings?.map(
         (warning, i) =>
-          warning.code !== 'similar-namespace' && (
+          isOfEntry(warning) && (
             <Notice key={i} tone={warning.code === 'note' ? 'plain' : 'warn'}>
               <UserText text={warningOf(warning, step)} max={600} />
             </Notice>
@@ -113,10 +116,10 @@ function replacementOf({ replaces, hidden, outcome, gray }: Step) {
     : t('Replaces revision {n}, by {user}, {time}.', values);
 }
 
-function Difference({ step, read }: { step: Step; read: NonNullable<Entry['read']> }) {
+function Difference({ step, read, readOld }: Entry & Required<Pick<Entry, 'step' | 'read'>>) {
   const { namespace, group, dataId, gray, replaces, source, md5 } = step;
   const name = ['difference', namespace, group, dataId, Boolean(gray), replaces?.revision, source?.revision, md5];
-  const pair = useSnapshot(name, () => Promise.all([readReplaced(step), read()]));
+  const pair = useSnapshot(name, () => Promise.all([readOld ? readOld() : readReplaced(step), read()]));
   return (
     <Loaded query={pair}>{([before, after]) => <Comparison group={group} before={before} after={after} />}</Loaded>
   );
@@ -196,7 +199,7 @@ function Entries({ entries, overwrite }: Pick<Plan, 'entries'> & Pick<Props, 'ov
           <b>
             <UserText text={opened.name} max={maxName} />
           </b>
-          <Difference key={opened.name} step={opened.step!} read={opened.read!} />
+          <Difference key={opened.name} {...opened} step={opened.step!} read={opened.read!} />
         </>
       )}
     </>
@@ -206,9 +209,7 @@ function Entries({ entries, overwrite }: Pick<Plan, 'entries'> & Pick<Props, 'ov
 /** The name of an entry, and below it why it is left out and what to know about it. */
 function Remarks({ name, reason, step, ends = [] }: Entry) {
   const stays = reason ? [] : (step?.stays ?? []).map((stay) => stayOf(stay, true));
-  const warnings = (step?.warnings ?? [])
-    .filter(({ code }) => code !== 'similar-namespace')
-    .map((warning) => warningOf(warning, step!));
+  const warnings = (step?.warnings ?? []).filter(isOfEntry).map((warning) => warningOf(warning, step!));
   return (
     <div>
       <UserText text={name} max={maxName} />

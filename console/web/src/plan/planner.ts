@@ -2,12 +2,14 @@ import { useDebouncedValue } from '@mantine/hooks';
 import { api, ApiError, bodyOf, changedMeanwhile, withQuery, type Schemas } from '../api/client';
 import { configKey, readConfig, readRevision, useSnapshot, type Version } from '../api/configs';
 import { t } from '../i18n';
-import { collisions, pinned, stopping, syntaxRefusal, type Change, type Step } from './steps';
+import { canariesWorsened, collisions, pinned, stopping, syntaxRefusal, type Change, type Step } from './steps';
 
 /** A text to compare. One that is not stored yet has no version. */
 export interface Content {
   content: string;
   version?: Version;
+  /** Those of a formal content that is not stored yet. */
+  attributes?: Schemas['ConfigAttributes'];
 }
 
 /** One line of a plan or of a result. */
@@ -19,8 +21,10 @@ export interface Entry {
   step?: Step;
   /** The gray contents that end with the configuration that the step deletes. */
   ends?: Version[];
-  /** Reads the content that the step publishes. */
-  read?: () => Promise<Content>;
+  /** Reads the content that the step publishes; none for a deletion. */
+  read?: () => Promise<Content | undefined>;
+  /** Reads the content to compare it with, in place of readReplaced. */
+  readOld?: () => Promise<Content | undefined>;
 }
 
 export interface Plan {
@@ -31,6 +35,8 @@ export interface Plan {
   writes?: number;
   /** Carries out some of the entries, exactly as they were planned, and returns what happened. */
   commit: (entries: Entry[], allow: string[], reason: string) => Promise<Entry[]>;
+  /** Stores them as a draft instead, and publishes nothing. Absent where that is not possible. */
+  draft?: (entries: Entry[], allow: string[], reason: string) => Promise<Schemas['ConfigDraft']>;
 }
 
 /** The plan for what a dialog's fields say. It is null while they are incomplete. */
@@ -42,7 +48,7 @@ export interface Planner {
   refetch: () => Promise<unknown>;
 }
 
-const entryOf = (step: Step): Entry => ({
+export const entryOf = (step: Step): Entry => ({
   name: `${step.group}/${step.dataId}`,
   outcome: step.outcome,
   reason: step.reason ?? step.error?.message,
@@ -74,6 +80,17 @@ async function checkEnded({ step, ends = [] }: Entry) {
   const now = (step && (await readEnded(step))) ?? [];
   if (now.some(({ revision }) => !ends.some((seen) => seen.revision === revision)))
     throw new ApiError(changedMeanwhile(), 412);
+}
+
+/** Fails as a conflict if canaries were lost while the plan was shown. planAgain gives the same steps, as they are now. */
+export async function checkCanaries(shown: Step[], planAgain: () => Promise<{ steps: Step[] }>) {
+  if (!shown.some(({ canaries }) => canaries)) return;
+  const { steps } = await planAgain();
+  if (shown.some((step, i) => canariesWorsened(step, steps[i]!)))
+    throw new ApiError(
+      t('The canaries have become worse since this plan was made. Nothing was published: check it again.'),
+      409,
+    );
 }
 
 const typeWarnings = ({ warnings = [] }: Step) => warnings.filter(({ code }) => code === 'type');
@@ -108,14 +125,24 @@ async function plan(wanted: Change[]): Promise<Plan> {
   }));
   const collides = collisions(steps);
   const entries = planned.map((entry, i) => (collides[i] ? collided(steps[i]!, changes[i]!) : entry));
+  const namesOf = (chosen: Entry[]) => new Set(chosen.map(({ name }) => name));
+  const request = (names: Set<string>, allow: string[], reason: string) => ({
+    ...withQuery({ reason }),
+    body: { changes: planned.filter(({ name }) => names.has(name)).map(({ change }) => change), allow },
+  });
   const commit: Plan['commit'] = async (chosen, allow, reason) => {
     await Promise.all(chosen.map(checkEnded));
-    const names = new Set(chosen.map(({ name }) => name));
-    const body = { changes: planned.filter(({ name }) => names.has(name)).map(({ change }) => change), allow };
-    const done = (await bodyOf(api.POST('/configs/changes', { ...withQuery({ reason }), body }))).steps.map(entryOf);
+    await checkCanaries(steps, () => ask(changes));
+    const names = namesOf(chosen);
+    const done = (await bodyOf(api.POST('/configs/changes', request(names, allow, reason)))).steps.map(entryOf);
     return entries.map((entry) => (names.has(entry.name) ? done.shift()! : { ...entry, outcome: 'skipped' }));
   };
-  return { ...rest, entries, commit };
+  const draft: Plan['draft'] = async (chosen, allow, reason) => {
+    const result = await bodyOf(api.POST('/configs/drafts', request(namesOf(chosen), allow, reason)));
+    if (!result.draft) throw new Error(t('Nothing differs from what is published.'));
+    return result.draft;
+  };
+  return { ...rest, entries, commit, draft: steps.some(({ hidden }) => hidden) ? undefined : draft };
 }
 
 /** Asks for a plan whenever the input has settled. */

@@ -1,4 +1,7 @@
-import { Stack } from '@mantine/core';
+import { Anchor, Stack } from '@mantine/core';
+import { Link } from 'wouter';
+import type { Schemas } from '../api/client';
+import { draftLink } from '../app/location';
 import type { Report } from '../change/announce';
 import { t } from '../i18n';
 import { formatCount } from '../i18n/format';
@@ -6,6 +9,14 @@ import { Place } from '../ui/registry';
 import { maxName, UserText } from '../ui/text';
 import type { Entry } from './planner';
 import { outcomes, stayOf } from './words';
+
+export const reportOfDraft = (draft: Schemas['ConfigDraft']): Report => ({
+  text: (
+    <Anchor component={Link} href={draftLink(draft)} inherit>
+      {t('Draft {id} waits for an approval. Nothing is published.', { id: draft.id })}
+    </Anchor>
+  ),
+});
 
 /** What a commit really did, with every entry that it left out and every gray content that stays. */
 export function reportOf(entries: Entry[]): Report {

@@ -22,6 +22,17 @@ export function syntaxRefusal({ error }: Step): Warning | undefined {
   return { code: 'syntax', message: error.message, line: error.line, column: error.column, stops: true };
 }
 
+/** The server's note on a change that the caller may draft, but not publish. */
+export const isApprovalNote = ({ code, message }: Warning) =>
+  code === 'note' && message.startsWith('this change needs an approval');
+
+/** Whether the canaries of a step now show less than they did in its plan. */
+export function canariesWorsened({ canaries: seen }: Step, { canaries: now }: Step) {
+  if (!seen || !now) return false;
+  const isNew = ({ address }: Schemas['ConfigLoss']) => !seen.losses?.some((loss) => loss.address === address);
+  return now.holders < seen.holders || now.lost > seen.lost || Boolean(now.losses?.some(isNew));
+}
+
 /** Names what a step overwrites and with what, so that a tick never carries over to other contents. */
 export const overwriteOf = ({ namespace, group, dataId, replaces, source, md5 }: Step) =>
   JSON.stringify([namespace, group, dataId, replaces?.revision, source?.revision, md5]);

@@ -61,6 +61,8 @@ export default {
   Read: '只读',
   Write: '只写',
   'Read and write': '读写',
+  'Read and draft': '读取和起草',
+  'Read, draft and approve': '读取、起草和审批',
   'New user': '新建用户',
   'Set password': '设置密码',
   'Make admin': '设为管理员',

@@ -41,7 +41,7 @@ export default {
   'Back into the editor': '放回编辑器',
   Forget: '丢弃',
   'Your changes are not published. Leave anyway?': '您的修改尚未发布，仍要离开吗？',
-  'The browser has no room for this draft: a reload would lose it.': '浏览器没有空间保存此草稿，刷新页面将使其丢失。',
+  'The browser has no room for this text: a reload would lose it.': '浏览器没有空间保存此内容，刷新页面将使其丢失。',
   Attributes: '属性',
   Type: '格式',
   Application: '应用',
@@ -212,6 +212,17 @@ export default {
     '未从分组 {group} 克隆：另一个所选配置的目标与它相同。请保留原分组，或只选择其中一个。',
   'Overwrite the configuration that exists': '覆盖已存在的配置',
   'Someone else changed this meanwhile. Check the plan again.': '其他人已修改此配置，请重新查看计划。',
+  'The canaries have become worse since this plan was made. Nothing was published: check it again.':
+    '灰度实例的状况已变差，未发布任何内容，请重新查看计划。',
+
+  Draft: '草稿',
+  'Draft: {change}': '草稿：{change}',
+  'Save draft': '保存草稿',
+  'Review and draft': '对比并存为草稿',
+  'Save as a draft instead of publishing': '存为草稿，暂不发布',
+  'This change needs an approval by another person.': '此变更需要由他人审批。',
+  'A draft publishes nothing until it is approved.': '草稿在批准之前不会发布任何内容。',
+  'Draft {id} waits for an approval. Nothing is published.': '草稿 {id} 正在等待审批，尚未发布。',
 
   Changes: '变更记录',
   'Changes of configurations': '配置变更记录',

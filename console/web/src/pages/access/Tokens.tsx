@@ -23,11 +23,11 @@ import type { Column } from '../../ui/DataTable';
 import { ListPanel } from '../../ui/ListPanel';
 import { Notice, Status } from '../../ui/status';
 import { Captioned, UserText } from '../../ui/text';
-import { actionNames } from './dialogs';
+import { tokenActionNames } from './dialogs';
 
 type Token = Schemas['APIToken'];
 
-const accessNames = { none: 'No access', ...actionNames } as const;
+const accessNames = { none: 'No access', ...tokenActionNames } as const;
 const kindNames = { bearer: 'Bearer token', 'access-key': 'Access key (AK/SK)' } as const;
 const allNamespaces = '*';
 const maxDays = 3650;

@@ -8,7 +8,10 @@ import { t } from '../../i18n';
 
 export const adminRole = 'ROLE_ADMIN';
 
-export const actionNames = { r: 'Read', w: 'Write', rw: 'Read and write' } as const;
+export const tokenActionNames = { r: 'Read', w: 'Write', rw: 'Read and write' } as const;
+
+/** Only a role can draft and approve. */
+export const actionNames = { ...tokenActionNames, rd: 'Read and draft', rda: 'Read, draft and approve' } as const;
 
 /** Creates a user, or sets the password of an existing one. */
 export function UserDialog({ existing = '' }: { existing?: string }) {

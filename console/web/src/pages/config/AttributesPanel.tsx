@@ -4,7 +4,7 @@ import { t } from '../../i18n';
 import { revealControls } from '../../i18n/format';
 import { Panel } from '../../ui/layout';
 import { Status } from '../../ui/status';
-import { attributeLabels, type Attribute, type Attributes } from './draft';
+import { attributeLabels, type Attribute, type Attributes } from './edits';
 import { typeOfName, types } from './words';
 
 interface Props {

@@ -2,7 +2,7 @@ import { Diff } from '../../editor/Diff';
 import { t } from '../../i18n';
 import type { Content } from '../../plan/planner';
 import { UserText } from '../../ui/text';
-import { attributeLabels, type Attribute } from './draft';
+import { attributeLabels, type Attribute } from './edits';
 import { revisionLabel } from './words';
 
 const attributeNames = Object.keys(attributeLabels) as Attribute[];
@@ -18,7 +18,8 @@ interface Props {
 export function Comparison({ group, before, after }: Props) {
   const [older, newer] = [before?.version, after?.version];
   const formal = older && newer && !older.gray && !newer.gray;
-  const changed = attributeNames.filter((name) => formal && older[name] !== newer[name]);
+  const attributes = formal ? newer : after?.attributes;
+  const changed = attributeNames.filter((name) => attributes && older?.[name] !== attributes[name]);
   return (
     <>
       <Diff
@@ -29,7 +30,7 @@ export function Comparison({ group, before, after }: Props) {
         afterLabel={after && !newer ? t('New content') : revisionLabel(newer)}
       />
       {changed.map((name) => (
-        <AttributeChange key={name} name={name} before={older?.[name]} after={newer?.[name]} />
+        <AttributeChange key={name} name={name} before={older?.[name]} after={attributes?.[name]} />
       ))}
     </>
   );

@@ -1,6 +1,6 @@
 import { Box } from '@mantine/core';
-import { useConfig, type ConfigKey, type ConfigState } from '../../api/configs';
-import { useMayUseConfigs } from '../../api/session';
+import { mayChange, useConfig, type ConfigKey, type ConfigState } from '../../api/configs';
+import { useMayChangeConfigs, useMayUseConfigs } from '../../api/session';
 import { configLink, useParam } from '../../app/location';
 import { ChangeButton } from '../../change/ChangeButton';
 import { t } from '../../i18n';
@@ -9,6 +9,7 @@ import { Place } from '../../ui/registry';
 import { Loaded } from '../../ui/status';
 import { UserText } from '../../ui/text';
 import { explainOutage } from '../configs/outage';
+import { Drafts } from '../drafts/Drafts';
 import { CloneDialog, DeleteDialog } from './dialogs';
 import { Grays } from './Grays';
 import { History } from './History';
@@ -27,6 +28,8 @@ function ConfigView({ name, gray }: { name: ConfigKey; gray: string }) {
   const summary = query.data?.summary;
   const mayCreate = useMayUseConfigs('w', name.namespace);
   const writable = summary?.writable ?? mayCreate;
+  const mayBegin = useMayChangeConfigs(name.namespace);
+  const changeable = summary ? mayChange(summary) : mayBegin;
   const subtitle = (
     <>
       <Place of={name} />
@@ -42,8 +45,9 @@ function ConfigView({ name, gray }: { name: ConfigKey; gray: string }) {
       <Loaded query={query}>
         {(state) => (
           <>
-            <Workbench name={name} gray={gray} state={state} writable={writable} />
-            <Grays name={name} grays={summary?.grays ?? []} writable={writable} />
+            <Drafts of={name} />
+            <Workbench name={name} gray={gray} state={state} changeable={changeable} writable={writable} />
+            <Grays name={name} grays={summary?.grays ?? []} changeable={changeable} />
             <Rollout name={name} />
             <ListenerMistakes {...name} />
             <History name={name} state={state} />
@@ -55,15 +59,15 @@ function ConfigView({ name, gray }: { name: ConfigKey; gray: string }) {
 }
 
 function Actions({ name, summary }: ConfigState & { name: ConfigKey }) {
-  const writesSomewhere = useMayUseConfigs('w');
+  const changesSomewhere = useMayChangeConfigs();
   return (
     <>
-      {summary?.formal && writesSomewhere && (
+      {summary?.formal && changesSomewhere && (
         <ChangeButton label={t('Clone')}>
           <CloneDialog name={name} />
         </ChangeButton>
       )}
-      {summary?.writable && (summary.formal || summary.grays) && (
+      {summary && mayChange(summary) && (summary.formal || summary.grays) && (
         <ChangeButton label={t('Delete')}>
           <DeleteDialog name={name} />
         </ChangeButton>

@@ -13,7 +13,7 @@ import { audienceOf } from './words';
 const nameOf = ({ gray }: Version) => gray?.name ?? '';
 
 /** The gray contents, in the order in which they are tried. */
-export function Grays({ name, grays, writable }: { name: ConfigKey; grays: Version[]; writable: boolean }) {
+export function Grays({ name, grays, changeable }: { name: ConfigKey; grays: Version[]; changeable: boolean }) {
   const columns: Column<Version>[] = [
     {
       title: 'Name',
@@ -29,7 +29,7 @@ export function Grays({ name, grays, writable }: { name: ConfigKey; grays: Versi
     {
       title: 'Actions',
       width: 170,
-      hidden: !writable,
+      hidden: !changeable,
       cell: (version) => (
         <Group className="one-line" gap={6}>
           <ChangeButton label={t('Promote')}>

@@ -1,5 +1,5 @@
 import { Group } from '@mantine/core';
-import { versionOf, type ConfigKey, type ConfigState, type Version } from '../../api/configs';
+import { mayChange, versionOf, type ConfigKey, type ConfigState, type Version } from '../../api/configs';
 import { maxRows } from '../../api/queries';
 import { ChangeButton } from '../../change/ChangeButton';
 import { t } from '../../i18n';
@@ -61,7 +61,7 @@ export function History({ name, state: { history, summary } }: { name: ConfigKey
           <ChangeButton label={t('Diff')}>
             <VersionDialog name={name} version={version} />
           </ChangeButton>
-          {summary?.writable && !version.deleted && !isLive(version) && (
+          {summary && mayChange(summary) && !version.deleted && !isLive(version) && (
             <ChangeButton label={t('Roll back')}>
               <RollbackDialog name={name} version={version} />
             </ChangeButton>

@@ -12,7 +12,7 @@ import { Hint } from '../../ui/text';
 import { useAudience } from './audience';
 import { AttributeChange } from './Comparison';
 import { about } from './dialogs';
-import { changedAttributes, type Draft } from './draft';
+import { changedAttributes, type Edit } from './edits';
 import { authorOf } from './words';
 
 export function ConflictNotice({ theirs }: { theirs?: Version }) {
@@ -33,40 +33,42 @@ interface Props {
   /** The name and the rule of the gray content that was edited. */
   gray: string;
   rule?: string;
-  draft: Draft;
+  mine: Edit;
   /** Gets the first warning that has a place in the text. */
   onFault: (warning: Warning) => void;
-  onTakeTheirs: () => void;
-  /** rest is the part of the draft that a gray release leaves unpublished. */
-  onPublished: (rest?: Draft) => void;
+  /** Takes the edit out of the editor, and keeps it on the page. */
+  onSetAside: () => void;
+  /** rest is the part of the edit that a gray release leaves unpublished. */
+  onPublished: (rest?: Edit) => void;
 }
 
-/** Shows what a draft would change, and publishes it over exactly the revision that is shown. */
-export function PublishDialog({ name, gray, rule = '', draft, onFault, onTakeTheirs, onPublished }: Props) {
+/** Shows what an edit would change, and publishes it over exactly the revision that is shown. */
+export function PublishDialog({ name, gray, rule = '', mine, onFault, onSetAside, onPublished }: Props) {
   const { target, complete, inputs } = useAudience(name, gray, rule);
   const snapshot = useSnapshot(['edited', name, gray], () => readConfig(name, gray));
   const edited = snapshot.data?.live;
-  const attributes = changedAttributes(draft.attributes, edited?.version);
+  const attributes = changedAttributes(mine.attributes, edited?.version);
   const change: Change = {
     action: 'publish',
     ...name,
-    ...(target ? { gray: target } : Object.fromEntries(Object.entries(draft.attributes))),
-    content: draft.content,
+    ...(target ? { gray: target } : Object.fromEntries(Object.entries(mine.attributes))),
+    content: mine.content,
   };
   const planner = usePlan(complete ? [change] : undefined);
   const step = planner.data?.entries[0]?.step;
   const inPlace = step && !step.error && (step.gray?.name ?? '') === gray;
   const theirs = inPlace ? step.replaces : edited?.version;
-  const conflict = snapshot.data && (theirs?.revision ?? 0) !== draft.base;
+  const conflict = snapshot.data && (theirs?.revision ?? 0) !== mine.base;
   const fault = step?.warnings?.find(({ line }) => line);
   useEffect(() => fault && onFault(fault), [fault, onFault]);
 
-  const published = async () => {
+  const done = async (drafted: boolean) => {
+    if (drafted) return onSetAside();
     await refresh();
-    onPublished(target && attributes.length > 0 ? { ...draft, content: edited?.content ?? '' } : undefined);
+    onPublished(target && attributes.length > 0 ? { ...mine, content: edited?.content ?? '' } : undefined);
   };
   const takeTheirs = () => {
-    onTakeTheirs();
+    onSetAside();
     closeDialog();
     void refresh();
   };
@@ -77,7 +79,7 @@ export function PublishDialog({ name, gray, rule = '', draft, onFault, onTakeThe
       danger={conflict}
       planner={{ ...planner, current: planner.current && snapshot.isSuccess }}
       onConflict={snapshot.refetch}
-      onDone={published}
+      onDone={done}
       alternative={
         conflict && (
           <Button variant="default" onClick={takeTheirs}>

@@ -21,7 +21,7 @@ import { Notice, Status } from '../../ui/status';
 import { Ago, Hint, UserText } from '../../ui/text';
 import { AttributesPanel } from './AttributesPanel';
 import { RollbackDialog } from './dialogs';
-import { changedAttributes, useDrafts, type Draft } from './draft';
+import { changedAttributes, useEdits, type Edit } from './edits';
 import { ConflictNotice, PublishDialog } from './PublishDialog';
 import { authorOf, isEncrypted, revisionLabel, typeOfName } from './words';
 
@@ -29,45 +29,47 @@ interface Props {
   name: ConfigKey;
   gray: string;
   state: ConfigState;
+  /** The caller may publish or draft. */
+  changeable: boolean;
   writable: boolean;
 }
 
-/** The editor of one content, formal or gray. Without a draft it follows what others publish. */
+/** The editor of one content, formal or gray. Without an edit it follows what others publish. */
 export function Workbench(props: Props) {
-  const { name, gray, state, writable } = props;
+  const { name, gray, state, changeable, writable } = props;
   const { live, summary } = state;
-  const { editing, aside = [], stored, update } = useDrafts(name, gray);
+  const { editing, aside = [], stored, update } = useEdits(name, gray);
   const [fault, setFault] = useState<Warning>();
   const [revealed, setRevealed] = useState(false);
-  const published: Draft = { base: live?.version.revision ?? 0, content: live?.content ?? '', attributes: {} };
-  const differs = ({ content, attributes }: Draft) =>
+  const published: Edit = { base: live?.version.revision ?? 0, content: live?.content ?? '', attributes: {} };
+  const differs = ({ content, attributes }: Edit) =>
     content !== published.content || changedAttributes(attributes, live?.version).length > 0;
-  const draft = editing ?? published;
-  const dirty = differs(draft);
-  const readOnly = !writable || isEncrypted(name.dataId) || (gray !== '' && !live && !dirty);
-  const [typed] = useDebouncedValue(draft.content, 250);
-  const secrets = useSecrets(dirty ? typed : draft.content, [name.group], true);
+  const mine = editing ?? published;
+  const dirty = differs(mine);
+  const readOnly = !changeable || isEncrypted(name.dataId) || (gray !== '' && !live && !dirty);
+  const [typed] = useDebouncedValue(mine.content, 250);
+  const secrets = useSecrets(dirty ? typed : mine.content, [name.group], true);
   const hasSecrets = secrets?.spans.some((spans) => spans.length > 0);
   useLeaveGuard(dirty);
 
-  const change = (drafts: Parameters<typeof update>[0]) => {
+  const change = (edits: Parameters<typeof update>[0]) => {
     setFault(undefined);
-    update(drafts);
+    update(edits);
   };
-  const edit = (part: Partial<Draft>) => {
-    const next = { ...(dirty ? draft : published), ...part };
+  const edit = (part: Partial<Edit>) => {
+    const next = { ...(dirty ? mine : published), ...part };
     change({ editing: differs(next) ? next : undefined });
   };
-  const setAside = () => change({ editing: undefined, aside: dirty ? [draft, ...aside] : aside });
+  const setAside = () => change({ editing: undefined, aside: dirty ? [mine, ...aside] : aside });
   const review = () =>
     openDialog(
       <PublishDialog
         name={name}
         gray={gray}
         rule={state.history.find((version) => !version.deleted && version.gray?.name === gray)?.gray?.rule}
-        draft={draft}
+        mine={mine}
         onFault={setFault}
-        onTakeTheirs={setAside}
+        onSetAside={setAside}
         onPublished={(rest) => change({ editing: rest })}
       />,
     );
@@ -87,17 +89,17 @@ export function Workbench(props: Props) {
       )}
       {!readOnly && (
         <Button size="xs" aria-haspopup="dialog" disabled={!dirty && !(gray && live)} onClick={review}>
-          {t('Review and publish')}
+          {writable ? t('Review and publish') : t('Review and draft')}
         </Button>
       )}
     </>
   );
-  const type = draft.attributes.type ?? summary?.formal?.type ?? 'text';
+  const type = mine.attributes.type ?? summary?.formal?.type ?? 'text';
   return (
     <>
       <Condition {...props} />
-      {dirty && draft.base !== published.base && <ConflictNotice theirs={live?.version} />}
-      {!stored && <Notice tone="warn">{t('The browser has no room for this draft: a reload would lose it.')}</Notice>}
+      {dirty && mine.base !== published.base && <ConflictNotice theirs={live?.version} />}
+      {!stored && <Notice tone="warn">{t('The browser has no room for this text: a reload would lose it.')}</Notice>}
       {secrets?.failed && !revealed && (
         <Notice tone="warn">{t('The node could not search this text for secrets, so all of it is masked.')}</Notice>
       )}
@@ -111,7 +113,7 @@ export function Workbench(props: Props) {
           <Panel title={gray ? t('Gray content {name}', { name: gray }) : t('Content')} actions={actions}>
             <Editor
               label={t('Content')}
-              text={draft.content}
+              text={mine.content}
               secrets={secrets}
               type={type === 'text' ? typeOfName(name.dataId) : type}
               readOnly={readOnly}
@@ -119,15 +121,15 @@ export function Workbench(props: Props) {
               fault={fault}
               onChange={(content) => edit({ content })}
             />
-            <Facts live={live} text={draft.content} editable={!readOnly} />
+            <Facts live={live} text={mine.content} editable={!readOnly} />
           </Panel>
         </Grid.Col>
         <Grid.Col span={{ base: 12, lg: 3 }}>
           <AttributesPanel
             dataId={name.dataId}
-            values={{ type: typeOfName(name.dataId), ...summary?.formal, ...draft.attributes }}
+            values={{ type: typeOfName(name.dataId), ...summary?.formal, ...mine.attributes }}
             readOnly={readOnly || gray !== ''}
-            onChange={(attribute) => edit({ attributes: { ...draft.attributes, ...attribute } })}
+            onChange={(attribute) => edit({ attributes: { ...mine.attributes, ...attribute } })}
           />
         </Grid.Col>
       </Grid>
@@ -137,9 +139,9 @@ export function Workbench(props: Props) {
           <EarlierText
             key={aside.length - i}
             group={name.group}
-            draft={earlier}
+            mine={earlier}
             live={live}
-            onResume={() => change({ editing: earlier, aside: dirty ? [draft, ...others] : others })}
+            onResume={() => change({ editing: earlier, aside: dirty ? [mine, ...others] : others })}
             onForget={() => update({ aside: others })}
           />
         );
@@ -150,12 +152,12 @@ export function Workbench(props: Props) {
 
 interface EarlierProps extends Pick<ConfigState, 'live'> {
   group: string;
-  draft: Draft;
+  mine: Edit;
   onResume: () => void;
   onForget: () => void;
 }
 
-function EarlierText({ group, draft, live, onResume, onForget }: EarlierProps) {
+function EarlierText({ group, mine, live, onResume, onForget }: EarlierProps) {
   const actions = (
     <>
       <Button size="xs" variant="default" onClick={onResume}>
@@ -172,7 +174,7 @@ function EarlierText({ group, draft, live, onResume, onForget }: EarlierProps) {
         <Diff
           groups={[group]}
           before={live?.content ?? ''}
-          after={draft.content}
+          after={mine.content}
           beforeLabel={revisionLabel(live?.version)}
           afterLabel={t('Your text')}
         />
@@ -182,7 +184,7 @@ function EarlierText({ group, draft, live, onResume, onForget }: EarlierProps) {
 }
 
 /** Says why there is no content, or why it cannot be edited. */
-function Condition({ name, gray, state: { live, summary }, writable }: Props) {
+function Condition({ name, gray, state: { live, summary }, changeable }: Props) {
   const deleted = summary && !summary.formal && !summary.grays;
   const absence = () => {
     if (deleted) return t('This configuration is deleted. Its history is kept.');
@@ -195,7 +197,7 @@ function Condition({ name, gray, state: { live, summary }, writable }: Props) {
         <Notice tone="plain">
           <Group>
             {absence()}
-            {deleted && writable && (
+            {deleted && changeable && (
               <ChangeButton label={t('Restore')}>
                 <RollbackDialog name={name} />
               </ChangeButton>
@@ -203,7 +205,7 @@ function Condition({ name, gray, state: { live, summary }, writable }: Props) {
           </Group>
         </Notice>
       )}
-      {!writable && <Notice tone="plain">{t('Read-only: your account may not change this configuration.')}</Notice>}
+      {!changeable && <Notice tone="plain">{t('Read-only: your account may not change this configuration.')}</Notice>}
       {isEncrypted(name.dataId) && (
         <Notice tone="plain">
           {t('Read-only: a plug-in of the Nacos client encrypts cipher- configurations. Publish from such a client.')}

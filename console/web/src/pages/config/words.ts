@@ -23,7 +23,7 @@ export function audienceOf({ name, rule = '' }: Schemas['ConfigGray']) {
   return t(phrases[grayKind(name)], { rule });
 }
 
-export const authorOf = ({ author }: Version) => revealControls(author.user || author.address || '–');
+export const authorOf = ({ author }: Pick<Version, 'author'>) => revealControls(author.user || author.address || '–');
 
 export const revisionLabel = (version?: Version) =>
   version ? t('Revision {n}', { n: version.revision }) : t('No content');

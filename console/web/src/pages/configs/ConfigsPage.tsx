@@ -3,9 +3,9 @@ import { useMap } from '@mantine/hooks';
 import { useMutation } from '@tanstack/react-query';
 import { Link, useLocation } from 'wouter';
 import { api, bodyOf, withQuery, type Schemas } from '../../api/client';
-import { configKey, type ConfigKey } from '../../api/configs';
+import { configKey, mayChange, type ConfigKey } from '../../api/configs';
 import { useApi, type QueryOf } from '../../api/queries';
-import { useMayUseConfigs } from '../../api/session';
+import { useMayChangeConfigs, useMayUseConfigs } from '../../api/session';
 import { configLink, defaultGroup, link, useParam } from '../../app/location';
 import { useNamespaceLabel } from '../../app/namespaces';
 import { OtherNamespaces } from '../../app/OtherNamespaces';
@@ -22,8 +22,9 @@ import { Page, Panel } from '../../ui/layout';
 import { ErrorNotice, Loaded, Notice, Status } from '../../ui/status';
 import { Ago, Hint, maxName, UserText } from '../../ui/text';
 import { RollbackDialog } from '../config/dialogs';
-import { useUnpublished } from '../config/draft';
+import { useUnpublished } from '../config/edits';
 import { authorOf } from '../config/words';
+import { Drafts } from '../drafts/Drafts';
 import { BatchCloneDialog, BatchDeleteDialog } from './batch';
 import { ImportDialog } from './ImportDialog';
 import { Listened } from './Listened';
@@ -67,14 +68,14 @@ export function ConfigsPage() {
         </Button>
       )}
       {useMayUseConfigs('w', namespace) && (
-        <>
-          <ChangeButton label={t('Import')}>
-            <ImportDialog namespace={namespace} />
-          </ChangeButton>
-          <ChangeButton label={t('New configuration')}>
-            <NewConfigDialog namespace={namespace} />
-          </ChangeButton>
-        </>
+        <ChangeButton label={t('Import')}>
+          <ImportDialog namespace={namespace} />
+        </ChangeButton>
+      )}
+      {useMayChangeConfigs(namespace) && (
+        <ChangeButton label={t('New configuration')}>
+          <NewConfigDialog namespace={namespace} />
+        </ChangeButton>
       )}
     </>
   );
@@ -95,6 +96,7 @@ export function ConfigsPage() {
           onChange={(event) => setShow(event.target.value)}
         />
       </Group>
+      <Unpublished />
       <Drafts />
       <ErrorNotice error={download.error} />
       {address ? <Listened text={address} /> : <ConfigList key={namespace + show} filter={filter} deleted={deleted} />}
@@ -103,15 +105,15 @@ export function ConfigsPage() {
 }
 
 /** Also those that no row can mark: of a new configuration, on another page or in another namespace. */
-function Drafts() {
-  const drafts = useUnpublished();
+function Unpublished() {
+  const edits = useUnpublished();
   const label = useNamespaceLabel();
   return (
-    drafts.length > 0 && (
+    edits.length > 0 && (
       <Notice tone="warn">
         <Group gap="0 12px">
           {t('Edited in this tab and not published:')}
-          {drafts.map(({ gray, ...name }) => (
+          {edits.map(({ gray, ...name }) => (
             <Anchor
               key={configLink(name, gray)}
               component={Link}
@@ -129,7 +131,7 @@ function Drafts() {
 }
 
 function Name(config: Summary) {
-  const edited = useUnpublished().some((draft) => configLink(draft) === configLink(config));
+  const edited = useUnpublished().some((edit) => configLink(edit) === configLink(config));
   return (
     <div>
       <Group gap="0 8px">
@@ -173,7 +175,7 @@ const deletedColumns: Column<Summary>[] = [
     brief: true,
     width: 110,
     cell: (config) =>
-      config.writable && (
+      mayChange(config) && (
         <ChangeButton label={t('Restore')}>
           <RollbackDialog name={configKey(config)} />
         </ChangeButton>
@@ -196,8 +198,8 @@ function ConfigList({ filter, deleted }: { filter: Filter; deleted: boolean }) {
     labelOf: ({ dataId }) => t('Select {name}', { name: revealControls(dataId) }),
   };
   const batch = { namespace: filter.namespace, configs: [...selected.values()], onDone: () => selected.clear() };
-  const selectable = useMayUseConfigs('w') && !deleted;
-  const mayDelete = useMayUseConfigs('w', filter.namespace);
+  const selectable = useMayChangeConfigs() && !deleted;
+  const mayDelete = useMayChangeConfigs(filter.namespace);
   const actions =
     selected.size > 0 ? (
       <>

@@ -1,6 +1,7 @@
 import { useState } from 'react';
 import type { ConfigKey, Version } from '../../api/configs';
 import { useCaller } from '../../api/session';
+import { editKind, storedEdits } from '../../app/unsaved';
 
 export const attributeLabels = {
   type: 'Type',
@@ -16,7 +17,7 @@ export type Attribute = keyof typeof attributeLabels;
 export type Attributes = Partial<Record<Attribute, string>>;
 
 /** Changes that are not published. */
-export interface Draft {
+export interface Edit {
   /** The revision on which they were made; 0 for none. */
   base: number;
   content: string;
@@ -28,34 +29,34 @@ export interface Draft {
 export const changedAttributes = (attributes: Attributes, version?: Version) =>
   (Object.entries(attributes) as [Attribute, string][]).filter(([name, value]) => value !== (version?.[name] ?? ''));
 
-interface Drafts {
-  editing?: Draft;
+interface Edits {
+  editing?: Edit;
   /** What the user gave up for the published content, and may still want; the newest first. */
-  aside?: Draft[];
+  aside?: Edit[];
 }
 
 /** The contents that the caller has edited in this tab and not published. */
 export function useUnpublished() {
   const { user = null } = useCaller();
-  const drafts = Object.keys(sessionStorage)
-    .filter((name) => name.startsWith('["draft",') && sessionStorage.getItem(name)?.includes('"editing":{'))
+  const edits = storedEdits()
+    .filter((name) => sessionStorage.getItem(name)?.includes('"editing":{'))
     .map((name) => JSON.parse(name) as [string, string | null, string, string, string, string]);
-  return drafts
+  return edits
     .filter(([, owner]) => owner === user)
     .map(([, , namespace, group, dataId, gray]) => ({ namespace, group, dataId, gray }));
 }
 
 /**
- * The drafts of one content. They are kept in the tab's session storage, so they outlast a reload and an expired
+ * The edits of one content. They are kept in the tab's session storage, so they outlast a reload and an expired
  * login; stored is false while the storage is full.
  */
-export function useDrafts({ namespace, group, dataId }: ConfigKey, gray: string) {
-  const name = JSON.stringify(['draft', useCaller().user, namespace, group, dataId, gray]);
-  const [drafts, setDrafts] = useState(() => JSON.parse(sessionStorage.getItem(name) ?? '{}') as Drafts);
+export function useEdits({ namespace, group, dataId }: ConfigKey, gray: string) {
+  const name = JSON.stringify([editKind, useCaller().user, namespace, group, dataId, gray]);
+  const [edits, setEdits] = useState(() => JSON.parse(sessionStorage.getItem(name) ?? '{}') as Edits);
   const [stored, setStored] = useState(true);
-  const update = (change: Drafts) => {
-    const next = { ...drafts, ...change };
-    setDrafts(next);
+  const update = (change: Edits) => {
+    const next = { ...edits, ...change };
+    setEdits(next);
     sessionStorage.removeItem(name);
     try {
       if (next.editing || next.aside?.length) sessionStorage.setItem(name, JSON.stringify(next));
@@ -64,5 +65,5 @@ export function useDrafts({ namespace, group, dataId }: ConfigKey, gray: string)
       setStored(false);
     }
   };
-  return { ...drafts, stored, update };
+  return { ...edits, stored, update };
 }

@@ -1,0 +1,34 @@
+/** Texts about the review of drafts. The first script does not carry them. */
+export default {
+  'Draft {id}': '草稿 {id}',
+  'Drafts that wait for an approval': '待审批的草稿',
+  '{change}, and {n} more': '{change}，另有 {n} 项',
+  Review: '审阅',
+  'ready to approve': '可批准',
+  stale: '已过时',
+  Author: '起草人',
+  'Author’s reason': '起草原因',
+  'Syntax check': '语法检查',
+  'no findings': '未发现问题',
+  'see the warnings': '见下方警告',
+  '{dataId} goes only to these clients: {audience}': '{dataId} 只发布给以下客户端：{audience}',
+  'Approve and publish': '批准并发布',
+  'Discard draft': '废弃草稿',
+  'Discard draft {id}': '废弃草稿 {id}',
+  'The draft and its texts are removed for good. No configuration changes.': '草稿及其内容将被永久删除，配置不受影响。',
+  'Approval of a draft': '批准草稿',
+  'Discarding of a draft': '废弃草稿',
+  'You may not approve this draft: that needs the permission rda or rw for each of its configurations.':
+    '您无权批准此草稿：需要对其中每个配置拥有 rda 或 rw 权限。',
+  'This is your own draft, so another person must approve it.': '这是您自己的草稿，必须由他人批准。',
+  'Its author may no longer draft this change. Discard it, or ask somebody who may publish.':
+    '起草人已无权起草此变更。请废弃草稿，或请有发布权限的人处理。',
+  'This draft is stale and cannot be published. Discard it, and draft the change again.':
+    '此草稿已过时，无法发布。请废弃后重新起草。',
+  '{user} published revision {n} after this draft was made.': '此草稿保存之后，{user} 发布了版本 {n}。',
+  'This content was deleted after the draft was made.': '此草稿保存之后，该内容已被删除。',
+  'Draft {id} has been approved or discarded, or your account may not see it. If it was published, the history has a version whose reason begins with “draft {id}”.':
+    '草稿 {id} 已被批准或废弃，或您的账号无权查看。如果已发布，历史版本中会有一条原因以“draft {id}”开头的记录。',
+  'The approval may have taken effect: look in the history for a reason that begins with “draft {id}”. {error}':
+    '此次批准可能已生效：请在历史版本中查找以“draft {id}”开头的原因。{error}',
+};

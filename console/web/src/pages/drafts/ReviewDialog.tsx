@@ -1,0 +1,125 @@
+import { Anchor, Button, Modal, Stack } from '@mantine/core';
+import { Link, useLocation } from 'wouter';
+import { hasStatus } from '../../api/client';
+import { useSnapshot } from '../../api/configs';
+import { configLink, link, useParam } from '../../app/location';
+import { useNamespaceLabel } from '../../app/namespaces';
+import { ChangeDialog, closeDialog, openDialog } from '../../change/ChangeDialog';
+import { revealControls } from '../../i18n/format';
+import { PlanDialog } from '../../plan/PlanDialog';
+import { Facts } from '../../ui/layout';
+import { Place } from '../../ui/registry';
+import { Notice, Status } from '../../ui/status';
+import { Ago, maxName, UserText } from '../../ui/text';
+import { audienceOf, authorOf } from '../config/words';
+import { discard, planOf, readReview, type Draft, type Review } from './review';
+import { goneText, refusals, summaryOf, t } from './words';
+
+export const DraftStatus = ({ stale }: Draft) => (
+  <Status tone={stale ? 'bad' : 'good'}>{stale ? t('stale') : t('ready to approve')}</Status>
+);
+
+/** Shows a draft as the plan of its approval, also to those who may not approve it. */
+export function ReviewDialog({ id }: { id: number }) {
+  const [here, navigate] = useLocation();
+  const label = useNamespaceLabel();
+  const { data: review, error, isSuccess, isFetching, refetch } = useSnapshot(['draft', id], () => readReview(id));
+  if (hasStatus(error, 404)) return <GoneDialog id={id} />;
+
+  const name = t('Draft {id}', { id });
+  const only = review?.changes.length === 1 ? review.changes[0] : undefined;
+  const blocked = !review?.approve.allowed;
+  const showRollout = () => only && here !== '/config' && navigate(configLink(only));
+  return (
+    <PlanDialog
+      action={t('Approve and publish')}
+      subject={name}
+      title={review ? `${name} · ${revealControls(summaryOf(review))}` : name}
+      place={only ? <Place of={only} /> : review && <UserText text={label(review.namespace)} max={maxName} />}
+      list={!only}
+      danger={review?.changes.some(({ action }) => action === 'delete')}
+      blocked={blocked}
+      withoutReason={blocked}
+      planner={{ data: review && planOf(review), error, current: isSuccess && !isFetching, refetch }}
+      onDone={showRollout}
+      alternative={
+        review?.discard.allowed && (
+          <Button variant="default" aria-haspopup="dialog" onClick={() => openDialog(<DiscardDialog {...review} />)}>
+            {t('Discard draft')}
+          </Button>
+        )
+      }
+    >
+      {review && <About {...review} />}
+    </PlanDialog>
+  );
+}
+
+function syntaxOf({ stale, steps, texts }: Review) {
+  if (steps.some(({ warnings }) => warnings?.some(({ code }) => code === 'syntax' || code === 'type')))
+    return <Status tone="warn">{t('see the warnings')}</Status>;
+  return !stale && texts.some(({ newText }) => newText) && t('no findings');
+}
+
+/** Who wants the change and why, whom a gray content is for, and what keeps the caller from approving. */
+function About(review: Review) {
+  const { cause, message } = review.approve;
+  const grays = review.changes.flatMap(({ dataId, action, gray }) =>
+    gray?.rule && action !== 'delete' && action !== 'promote' ? { dataId, audience: audienceOf(gray) } : [],
+  );
+  return (
+    <>
+      <Facts
+        facts={[
+          [t('Author'), <UserText text={authorOf(review)} />],
+          [t('Time'), <Ago time={review.time} />],
+          [t('Status'), <DraftStatus {...review} />],
+          [t('Syntax check'), syntaxOf(review)],
+          [t('Author’s reason'), review.reason && <UserText text={review.reason} max={2 * maxName} />],
+        ]}
+      />
+      {grays.map((gray, i) => (
+        <UserText key={i} text={t('{dataId} goes only to these clients: {audience}', gray)} max={20_000} />
+      ))}
+      {cause && (
+        <Notice tone="warn">{cause in refusals ? t(refusals[cause]) : <UserText text={message} max={600} />}</Notice>
+      )}
+    </>
+  );
+}
+
+function DiscardDialog(draft: Draft) {
+  const name = t('Draft {id}', { id: draft.id });
+  return (
+    <ChangeDialog
+      danger
+      action={t('Discard draft')}
+      subject={name}
+      title={t('Discard draft {id}', { id: draft.id })}
+      place={<UserText text={summaryOf(draft)} max={maxName} />}
+      effect={t('The draft and its texts are removed for good. No configuration changes.')}
+      apply={(reason) => discard(draft.id, reason)}
+    />
+  );
+}
+
+function GoneDialog({ id }: { id: number }) {
+  const [namespace] = useParam('namespace');
+  const history = link('/changes', { namespace, kind: 'config', period: 'all' });
+  return (
+    <Modal
+      opened
+      onClose={closeDialog}
+      title={<b>{t('Draft {id}', { id })}</b>}
+      size={520}
+      closeButtonProps={{ 'aria-label': t('Close') }}
+    >
+      <Stack>
+        <Notice tone="plain">{goneText(id)}</Notice>
+        <Anchor component={Link} href={history}>
+          {t('Changes of configurations')}
+        </Anchor>
+      </Stack>
+    </Modal>
+  );
+}

@@ -1,0 +1,57 @@
+// A stored draft as a plan, whose commit is the approval.
+import { api, ApiError, bodyOf, hasStatus, isRefusal, withQuery, type Schemas } from '../../api/client';
+import { configKey, readRevision } from '../../api/configs';
+import { requestDeadline } from '../../api/queries';
+import { checkCanaries, entryOf, type Entry, type Plan } from '../../plan/planner';
+import { goneText, staleText, t } from './words';
+
+export type Draft = Schemas['ConfigDraft'];
+export type Review = Schemas['ConfigDraftReview'];
+
+export const readReview = (id: number) =>
+  bodyOf(api.GET('/configs/draft', { ...withQuery({ id }), signal: requestDeadline() }));
+
+function entryAt({ steps, texts, changes }: Review, i: number): Entry {
+  const step = steps[i]!;
+  const { old, oldText = '', oldTextOmitted, newText = '', newAttributes, removes } = texts[i]!;
+  const { stale } = changes[i]!;
+  return {
+    ...entryOf(step),
+    ...(stale && { outcome: 'refused', reason: staleText(stale) }),
+    ends: removes,
+    read: async () => newAttributes && { content: newText, attributes: step.gray ? undefined : newAttributes },
+    readOld: async () =>
+      old && (oldTextOmitted ? readRevision(configKey(step), old.revision) : { content: oldText, version: old }),
+  };
+}
+
+/** As a conflict, an error keeps its text and makes the dialog read the draft again. */
+const conflict = (message: string) => new ApiError(message, 409);
+
+async function approve({ id, asOf, steps }: Review, reason: string) {
+  const explain = (error: Error): never => {
+    if (hasStatus(error, 404)) throw conflict(goneText(id));
+    throw hasStatus(error, 403) ? conflict(error.message) : error;
+  };
+  await checkCanaries(steps, () => readReview(id)).catch(explain);
+  const result = await bodyOf(api.POST('/configs/draft/approve', withQuery({ id, asOf, reason }))).catch((error) => {
+    if (isRefusal(error)) return explain(error);
+    const text =
+      'The approval may have taken effect: look in the history for a reason that begins with “draft {id}”. {error}';
+    throw conflict(t(text, { id, error: error.message }));
+  });
+  return result.steps.map(entryOf);
+}
+
+export const planOf = (review: Review): Plan => ({
+  namespaces: review.namespaces,
+  unanswered: review.unanswered,
+  entries: review.steps.map((_, i) => entryAt(review, i)),
+  commit: (_entries, _allow, reason) => approve(review, reason),
+});
+
+export async function discard(id: number, reason: string) {
+  await api.DELETE('/configs/draft', withQuery({ id, reason })).catch((error) => {
+    throw hasStatus(error, 404) ? new Error(goneText(id)) : error;
+  });
+}

@@ -1,0 +1,44 @@
+import type { Schemas } from '../../api/client';
+import { translator } from '../../i18n';
+import zh from '../../i18n/zh/drafts';
+
+export const t = translator(zh);
+
+const verbs = {
+  publish: 'Publish',
+  delete: 'Delete',
+  promote: 'Promote',
+  rollback: 'Roll back',
+  clone: 'Clone',
+} as const;
+
+/** What a draft does, by its first change. */
+export function summaryOf({ changes }: Schemas['ConfigDraft']) {
+  const { action, dataId, gray } = changes[0]!;
+  const verb = gray && action === 'delete' ? 'End' : verbs[action];
+  const change = `${t(verb)} ${dataId}${gray ? ` (${gray.name})` : ''}`;
+  return changes.length > 1 ? t('{change}, and {n} more', { change, n: changes.length - 1 }) : change;
+}
+
+/** Why the caller cannot approve. */
+export const refusals = {
+  permission: 'You may not approve this draft: that needs the permission rda or rw for each of its configurations.',
+  'own-draft': 'This is your own draft, so another person must approve it.',
+  'former-author': 'Its author may no longer draft this change. Discard it, or ask somebody who may publish.',
+  stale: 'This draft is stale and cannot be published. Discard it, and draft the change again.',
+} as const;
+
+/** The server's sentence on a stale change, in the user's language if it is a known one. */
+export function staleText(cause: string) {
+  const [, user, n = ''] = / since the draft was made: (.+) published revision (\d+)$/.exec(cause) ?? [];
+  if (user) return t('{user} published revision {n} after this draft was made.', { user, n });
+  return cause.endsWith(' deleted since the draft was made')
+    ? t('This content was deleted after the draft was made.')
+    : cause;
+}
+
+export const goneText = (id: number) =>
+  t(
+    'Draft {id} has been approved or discarded, or your account may not see it. If it was published, the history has a version whose reason begins with “draft {id}”.',
+    { id },
+  );

@@ -28,8 +28,8 @@ release-check: ## the proofs below with fewer rounds; ONLY='drills s3-test'
 check: ## before each commit; needs only Go; FLAGS=-count=1
 	scripts/check.sh $(FLAGS)
 
-test: ## the Go tests
-	scripts/test.sh
+test: ## the Go tests, without test/e2e
+	scripts/test.sh --full
 
 docs: ## the manual's site; fails on a broken link
 	scripts/docs.sh

@@ -18,7 +18,7 @@ import (
 
 func TestPusher_TellsOfEachChangeInTheFormOfTheClient(t *testing.T) {
 	w := newWorld(t, nil)
-	java, old := newClient(t, "127.0.0.1"), newClient(t, "127.0.0.9")
+	java, old := newClient(t, "127.0.0.1"), newClient(t, "127.0.0.1")
 	java.subscribe(w, key("orders"), nil)
 	old.subscribe(w, key("orders"), func(s *notify.Subscriber) { s.Grouped = false; s.Agent = "Nacos-Go-Client:v1.0.1" })
 

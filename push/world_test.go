@@ -18,6 +18,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"go.uber.org/goleak"
 
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
@@ -182,13 +183,14 @@ func instance(cluster, ip string, port int) *registry.Instance {
 // client is a subscriber's end.
 type client struct {
 	tb   testing.TB
-	conn *net.UDPConn
+	conn sockets.UDPConn
 	addr netip.AddrPort
 }
 
+// newClient listens at a host. Outside memnet.Test that must be 127.0.0.1 or ::1, since macOS has no other loopback address.
 func newClient(tb testing.TB, host string) *client {
 	tb.Helper()
-	conn, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.ParseIP(host)})
+	conn, err := sockets.ListenUDP("udp", &net.UDPAddr{IP: net.ParseIP(host)})
 	if err != nil {
 		tb.Fatal(err)
 	}

@@ -39,7 +39,8 @@ static_parts() {
 static_parts &
 if [[ $parts == *tests* ]]; then
   echo "      the tests are running"
-  step "tests (scripts/test.sh${*:+ $*})" scripts/test.sh "$@"
+  [ $# -gt 0 ] || set -- --full
+  step "tests (scripts/test.sh $*)" scripts/test.sh "$@"
 fi
 wait $! || step "the static parts ended before their last step" false
 summary

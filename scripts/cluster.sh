@@ -43,7 +43,13 @@ http_port() { echo $((http_base + $(offset "$1"))); }
 peer_port() { echo $((peer_base + $(offset "$1"))); }
 three() { echo "$1:$2,$1:$(($2 + 1)),$1:$(($2 + 2))"; } # host, first port
 pid_of() { cat "$dir/n$1.pid" 2>/dev/null || true; }
-running() { local pid; pid=$(pid_of "$1"); [ -n "$pid" ] && kill -0 "$pid" 2>/dev/null && [ "$(ps -o comm= -p "$pid" 2>/dev/null)" = rollcall ]; }
+running() {
+  local pid program
+  pid=$(pid_of "$1")
+  [ -n "$pid" ] && kill -0 "$pid" 2>/dev/null || return 1
+  program=$(ps -o comm= -p "$pid" 2>/dev/null) # macOS prints the whole path
+  [ "${program##*/}" = rollcall ]
+}
 ready() { "$dir/rollcall" health --addr "127.0.0.1:$(http_port "$1")" >/dev/null 2>&1; }
 
 start_node() {
@@ -82,9 +88,12 @@ wait_ready() { # nodes
 }
 
 header() { # node, header name
+  local name value
   { exec 3<>"/dev/tcp/127.0.0.1/$(http_port "$1")"; } 2>/dev/null || return 0
   printf 'GET /nacos/v1/ns/service/list?pageNo=1&pageSize=1 HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' >&3
-  timeout 2 cat <&3 | tr -d '\r' | awk -F': ' -v h="$2" 'tolower($1)==tolower(h){print $2; exit}'
+  while IFS=$': \r' read -r -t 2 name value <&3 && [ -n "$name" ]; do
+    if [ "$name" = "$2" ]; then echo "${value%$'\r'}"; fi
+  done
   exec 3<&- 3>&-
 }
 
@@ -121,6 +130,26 @@ fall_back() { # the first node of this site, and of the other
   said=$("$dir/rollcall" namespaces set public --fallback "$(site_of "$2")" --yes --addr "$addr" 2>&1) || die "$said"
 }
 
+# build takes the flags of scripts/test.sh, so that the tests need not compile the same packages again.
+build() {
+  command -v go >/dev/null || die "Go is not in the PATH: https://go.dev/doc/install"
+  echo "building $dir/rollcall; the first time, Go downloads modules and compiles about 900 packages, which takes minutes"
+  GOFLAGS="$(go env GOFLAGS) -v" scripts/build.sh "$dir/rollcall" 2>&1 | count_packages
+}
+
+# count_packages replaces the names that `go build -v` prints by a count, and passes downloads and errors on.
+count_packages() {
+  local line compiled=0
+  while IFS= read -r line; do
+    if [[ $line == *[[:space:]]* ]]; then
+      echo "$line" >&2
+      continue
+    fi
+    compiled=$((compiled + 1))
+    if [ $((compiled % 100)) = 0 ]; then echo "  $compiled packages after $SECONDS s"; fi
+  done
+}
+
 up() {
   local n
   if [ "${kept_http:-$http_base} ${kept_peer:-$peer_base} $kept_sites" != "$http_base $peer_base $sites" ]; then
@@ -128,8 +157,7 @@ up() {
   fi
   mkdir -p "$dir"
   echo "$http_base $peer_base" >"$dir/ports"
-  echo "building $dir/rollcall"
-  go build -o "$dir/rollcall" ./cmd/rollcall
+  build
   if [ "$sites" = 2 ]; then write_link 1 4; write_link 4 1; fi
   for n in $(nodes); do start_node "$n"; done
   printf 'waiting for three ready nodes '
@@ -162,6 +190,7 @@ suggest() {
   cat <<EOT
 
 Console: http://$a/ui/
+Command line: $dir/rollcall
 
 Try next (nobody sends beats for this instance: unhealthy after 15 s, gone after 30 s):
   curl -X POST 'http://$a/nacos/v1/ns/instance?serviceName=hello&ip=10.0.0.1&port=8080'

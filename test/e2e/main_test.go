@@ -21,7 +21,26 @@ func long() bool { return longform.Asked() }
 
 func TestMain(m *testing.M) { os.Exit(run(m)) }
 
+// asked reports whether these tests are wanted. Together they come close to the default timeout of `go test ./...`.
+func asked() bool {
+	given := func(name string) bool { return flag.Lookup(name).Value.String() != "" }
+	return os.Getenv("ROLLCALL_E2E") != "" || given("test.run") || given("test.list")
+}
+
 func run(m *testing.M) int {
+	// Tests that wait more than they work run side by side, those with partitions on networks
+	// of their own. -parallel says otherwise.
+	if err := flag.Set("test.parallel", "3"); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		return 1
+	}
+	flag.Parse()
+	if !asked() {
+		// Without m.Run, the go command does not cache this result. It shows the last line as "[no tests to run]".
+		fmt.Println("These tests start real processes and take minutes. To run them: scripts/test.sh ./test/e2e")
+		fmt.Println("testing: warning: no tests to run")
+		return 0
+	}
 	dir, err := os.MkdirTemp("", "rollcall-e2e-")
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -29,12 +48,6 @@ func run(m *testing.M) int {
 	}
 	defer os.RemoveAll(dir)
 	if binary, err = nodes.Build(dir); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		return 1
-	}
-	// Tests that wait more than they work run side by side, those with partitions on networks
-	// of their own. -parallel says otherwise.
-	if err := flag.Set("test.parallel", "3"); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}

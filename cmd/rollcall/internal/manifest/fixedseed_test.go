@@ -1,0 +1,3 @@
+package manifest
+
+import _ "github.com/rollcall-io/rollcall/internal/testkit/fixedseed"

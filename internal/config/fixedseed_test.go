@@ -1,0 +1,3 @@
+package config
+
+import _ "github.com/rollcall-io/rollcall/internal/testkit/fixedseed"

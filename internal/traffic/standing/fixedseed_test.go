@@ -1,0 +1,3 @@
+package standing
+
+import _ "github.com/rollcall-io/rollcall/internal/testkit/fixedseed"

@@ -1,0 +1,3 @@
+package registry
+
+import _ "github.com/rollcall-io/rollcall/internal/testkit/fixedseed"

@@ -64,7 +64,7 @@ func (s *Step) JudgeCanaries(w Witnesses) {
 	verdict := &apiv1.ConfigCanaries{}
 	canaries := listedCanaries(s.before, trial)
 	for _, l := range w.Listeners {
-		if served := s.before.For(&l.Client); served == nil || served.Gray.Name != trial.Gray.Name {
+		if !s.serves(trial, canaries, l) {
 			continue
 		}
 		if l.MD5 == trial.MD5 {
@@ -101,6 +101,15 @@ func (s *Step) JudgeCanaries(w Witnesses) {
 	if verdict.Holders == 0 || verdict.Lost > 0 {
 		s.Warnings = append(s.Warnings, apiv1.ConfigWarning{Code: apiv1.WarnLostCanary, Message: lossText(trial.Gray.Name, verdict)})
 	}
+}
+
+// serves reports whether a listener gets the trial. A beta is tried first, so its rule need not be parsed again for each listener.
+func (s *Step) serves(trial *config.Version, canaries map[netip.Addr]*canary, l Listener) bool {
+	if trial.Gray.Kind() == config.ByAddress {
+		return canaries[addressOf(l.Claimed)] != nil || canaries[addressOf(l.Address)] != nil
+	}
+	served := s.before.For(&l.Client)
+	return served != nil && served.Gray.Name == trial.Gray.Name
 }
 
 func (l Listener) host() netip.Addr {

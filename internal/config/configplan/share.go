@@ -42,6 +42,8 @@ const (
 	rankSteady
 	// rankUnsteady has a listener that is behind, or may have exited.
 	rankUnsteady
+	// rankShared has several listeners.
+	rankShared
 	// rankGateway is also the connection's address of listeners that report another, so a rule would reach those too.
 	rankGateway
 )
@@ -92,8 +94,12 @@ func (s Share) Choose(k config.Key, presentRule string, r apiv1.ConfigRollout) (
 func rankAddresses(listeners []apiv1.ConfigListener) (ranks map[netip.Addr]int, free []config.Client) {
 	ranks = map[netip.Addr]int{}
 	taken, gateways := map[netip.Addr]bool{}, map[netip.Addr]bool{}
+	sharers := map[netip.Addr]int{}
 	for _, l := range listeners {
 		own, via := addressOf(l.Address), addressOf(l.Via)
+		if !l.Disconnected {
+			sharers[own]++
+		}
 		if via != own {
 			gateways[via] = true
 		}
@@ -109,6 +115,8 @@ func rankAddresses(listeners []apiv1.ConfigListener) (ranks map[netip.Addr]int, 
 			continue
 		case gateways[own]:
 			rank = rankGateway
+		case sharers[own] > 1:
+			rank = rankShared
 		case !l.Current || l.Returned:
 			rank = rankUnsteady
 		}

@@ -30,6 +30,7 @@ func TestShare_Choose(t *testing.T) {
 			{Address: "10.0.0.1"}, {Address: "10.0.0.2", Current: true, Returned: true}, three, {Address: "10.0.0.4", Current: true, Disconnected: true}}},
 		"a gateway last": {share: "2", want: "10.0.0.2,10.0.0.3", listeners: listeners{
 			one, {Address: "10.0.0.2", Via: "10.0.0.1"}, {Address: "10.0.0.3", Via: "10.0.0.1"}}},
+		"a shared address last":          {share: "1", listeners: listeners{one, one, two, three, three}, want: "10.0.0.2"},
 		"not another gray's address":     {share: "100%", listeners: listeners{one, two, tagged, three, at("pod-7")}, want: "10.0.0.1,10.0.0.3"},
 		"all that it can is no trial":    {share: "2", listeners: listeners{one, tagged, three}, want: "every listener"},
 		"one address for all":            {share: "1", listeners: listeners{one, one, one}, want: "every listener"},

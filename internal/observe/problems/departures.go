@@ -30,7 +30,16 @@ func (s *Suspects) Departures(key config.Key, listeners []Listener, since int64)
 			apps[host.Unmap()] = append(apps[host.Unmap()], topology.Reported(l.App))
 		}
 	}
+	type instance struct {
+		registry.ServiceKey
+		registry.Address
+	}
+	returned := map[instance]int64{} // the time of the next registration; the newest event comes first
 	for _, e := range s.Timeline.Events(timeline.Query{Namespace: key.Namespace, Since: since, MayRead: s.View.MayRead}) {
+		which := instance{e.Service, e.Address}
+		if e.Kind == timeline.Registered {
+			returned[which] = e.Time
+		}
 		host, _ := netip.ParseAddr(registry.BareIP(e.IP))
 		there := apps[host.Unmap()]
 		if len(there) == 0 || !e.Kind.Removal() && e.Kind != timeline.Unhealthy {
@@ -46,7 +55,9 @@ func (s *Suspects) Departures(key config.Key, listeners []Listener, since int64)
 			now = service.Instance(e.Address)
 		}
 		back := now != nil && now.Healthy
-		harmless := back && (e.Cause == timeline.ByNodeLost || e.Kind == timeline.Deregistered && between(e.Time, now.Since) < sameRegistration)
+		next, registered := returned[which]
+		renewed := e.Kind == timeline.Deregistered && registered && between(e.Time, next) < sameRegistration
+		harmless := renewed || back && e.Cause == timeline.ByNodeLost
 		if !harmless {
 			found = append(found, Departure{e, back})
 		}

@@ -229,11 +229,14 @@ func TestLeakedBackup_IsWorthlessAfterTheRunbook(t *testing.T) {
 				t.Errorf("%s goes on", what)
 			}
 		}
+		s.Must("backup save between.rcbak") // as somebody who has guessed the password from its hash
+		tokens["a token from a backup of the meantime"] = bearer(s.tokenFrom("between.rcbak"))
 		s.Stdin = adminSecret + "\n" + newPassword + "\n"
 		s.Must("accounts password")
 		t.Setenv(cli.EnvPassword, newPassword)
+		s.Must("tokens revoke ci --yes") // as one that nobody can account for
+		s.Must("accounts rotate-key --now --yes")
 		s.Must("tokens revoke shop --yes")
-		s.Must("tokens revoke ci --yes")
 		s.restart()
 		refused()
 		s.everywhere("the access key", signed("shop", secret), false)
@@ -247,6 +250,7 @@ func TestLeakedBackup_IsWorthlessAfterTheRunbook(t *testing.T) {
 		s.everywhere("the restored access key", signed("shop", secret), true)
 		s.says("doctor", 0, `warn +access key shop derives`)
 		s.Must("backup verify leaked.rcbak --live")
+		s.says("backup verify leaked.rcbak --live --exact", cli.ExitDiffers, `signing key has been replaced.*leave out --exact`)
 	})
 }
 

@@ -27,6 +27,8 @@ type Shell struct {
 	Dir string
 	// Stdin is the input of the next command.
 	Stdin string
+	// WhileAsked runs when the next command first reads that input.
+	WhileAsked func()
 
 	commands   func() []*cobra.Command
 	masks      []mask
@@ -124,8 +126,9 @@ func (s *Shell) Start(line string) *Job {
 		s.T.Fatalf("%s: %v", line, err)
 	}
 	root := cli.NewRoot(s.commands()...)
-	root.SetIn(strings.NewReader(s.Stdin))
+	root.SetIn(&keyboard{text: strings.NewReader(s.Stdin), before: s.WhileAsked})
 	s.Stdin = ""
+	s.WhileAsked = nil
 	ctx, cancel := context.WithCancel(s.T.Context())
 	j := &Job{shell: s, cancel: cancel}
 	j.done.Go(func() { j.code = cli.Execute(ctx, root, args, &j.stdout, &j.stderr) })
@@ -168,4 +171,18 @@ func (l *lockedBuffer) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.b.String()
+}
+
+// keyboard is a standard input that runs a function before it is first read.
+type keyboard struct {
+	text   *strings.Reader
+	before func()
+}
+
+func (k *keyboard) Read(p []byte) (int, error) {
+	if k.before != nil {
+		k.before()
+		k.before = nil
+	}
+	return k.text.Read(p)
 }

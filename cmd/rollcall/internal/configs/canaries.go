@@ -32,6 +32,11 @@ func (s session) publishShare(ctx context.Context, c apiv1.ConfigChange, share c
 		s.noteMistakes(ctx, query(k))
 		return cli.Exitf(cli.ExitDiffers, "%v. Nothing was published", err)
 	}
+	resumes := beta.MD5 == config.MD5(c.Content)
+	if tried := triedOn(history, config.MD5(c.Content)); !resumes && s.given("strict") && tried > 0 && len(addresses) > tried {
+		return cli.Exitf(cli.ExitDiffers, "nothing was changed: a gray release of this text was ended or replaced, and --strict does not take that for a success.\n"+
+			"rollcall configs history %s -n %s shows by whom. To try the text again, begin with --gray-share %d", name(k), k.Namespace, tried)
+	}
 	chosen := config.Beta(strings.Join(addresses, ","))
 	c.Gray = new(apiv1.ConfigGray(chosen))
 	if c.IfRevision == nil {
@@ -41,12 +46,29 @@ func (s session) publishShare(ctx context.Context, c apiv1.ConfigChange, share c
 	if err != nil {
 		return err
 	}
-	if beta.MD5 == config.MD5(c.Content) {
+	if resumes {
 		if err := o.checkWidening(config.Beta(rule), chosen); err != nil {
 			return err
 		}
 	}
 	return o.publish(ctx, c.Gray, "Published")
+}
+
+// triedOn is the number of addresses of the narrowest beta that has had a text since that was last the formal content, or 0.
+func triedOn(history []apiv1.ConfigVersion, md5 string) (narrowest int) {
+	for _, v := range history {
+		switch {
+		case v.MD5 != md5:
+		case isFormal(v):
+			return narrowest
+		case v.GrayName() == config.BetaName:
+			width := len(config.Gray(*v.Gray).Addresses())
+			if narrowest == 0 || width < narrowest {
+				narrowest = width
+			}
+		}
+	}
+	return narrowest
 }
 
 // checkWidening guards a share of a text that a beta has already. A share that is no wider never replaces or drops a
@@ -80,7 +102,7 @@ func (o *single) checkCanaries(gray string) (lost bool, err error) {
 		return false, nil
 	}
 	o.tell()
-	lost = slices.ContainsFunc(step.Warnings, func(w apiv1.ConfigWarning) bool { return w.Code == apiv1.WarnLostCanary })
+	lost = lossOf(step) != ""
 	switch {
 	case step.Canaries == nil && o.given("strict"):
 		return false, cli.Exitf(cli.ExitDiffers, "the node runs a release that cannot check canaries, so nothing was changed. "+
@@ -93,6 +115,39 @@ func (o *single) checkCanaries(gray string) (lost bool, err error) {
 	return lost, nil
 }
 
+// lossOf is the text of a step's warning of lost canaries, if it has one.
+func lossOf(step apiv1.ConfigStep) string {
+	for _, w := range step.Warnings {
+		if w.Code == apiv1.WarnLostCanary {
+			return w.Message
+		}
+	}
+	return ""
+}
+
+// checkNoNewLoss compares the steps that a user has agreed to with those of a later plan, because a question can stay open for minutes.
+func checkNoNewLoss(shown, now []apiv1.ConfigStep) error {
+	for i, step := range now {
+		before, after := shown[i].Canaries, step.Canaries
+		if before == nil || after == nil {
+			continue
+		}
+		if after.Lost > before.Lost || after.Holders == 0 && before.Holders > 0 {
+			return cli.Exitf(cli.ExitDiffers, "nothing was changed, because of what has happened since the plan was shown: %s", lossOf(step))
+		}
+	}
+	return nil
+}
+
+// recheckCanaries plans again after a question.
+func (o *single) recheckCanaries(ctx context.Context) error {
+	shown := o.planned.Steps
+	if err := o.plan(ctx); err != nil {
+		return err
+	}
+	return checkNoNewLoss(shown, o.planned.Steps)
+}
+
 func (o *single) stopAtCanaries(gray, why string) error {
 	k := keyOf(o.change)
 	return cli.Exitf(cli.ExitDiffers, "nothing was changed: %s.\nCheck the canaries' logs. Then publish a corrected text, "+
@@ -100,10 +155,13 @@ func (o *single) stopAtCanaries(gray, why string) error {
 }
 
 // confirmCanaries asks only on a terminal, so that scripts without --strict go on after the warning.
-func (o *single) confirmCanaries(gray string) error {
+func (o *single) confirmCanaries(ctx context.Context, gray string) error {
 	lost, err := o.checkCanaries(gray)
 	if err != nil || !lost || o.given("dry-run") || o.given("draft") || !cli.IsTerminal(o.Cmd.InOrStdin()) {
 		return err
 	}
-	return o.Confirm("Give this text to all clients all the same?")
+	if err := o.Confirm("Give this text to all clients all the same?"); err != nil {
+		return err
+	}
+	return o.recheckCanaries(ctx)
 }

@@ -31,7 +31,7 @@ import (
 const (
 	firstStep  = "configs set orders.yaml -f $DIR/next --gray-share 1 --strict --wait"
 	secondStep = "configs set orders.yaml -f $DIR/next --gray-share 25% --strict --wait"
-	lastStep   = "configs promote orders.yaml --strict --wait"
+	lastStep   = "configs promote orders.yaml beta --strict --wait"
 )
 
 // replicas are ten applications that listen to orders.yaml, each at an address of its own.
@@ -208,6 +208,13 @@ func TestShare_ACanaryWithoutItsInstanceStopsThePipeline(t *testing.T) {
 		canary := r.firstCanary()
 		providers[canary+"neighbour"].Close()
 		time.Sleep(time.Minute)
+		for range 2 { // as an application that renews its metadata
+			if err := providers[canary+"orders"].Deregister("orders", sdkmodel.Instance{IP: canary, Port: 8080}); err != nil {
+				r.T.Fatal(err)
+			}
+			register(canary, "orders", 8080)
+			time.Sleep(time.Minute)
+		}
 		r.Must(secondStep + " --dry-run")
 
 		if err := providers[canary+"orders"].Deregister("orders", sdkmodel.Instance{IP: canary, Port: 8080}); err != nil {
@@ -224,10 +231,58 @@ func TestShare_ACanaryWithoutItsInstanceStopsThePipeline(t *testing.T) {
 	})
 }
 
+func TestShare_AnEndedGrayReleaseStopsThePipeline(t *testing.T) {
+	for _, ending := range []string{"configs delete orders.yaml --gray beta", "configs set orders.yaml -f $DIR/other --gray-share 1"} {
+		withReplicas(t, sdkmodel.Java, func(r *replicas) {
+			r.write("other", "v: 9")
+			r.firstCanary()
+			r.Must(ending)
+			r.prints(secondStep, cli.ExitDiffers, "was ended or replaced", "--gray-share 1")
+			r.holders("v: 2", 0)
+
+			r.firstCanary()
+			r.Must(secondStep)
+			r.Must(lastStep)
+			r.Must("configs rollback orders.yaml")
+			r.Must(secondStep)
+			r.holders("v: 2", 3)
+		})
+	}
+}
+
+func TestPromote_TheLastStepPromotesNoOtherGrayContent(t *testing.T) {
+	withReplicas(t, sdkmodel.Java, func(r *replicas) {
+		r.set("orders.yaml --gray-tag blue", "v: 9")
+		r.prints(lastStep, cli.ExitNotFound, "beta")
+		r.holders("v: 9", 0)
+	})
+}
+
+func TestShare_ACanaryThatDiesDuringAQuestionStopsTheStep(t *testing.T) {
+	for _, drafted := range []bool{false, true} {
+		withReplicas(t, sdkmodel.Java, func(r *replicas) {
+			canary := r.firstCanary()
+			line := lastStep
+			if drafted {
+				line = "configs approve --strict " + r.draft("configs promote orders.yaml")
+			} else {
+				r.set("orders.yaml", "v: 9") // which the promotion would undo, so it asks
+			}
+			r.Stdin = "y\n"
+			r.WhileAsked = func() {
+				r.running[canary].Close()
+				time.Sleep(time.Second)
+			}
+			r.prints(line, cli.ExitDiffers, "since the plan was shown", canary+" does not listen any more")
+			r.holders("v: 2", 1)
+		})
+	}
+}
+
 func TestPromote_WithoutStrictOnlyWarns(t *testing.T) {
 	withReplicas(t, sdkmodel.Java, func(r *replicas) {
 		r.set("orders.yaml --gray-tag blue", "v: 2")
-		r.prints(lastStep, cli.ExitDiffers, "held by 0 listeners", "no listener holds the gray content tag_blue")
+		r.prints("configs promote orders.yaml --strict", cli.ExitDiffers, "held by 0 listeners", "no listener holds the gray content tag_blue")
 		r.holders("v: 2", 0)
 		r.prints("configs promote orders.yaml", 0, "Warning: no listener holds")
 		r.holders("v: 2", 10)

@@ -205,8 +205,23 @@ func newApprove() *cobra.Command {
 		if err := s.Confirm(fmt.Sprintf("Publish draft %d by %s in namespace %s?", r.ID, draftAuthor(r.ConfigDraft), r.Namespace)); err != nil {
 			return err
 		}
+		if err := s.recheckDraft(ctx, r); err != nil {
+			return err
+		}
 		return s.approve(ctx, r)
 	})
+}
+
+// recheckDraft reads the review again after the question, if it tells of canaries.
+func (s session) recheckDraft(ctx context.Context, shown apiv1.ConfigDraftReview) error {
+	if !slices.ContainsFunc(shown.Steps, func(step apiv1.ConfigStep) bool { return step.Canaries != nil }) {
+		return nil
+	}
+	now, err := s.review(ctx, fmt.Sprint(shown.ID))
+	if err != nil {
+		return err
+	}
+	return checkNoNewLoss(shown.Steps, now.Steps)
 }
 
 // isDoubtful also holds for a promotion whose canaries the node had no time to judge.

@@ -31,7 +31,7 @@ func newSet() *cobra.Command {
 	f.String("description", "", "a description")
 	f.String("app", "", "the application's `name`")
 	f.String("tags", "", "labels for searches, separated by commas")
-	shareText := f.String("gray-share", "", "only for this `count` or percentage of the addresses that listen now, such as 1 or 25%; the gray content is named beta")
+	f.String("gray-share", "", "only for this `count` or percentage of the addresses that listen now, such as 1 or 25%; the gray content is named beta")
 	f.String("gray-ips", "", "only for clients at these IP `addresses`; the gray content is named beta")
 	f.String("gray-tag", "", "only for clients with this `tag`; the gray content is named tag_TAG")
 	f.String("gray-labels", "", "only for clients with all these `key=value` labels; needs --gray")
@@ -40,7 +40,7 @@ func newSet() *cobra.Command {
 	addDryRun(cmd)
 	addDraft(cmd)
 	addChecks(cmd)
-	f.Lookup("strict").Usage += "; with --gray-share, also exit with 7 if canaries of the same text are lost"
+	f.Lookup("strict").Usage += "; with --gray-share, also exit with 7 if canaries of the same text are lost, or its gray release was ended"
 	addAllow(cmd, apiv1.WarnSimilarNamespace)
 	addWait(cmd)
 	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
@@ -48,15 +48,9 @@ func newSet() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		share, err := configplan.ParseShare(*shareText)
-		switch {
-		case !f.Changed("gray-share"):
-		case c.Gray != nil:
-			return cli.Usagef("--gray-share chooses the clients itself, so it does not go with --gray-ips, --gray-tag or --gray-labels")
-		case *shareText == "":
-			return cli.Usagef("--gray-share is empty; nothing was published")
-		case err != nil:
-			return cli.Usagef("--gray-share: %v", err)
+		share, err := shareOf(f, c)
+		if err != nil {
+			return err
 		}
 		if *file == "" {
 			return cli.Usagef("set needs -f FILE, or -f - for standard input")
@@ -67,8 +61,8 @@ func newSet() *cobra.Command {
 		if c.Content, err = s.readContent(ctx, *file); err != nil {
 			return err
 		}
-		if f.Changed("gray-share") {
-			return s.publishShare(ctx, c, share)
+		if share != nil {
+			return s.publishShare(ctx, c, *share)
 		}
 		o, err := s.prepare(ctx, c)
 		if err != nil {
@@ -98,6 +92,24 @@ func publishOf(f *pflag.FlagSet, k apiv1.ConfigKey) (c apiv1.ConfigChange, err e
 	}
 	c.Gray, err = grayOf(given("gray-ips"), given("gray-tag"), given("gray-labels"), given("gray"))
 	return c, err
+}
+
+// shareOf is nil without --gray-share.
+func shareOf(f *pflag.FlagSet, c apiv1.ConfigChange) (*configplan.Share, error) {
+	flag := f.Lookup("gray-share")
+	switch {
+	case !flag.Changed:
+		return nil, nil
+	case c.Gray != nil:
+		return nil, cli.Usagef("--gray-share chooses the clients itself, so it does not go with --gray-ips, --gray-tag or --gray-labels")
+	case flag.Value.String() == "":
+		return nil, cli.Usagef("--gray-share is empty; nothing was published")
+	}
+	share, err := configplan.ParseShare(flag.Value.String())
+	if err != nil {
+		return nil, cli.Usagef("--gray-share: %v", err)
+	}
+	return &share, nil
 }
 
 // grayOf is nil only if no flag is given: an empty shell variable must not publish to all clients.

@@ -210,7 +210,7 @@ func newPromote() *cobra.Command {
 			err = o.confirmUndoing(ctx)
 		}
 		if err == nil {
-			err = o.confirmCanaries(args[0])
+			err = o.confirmCanaries(ctx, args[0])
 		}
 		if err != nil {
 			return err
@@ -235,5 +235,5 @@ func (o *single) confirmUndoing(ctx context.Context) error {
 	if err := o.Confirm(question); err != nil {
 		return fmt.Errorf("%w\nAdd the later change to the gray content first, or pass --allow %s", err, apiv1.WarnLaterChange)
 	}
-	return nil
+	return o.recheckCanaries(ctx)
 }

@@ -19,7 +19,7 @@ const (
 
 	firstStep  = "configs set " + orders + " -f - -n prod --gray-share 1 --strict --wait"
 	secondStep = "configs set " + orders + " -f - -n prod --gray-share 25% --strict --wait"
-	lastStep   = "configs promote " + orders + " -n prod --strict --wait"
+	lastStep   = "configs promote " + orders + " beta -n prod --strict --wait"
 
 	exitDenied, exitStopped = 4, 7
 )

@@ -28,13 +28,13 @@ function entryAt({ steps, texts, changes }: Review, i: number): Entry {
 /** As a conflict, an error keeps its text and makes the dialog read the draft again. */
 const conflict = (message: string) => new ApiError(message, 409);
 
-async function approve({ id, asOf, steps }: Review, reason: string) {
+async function approve({ id, steps }: Review, reason: string) {
   const explain = (error: Error): never => {
     if (hasStatus(error, 404)) throw conflict(goneText(id));
     throw hasStatus(error, 403) ? conflict(error.message) : error;
   };
   await checkCanaries(steps, () => readReview(id)).catch(explain);
-  const result = await bodyOf(api.POST('/configs/draft/approve', withQuery({ id, asOf, reason }))).catch((error) => {
+  const result = await bodyOf(api.POST('/configs/draft/approve', withQuery({ id, reason }))).catch((error) => {
     if (isRefusal(error)) return explain(error);
     const text =
       'The approval may have taken effect: look in the history for a reason that begins with “draft {id}”. {error}';

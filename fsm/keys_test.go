@@ -145,6 +145,20 @@ func TestKeys_AKeyThatARestoreDisplacedReturnsOnlyUntilTheNextRotation(t *testin
 	n.wantKeys("z")
 }
 
+func TestKeys_AnUndoBringsBackARunningGraceAndTheMarkOfExposure(t *testing.T) {
+	n := keyed(t, "own", "a")
+	n.ok(rotate(keyOf("a"), keyOf("b"), keyGrace))
+	undo := save(t, n.FSM)
+	n.ok(exposed(keyOf("b")))
+	n.restoreExactly(save(t, keyed(t, "other", "y").FSM))
+	n.wantKeys("y")
+	n.restoreExactly(undo)
+	n.wantKeys("ba")
+	if !n.Accounts().Keys.Exposed {
+		t.Error("the key no longer counts as exposed")
+	}
+}
+
 func TestKeys_TheLimitOfGracesDoesNotStopAnEnd(t *testing.T) {
 	n := keyed(t, "own", "0")
 	for i := range rotation.MaxAccepted {

@@ -20,8 +20,13 @@ import (
 // webhooks is the node's part in them.
 type webhooks struct {
 	*dispatch.Dispatcher
-	// storedIn is the last term in which this node has stored them.
-	storedIn atomic.Uint64
+	// stored says when this node has last stored them. A new feature level can widen their filters.
+	stored atomic.Pointer[termAndLevel]
+}
+
+type termAndLevel struct {
+	term  uint64
+	level uint32
 }
 
 func (n *Node) newWebhooks(metrics prometheus.Registerer) error {
@@ -34,7 +39,7 @@ func (n *Node) newWebhooks(metrics prometheus.Registerer) error {
 
 // storeWebhooks precedes each write on a leader with webhooks, so that from their feature level on none is acknowledged without its event.
 func (n *Node) storeWebhooks(ctx context.Context, term uint64, level uint32) error {
-	if n.webhooks.storedIn.Load() == term {
+	if last := n.webhooks.stored.Load(); last != nil && last.term == term && last.level >= level {
 		return nil
 	}
 	if n.state.FeatureLevel() < level { // the node that has sent the write has applied a new level first
@@ -46,7 +51,8 @@ func (n *Node) storeWebhooks(ctx context.Context, term uint64, level uint32) err
 			return err
 		}
 	}
-	if n.state.FeatureLevel() < command.LevelWebhooks {
+	level = n.state.FeatureLevel()
+	if level < command.LevelWebhooks {
 		return nil
 	}
 	for _, c := range n.webhooks.Unstored() {
@@ -56,7 +62,7 @@ func (n *Node) storeWebhooks(ctx context.Context, term uint64, level uint32) err
 			return err
 		}
 	}
-	n.webhooks.storedIn.Store(term)
+	n.webhooks.stored.Store(&termAndLevel{term, level})
 	return nil
 }
 

@@ -6715,6 +6715,7 @@ type SigningKey struct {
 	Of            uint64                 `protobuf:"varint,1,opt,name=of,proto3" json:"of,omitempty"`                          // the fingerprint of the present key
 	Next          string                 `protobuf:"bytes,2,opt,name=next,proto3" json:"next,omitempty"`                       // without it, the present key is marked as exposed
 	GraceMs       int64                  `protobuf:"varint,3,opt,name=grace_ms,json=graceMs,proto3" json:"grace_ms,omitempty"` // 0 ends all replaced keys
+	At            int64                  `protobuf:"varint,4,opt,name=at,proto3" json:"at,omitempty"`                          // the proposer's time, from which the grace runs
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6766,6 +6767,13 @@ func (x *SigningKey) GetNext() string {
 func (x *SigningKey) GetGraceMs() int64 {
 	if x != nil {
 		return x.GraceMs
+	}
+	return 0
+}
+
+func (x *SigningKey) GetAt() int64 {
+	if x != nil {
+		return x.At
 	}
 	return 0
 }
@@ -7492,12 +7500,13 @@ const file_log_proto_rawDesc = "" +
 	"\ffirst_reader\x18\x06 \x01(\tR\vfirstReader\":\n" +
 	"\x04Keep\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
-	"\x05until\x18\x02 \x01(\x03R\x05until\"K\n" +
+	"\x05until\x18\x02 \x01(\x03R\x05until\"[\n" +
 	"\n" +
 	"SigningKey\x12\x0e\n" +
 	"\x02of\x18\x01 \x01(\x04R\x02of\x12\x12\n" +
 	"\x04next\x18\x02 \x01(\tR\x04next\x12\x19\n" +
-	"\bgrace_ms\x18\x03 \x01(\x03R\agraceMs\"a\n" +
+	"\bgrace_ms\x18\x03 \x01(\x03R\agraceMs\x12\x0e\n" +
+	"\x02at\x18\x04 \x01(\x03R\x02at\"a\n" +
 	"\x11ConfigDraftChange\x122\n" +
 	"\x05draft\x18\x01 \x01(\v2\x1c.rollcall.log.v1.ConfigDraftR\x05draft\x12\x18\n" +
 	"\adiscard\x18\x02 \x01(\x04R\adiscard\"\xdf\x01\n" +

@@ -3506,6 +3506,7 @@ type ReplacedKey struct {
 	UntilMs       int64                  `protobuf:"varint,3,opt,name=until_ms,json=untilMs,proto3" json:"until_ms,omitempty"`
 	Exposed       bool                   `protobuf:"varint,4,opt,name=exposed,proto3" json:"exposed,omitempty"`
 	Ended         bool                   `protobuf:"varint,5,opt,name=ended,proto3" json:"ended,omitempty"`
+	Displaced     bool                   `protobuf:"varint,6,opt,name=displaced,proto3" json:"displaced,omitempty"` // by a restore, and no rotation has followed
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3571,6 +3572,13 @@ func (x *ReplacedKey) GetExposed() bool {
 func (x *ReplacedKey) GetEnded() bool {
 	if x != nil {
 		return x.Ended
+	}
+	return false
+}
+
+func (x *ReplacedKey) GetDisplaced() bool {
+	if x != nil {
+		return x.Displaced
 	}
 	return false
 }
@@ -3972,13 +3980,14 @@ const file_snapshot_proto_rawDesc = "" +
 	"\aKeyRing\x12\x18\n" +
 	"\aexposed\x18\x01 \x01(\bR\aexposed\x12=\n" +
 	"\breplaced\x18\x02 \x03(\v2!.rollcall.snapshot.v1.ReplacedKeyR\breplaced\x12:\n" +
-	"\asecrets\x18\x03 \x03(\v2 .rollcall.snapshot.v1.KeptSecretR\asecrets\"\x8c\x01\n" +
+	"\asecrets\x18\x03 \x03(\v2 .rollcall.snapshot.v1.KeptSecretR\asecrets\"\xaa\x01\n" +
 	"\vReplacedKey\x12 \n" +
 	"\vfingerprint\x18\x01 \x01(\x04R\vfingerprint\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\tR\x03key\x12\x19\n" +
 	"\buntil_ms\x18\x03 \x01(\x03R\auntilMs\x12\x18\n" +
 	"\aexposed\x18\x04 \x01(\bR\aexposed\x12\x14\n" +
-	"\x05ended\x18\x05 \x01(\bR\x05ended\"8\n" +
+	"\x05ended\x18\x05 \x01(\bR\x05ended\x12\x1c\n" +
+	"\tdisplaced\x18\x06 \x01(\bR\tdisplaced\"8\n" +
 	"\n" +
 	"KeptSecret\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +

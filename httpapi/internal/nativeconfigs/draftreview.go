@@ -90,7 +90,7 @@ func (r *replaying) texts() []apiv1.ConfigDraftTexts {
 			t.NewText = op.Content
 			t.NewEncryptedDataKey = op.EncryptedDataKey
 			t.NewAttributes = new(version(&config.Version{Value: op.Stores(stored)}).ConfigAttributes)
-			if old == nil {
+			if old == nil || widens(op, old) && stored.Formal != nil {
 				old = stored.Content("")
 			}
 		}
@@ -107,6 +107,11 @@ func (r *replaying) texts() []apiv1.ConfigDraftTexts {
 		}
 	}
 	return all
+}
+
+// widens reports whether an operation gives the text of a gray content to other clients. Those hold the formal one until then.
+func widens(op *config.Op, old *config.Version) bool {
+	return op.Gray != old.Gray && op.Content == old.Content
 }
 
 // graysRemoved are the gray contents that an operation deletes without naming them.

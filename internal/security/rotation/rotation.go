@@ -104,35 +104,47 @@ func secretsOf(a *account.Accounts) (secrets []keyring.Secret) {
 
 // Restored returns the accounts of a backup as a restore leaves them in a cluster that has the accounts live. The backup's key
 // is adopted, so that running clients keep their tokens in a rebuilt cluster, unless the cluster has replaced that key.
-// The cluster remembers the key that it gives up: an undo adopts that one again, unless a rotation has come in between.
+// The cluster remembers the key that it gives up. An undo adopts that one again, unless a rotation has followed here, or the
+// backup's cluster had replaced it.
 func Restored(backup, live *account.Accounts) *account.Accounts {
 	next := *backup
-	other := live.Keys.Replaced
+	other := backup.Keys.Replaced
 	known, found := live.Keys.Find(keyring.PrintOf(backup.Key))
 	switch {
 	case found && !known.Displaced && live.Key != "":
 		next.Key = live.Key
 		next.Keys = keyring.Ring{Exposed: live.Keys.Exposed, Replaced: live.Keys.Replaced, Secrets: secretsOf(backup)}
-		other = backup.Keys.Replaced
 	case backup.Key == live.Key:
 		next.Keys.Exposed = backup.Keys.Exposed || live.Keys.Exposed
 		next.Keys.Replaced = live.Keys.Replaced
-		other = backup.Keys.Replaced
 	default:
+		next.Keys.Exposed = backup.Keys.Exposed || known.Exposed
 		next.Keys.Replaced = noLongerThan(&live.Keys, backup.Keys.Replaced)
+		other = live.Keys.Replaced
 		if live.Key != "" {
-			other = append(slices.Clip(other), keyring.Replaced{Print: keyring.PrintOf(live.Key), Ended: true, Displaced: true})
+			displaced := keyring.Replaced{Print: keyring.PrintOf(live.Key), Exposed: live.Keys.Exposed, Ended: true, Displaced: true}
+			other = append(slices.Clip(other), displaced)
 		}
 	}
-	var remembered []keyring.Replaced
-	present := keyring.PrintOf(next.Key)
-	for _, old := range other {
-		if _, found := next.Keys.Find(old.Print); !found && old.Print != present {
-			remembered = append(remembered, keyring.Replaced{Print: old.Print, Ended: old.Ended, Displaced: old.Displaced})
-		}
-	}
-	next.Keys.Replaced = newest(append(remembered, next.Keys.Replaced...))
+	next.Keys.Replaced = newest(remember(next.Keys.Replaced, other, keyring.PrintOf(next.Key)))
 	return &next
+}
+
+// remember adds what another ring knows, without accepting any of its keys. A key that either has replaced counts as replaced.
+func remember(own, other []keyring.Replaced, present keyring.Print) []keyring.Replaced {
+	own = slices.Clone(own)
+	var added []keyring.Replaced
+	for _, old := range other {
+		i := slices.IndexFunc(own, func(mine keyring.Replaced) bool { return mine.Print == old.Print })
+		switch {
+		case i >= 0:
+			own[i].Displaced = own[i].Displaced && old.Displaced
+		case old.Print != present:
+			old.Key = ""
+			added = append(added, old)
+		}
+	}
+	return append(added, own...)
 }
 
 // noLongerThan cuts the graces of a backup to what the cluster allows the same keys.
@@ -142,7 +154,7 @@ func noLongerThan(live *keyring.Ring, replaced []keyring.Replaced) []keyring.Rep
 		own, found := live.Find(old.Print)
 		if found && (own.Ended || own.Until < old.Until) {
 			replaced[i] = own
-			replaced[i].Displaced = own.Displaced && old.Displaced
+			replaced[i].Displaced = old.Displaced
 		}
 	}
 	return replaced

@@ -61,7 +61,7 @@ func linkNames(ctx context.Context, s *cli.Session) (names []string) {
 func noteSigningKey(s *cli.Session, c outline.Credentials, origin string) {
 	if c.KeepsKey {
 		s.Note("the backup's signing key has been replaced, so the cluster kept its present one. If that came with a restore from another cluster, "+
-			"run `%s`", s.CommandLine("accounts", "rotate-key"))
+			"run `%s`, and restart the applications that log in", s.CommandLine("accounts", "rotate-key", "--now"))
 	}
 	if c.SharesKey {
 		s.Note("this cluster now shares its signing key with cluster %s, so each accepts the other's logins. If that cluster still exists, "+

@@ -204,7 +204,8 @@ func TestLeakedBackup_IsWorthlessAfterTheRunbook(t *testing.T) {
 		time.Sleep(time.Second)
 		atTwin := " --yes --addr " + twin.HTTP
 		s.Must("accounts rotate-key" + atTwin)
-		s.says("backup restore leaked.rcbak"+atTwin, 0, "now shares its signing key with cluster .*`rollcall accounts rotate-key --addr=")
+		s.says("backup restore leaked.rcbak --exact"+atTwin, 0, "now shares its signing key with cluster .*`rollcall accounts rotate-key --addr=")
+		s.Must("backup verify leaked.rcbak --live --exact --addr " + twin.HTTP)
 		tokens := map[string]shown{"a token from the file": bearer(s.tokenFrom("leaked.rcbak")), "a login at the copy": bearer(s.login(twin, adminSecret))}
 		open := map[string]func() bool{}
 		for what, c := range tokens {

@@ -75,9 +75,15 @@ func triedOn(history []apiv1.ConfigVersion, md5 string) (narrowest int) {
 // lost canary, even without --strict: each retry of a pipeline's step would otherwise try the text on one more replica.
 func (o *single) checkWidening(before, after config.Gray) error {
 	lost, err := o.checkCanaries(config.BetaName)
-	old, chosen := before.Addresses(), after.Addresses()
-	if err != nil || len(chosen) > len(old) {
+	if err != nil {
 		return err
+	}
+	if o.given("strict") && warningOf(o.step(), apiv1.WarnLaterChange) != "" {
+		return cli.Exitf(cli.ExitDiffers, "nothing was changed: --strict does not widen a gray text that lacks a later change. Add that change, and begin again")
+	}
+	old, chosen := before.Addresses(), after.Addresses()
+	if len(chosen) > len(old) {
+		return nil
 	}
 	added := 0
 	for _, address := range chosen {
@@ -102,7 +108,7 @@ func (o *single) checkCanaries(gray string) (lost bool, err error) {
 		return false, nil
 	}
 	o.tell()
-	lost = lossOf(step) != ""
+	lost = warningOf(step, apiv1.WarnLostCanary) != ""
 	switch {
 	case step.Canaries == nil && o.given("strict"):
 		return false, cli.Exitf(cli.ExitDiffers, "the node runs a release that cannot check canaries, so nothing was changed. "+
@@ -115,10 +121,10 @@ func (o *single) checkCanaries(gray string) (lost bool, err error) {
 	return lost, nil
 }
 
-// lossOf is the text of a step's warning of lost canaries, if it has one.
-func lossOf(step apiv1.ConfigStep) string {
+// warningOf is the text of a step's warning with a code, if it has one.
+func warningOf(step apiv1.ConfigStep, code string) string {
 	for _, w := range step.Warnings {
-		if w.Code == apiv1.WarnLostCanary {
+		if w.Code == code {
 			return w.Message
 		}
 	}
@@ -133,7 +139,7 @@ func checkNoNewLoss(shown, now []apiv1.ConfigStep) error {
 			continue
 		}
 		if after.Lost > before.Lost || after.Holders == 0 && before.Holders > 0 {
-			return cli.Exitf(cli.ExitDiffers, "nothing was changed, because of what has happened since the plan was shown: %s", lossOf(step))
+			return cli.Exitf(cli.ExitDiffers, "nothing was changed, because of what has happened since the plan was shown: %s", warningOf(step, apiv1.WarnLostCanary))
 		}
 	}
 	return nil

@@ -232,7 +232,7 @@ func TestShare_ACanaryWithoutItsInstanceStopsThePipeline(t *testing.T) {
 }
 
 func TestShare_AnEndedGrayReleaseStopsThePipeline(t *testing.T) {
-	for _, ending := range []string{"configs delete orders.yaml --gray beta", "configs set orders.yaml -f $DIR/other --gray-share 1"} {
+	for _, ending := range []string{"configs delete orders.yaml --gray beta --yes", "configs set orders.yaml -f $DIR/other --gray-share 1"} {
 		withReplicas(t, sdkmodel.Java, func(r *replicas) {
 			r.write("other", "v: 9")
 			r.firstCanary()
@@ -248,6 +248,15 @@ func TestShare_AnEndedGrayReleaseStopsThePipeline(t *testing.T) {
 			r.holders("v: 2", 3)
 		})
 	}
+}
+
+func TestShare_ALaterChangeStopsThePipeline(t *testing.T) {
+	withReplicas(t, sdkmodel.Java, func(r *replicas) {
+		r.firstCanary()
+		r.set("orders.yaml", "v: 9")
+		r.prints(secondStep, cli.ExitDiffers, "lacks a later change")
+		r.holders("v: 9", 9)
+	})
 }
 
 func TestPromote_TheLastStepPromotesNoOtherGrayContent(t *testing.T) {

@@ -46,7 +46,7 @@ func newDrafts() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "drafts [ID]", Short: "List the changes that wait for an approval, or show one",
 		Long: "List the drafts that you may read. With ID, show what approving that one would do now, and its diff.\n" +
-			"A draft is stale once a content that it replaces has changed. -o json has its text, without masks.",
+			"A draft is stale once one of its configurations has changed, formal or gray. -o json has its text, without masks.",
 		Example: "  rollcall configs drafts -n prod\n  rollcall configs drafts 412\n  rollcall configs drafts 412 -o json | jq -j '.texts[0].newText' > orders.yaml",
 	}
 	all := cmd.Flags().BoolP("all-namespaces", "A", false, "list all namespaces")
@@ -202,7 +202,7 @@ func newApprove() *cobra.Command {
 			return cli.Exitf(cli.ExitDiffers, "nothing was changed: --strict publishes only a draft without warnings, and whose canaries all hold the text.\n"+
 				"Draft %d still waits. Remove the cause, or discard it: rollcall configs discard %[1]d -n %s", r.ID, r.Namespace)
 		}
-		if err := s.Confirm(fmt.Sprintf("Publish draft %d by %s in namespace %s?", r.ID, draftAuthor(r.ConfigDraft), r.Namespace)); err != nil {
+		if err := s.Confirm("Publish " + output.Escape(draftText(r.ConfigDraft)) + "?"); err != nil {
 			return err
 		}
 		if err := s.recheckDraft(ctx, r); err != nil {
@@ -257,9 +257,10 @@ func (s session) approve(ctx context.Context, r apiv1.ConfigDraftReview) error {
 func newDiscard() *cobra.Command {
 	cmd := cli.AddReason(&cobra.Command{
 		Use: "discard ID", Short: "Remove a draft without publishing it",
-		Long:    "Remove a draft and its text for good. Its author may do that, and whoever may approve it.",
+		Long:    "Remove a draft and its text for good. Its author may do that, and whoever may approve it.\nFor the draft of another account it asks first.",
 		Example: "  rollcall configs discard 412 --reason 'too large'",
 	})
+	cli.AddYes(cmd)
 	return onDrafts(cmd, func(ctx context.Context, s session, args []string) error {
 		id, err := s.draftID(ctx, args[0])
 		if err != nil {
@@ -275,6 +276,12 @@ func newDiscard() *cobra.Command {
 				return err
 			}
 			what = draftText(all[i])
+			if !all[i].Own {
+				err = s.Confirm("Discard " + output.Escape(what) + "?")
+			}
+		}
+		if err != nil {
+			return err
 		}
 		result, err := s.Write(ctx, api.Request{Method: http.MethodDelete, Path: api.Path("configs", "draft"), Query: api.Query("id", fmt.Sprint(id))})
 		if err != nil {

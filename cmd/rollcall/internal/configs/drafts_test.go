@@ -156,7 +156,8 @@ func TestDraft_IsShownAndRefusedOnceStale(t *testing.T) {
 		s.prints("configs approve --yes "+id, cli.ExitFailure, "is stale", "ops published")
 		s.prints("configs get a.yaml -n prod", 0, "pool: 11")
 		s.prints("configs drafts -o json "+id+asBob, 0, `password: new-secret\n`)
-		s.prints("configs discard "+id+asAnn, cli.ExitDenied, "rda")
+		s.prints("configs discard --yes "+id+asAnn, cli.ExitDenied, "rda")
+		s.prints("configs discard "+id, cli.ExitFailure, "Discard draft "+id+" by bob: set a.yaml", "not confirmed")
 		s.prints("configs discard --reason late "+id+asBob, 0, "Discarded draft "+id+" by bob")
 		s.prints("configs discard "+id+asBob, cli.ExitNotFound, "approved or discarded")
 
@@ -164,6 +165,22 @@ func TestDraft_IsShownAndRefusedOnceStale(t *testing.T) {
 		s.Fails("configs set a.yaml -f $DIR/broken -n prod --draft"+asAnn, cli.ExitUsage, "--force")
 		id = s.draft("configs set a.yaml -f $DIR/broken -n prod --force" + asAnn)
 		s.prints("configs approve --strict --yes "+id+asBob, cli.ExitDiffers, "syntax check: see the warning", "Warning: line")
+	})
+}
+
+func TestDraft_TheReviewShowsWhatClientsWouldLose(t *testing.T) {
+	withTeam(t, func(s shell) {
+		s.set("a.yaml -n prod --description orders", firstText)
+		const beta = "configs set a.yaml -f $DIR/next -n prod --gray-ips 127.0.0.9"
+		s.lacks(s.prints("configs approve --yes "+s.draft(beta+asAnn)+asBob, 0, "+pool: 20"), "description")
+
+		s.set("a.yaml -n prod", "pool: 10\npassword: replaced\n")
+		wider := s.draft(beta + ",127.0.0.10" + asAnn)
+		s.prints("configs approve --strict --yes "+wider+asBob, cli.ExitDiffers, "-pool: 10", "+password: ", "the clients that join beta lose")
+		s.prints(beta+",127.0.0.10", 0, "the clients that join beta lose")
+
+		s.write("hiding", "debug: true\x1b[2K\r\npool: 10\n")
+		s.lacks(s.prints("configs drafts "+s.draft("configs set a.yaml -f $DIR/hiding -n prod --force"+asAnn), 0, "+debug: true"), "\x1b")
 	})
 }
 

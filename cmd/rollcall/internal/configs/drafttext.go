@@ -70,10 +70,12 @@ func (s session) showReview(ctx context.Context, w io.Writer, r apiv1.ConfigDraf
 			}
 		}
 	})
-	if _, err := io.WriteString(w, plan); err != nil {
+	var diffs strings.Builder
+	if err := s.writeDiffs(&diffs, differences...); err != nil {
 		return err
 	}
-	if err := s.writeDiffs(w, differences...); err != nil {
+	// Also in a pipe, such as to tee or a pager, a control character must not hide a line from the reviewer.
+	if _, err := io.WriteString(w, plan+forTerminal(diffs.String())); err != nil {
 		return err
 	}
 	for _, step := range r.Steps {
@@ -101,7 +103,11 @@ func effectFacts(c apiv1.ConfigDraftChange, step apiv1.ConfigStep, texts apiv1.C
 	case step.Listeners.Total == 0:
 		facts = append(facts, "no client listens to it")
 	}
-	if step.Gray != nil && step.Outcome != apiv1.StepDeleted {
+	switch {
+	case step.Gray == nil:
+	case step.Outcome == apiv1.StepDeleted:
+		facts = append(facts, "its clients return to the formal content, or to another gray one that matches")
+	default:
 		facts = append(facts, "only for clients with "+audience(*step.Gray))
 	}
 	if old := step.Replaces; old != nil && old.Gray != nil {
@@ -127,9 +133,13 @@ func contentFacts(step apiv1.ConfigStep, texts apiv1.ConfigDraftTexts) (facts []
 		{"type", before.Type, after.Type}, {"app", before.AppName, after.AppName}, {"description", before.Description, after.Description},
 		{"tags", before.Tags, after.Tags}, {"use", before.Use, after.Use}, {"effect", before.Effect, after.Effect}, {"schema", before.Schema, after.Schema},
 	} {
-		if a.before != a.after {
+		notInherited := step.Gray != nil && before.Gray == nil && a.after == "" // the formal content keeps it
+		if a.before != a.after && !notInherited {
 			facts = append(facts, fmt.Sprintf("%s: %q becomes %q", a.name, a.before, a.after))
 		}
+	}
+	if texts.Old != nil && texts.OldEncryptedDataKey != texts.NewEncryptedDataKey {
+		facts = append(facts, "the encrypted data key changes")
 	}
 	if before.MD5 == config.MD5(texts.NewText) {
 		facts = append(facts, "the text stays the same")

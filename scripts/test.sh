@@ -74,7 +74,7 @@ classify() {
     awk -v node=" $module/raftnode " 'sub(/\.test$/, "", $1) { $0 = $0 " "; print $1, index($0, node), index($0, " pgregory.net/rapid ") }' |
     while read -r package has_node has_rapid; do
       folder=${package#"$module"/}
-      if [ "$folder" = test/integration/smoke ]; then
+      if [ "$folder" = test/internal/smoke ]; then
         echo "whole $package"
       elif [[ $has_node != 0 || $folder == test/* || $folder == examples/* ]]; then
         echo "other $package"
@@ -123,7 +123,7 @@ fi
 
 if [ "$selection" = --quick ]; then
   if [ $status = 0 ]; then echo "Passed in $SECONDS s."; else echo "FAILED: see the lines with FAIL above."; fi
-  echo "Left out: $(count "$(of_class other)") packages that test whole nodes, commands or tools, and the slow tests of" \
-    "$(count "$(of_class shortened)") more. To run everything: scripts/test.sh --all"
+  echo "Left out: $(count "$(of_class other)") packages with tests of whole nodes, such as httpapi, raftnode, client and cmd," \
+    "and further rounds in $(count "$(of_class shortened)"). Run one with scripts/test.sh ./httpapi, or all with scripts/test.sh --all"
 fi
 exit $status

@@ -163,7 +163,7 @@ var allowed = map[string][]string{
 	"test/integration/requests":       {},
 	"test/integration/traces":         {},
 	"test/integration/restart":        {},
-	"test/integration/smoke":          {},
+	"test/internal/smoke":             {},
 	"test/faults":                     {"test/faults/figures", "test/internal/need"},
 	"test/faults/figures":             {},
 	"cmd/rollcall/internal/loadgen":   {"registry", "internal/system/clock", "grpcapi/simclient", "server/connlimit"},

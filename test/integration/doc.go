@@ -6,7 +6,6 @@
 //	push       what subscribers and watchers hear
 //	requests   one request at a time, accounts among them; scripts in testdata
 //	restart    snapshots, starts and stops, and who is a member
-//	smoke      one pass through the basics, for the quick run of scripts/test.sh
 //
 // Many are named after faults that people met in service registries: a comment names the
 // public project and the number of the report or change that tells of the fault. What can

@@ -1,5 +1,5 @@
-// Package smoke has the one test of whole nodes in the quick run of scripts/test.sh. Further tests belong into the
-// folders beside it.
+// Package smoke has the one test of whole nodes in the quick run of scripts/test.sh. Further tests belong into
+// test/integration.
 package smoke
 
 import (

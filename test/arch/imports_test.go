@@ -219,7 +219,7 @@ var allowed = map[string][]string{
 	"test/internal/robustness/judge": {"test/internal/linear"},
 	"test/internal/robustness/plan":  {},
 
-	cliTree + "admin":    commandsMay("registry", "internal/security/signin/outside", "internal/text/input", cliTree+"contexts"),
+	cliTree + "admin":    commandsMay("registry", "internal/security/permcheck", "internal/security/signin/outside", "internal/text/input", cliTree+"contexts"),
 	cliTree + "webhooks": commandsMay(),
 	cliTree + "plans":    commandsMay(cliTree + "spell"),
 	cliTree + "spell":    {"registry", "internal/protocol/apiv1"},

@@ -29,12 +29,8 @@ func (p *Planner) review(s *Step, c Change) error {
 				"during this gray release came %s. The gray content was written later, but may lack lines of it", s.mention(missed))})
 		}
 	}
-	if trial := s.Trial(); s.Action == apiv1.ConfigPublish && trial != nil && trial.Gray != s.Gray {
-		if later := laterChange(c.Stored, trial); later != nil {
-			// Unlike that of a promotion, this warning does not stop: scripts widen a beta without --allow.
-			s.Warnings = append(s.Warnings, apiv1.ConfigWarning{Code: apiv1.WarnLaterChange, Message: fmt.Sprintf(
-				"the clients that join %s lose %s: the gray content does not have that change", s.Gray.Name, s.mention(later))})
-		}
+	if s.Action == apiv1.ConfigPublish && s.Gray.Name == config.BetaName && !s.Hidden {
+		s.reviewBeta(c.Stored)
 	}
 	if s.Action == apiv1.ConfigRollback && s.Replaces != nil && !s.Hidden {
 		if undone := written(c.Stored, s.Replaces); undone.Cause.Kind == config.RolledBack {

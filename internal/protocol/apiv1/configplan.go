@@ -18,6 +18,7 @@ const (
 	WarnSimilarNamespace = "similar-namespace"
 	WarnNoListener       = "no-listener"
 	WarnLostCanary       = "lost-canary"
+	WarnUntried          = "untried"
 	WarnSyntax           = "syntax"
 	WarnType             = "type"
 	WarnNote             = "note"
@@ -25,7 +26,7 @@ const (
 
 // ConfigWarning is something that the author of a change should know.
 type ConfigWarning struct {
-	Code     string `json:"code" enum:"later-change,similar-namespace,no-listener,lost-canary,syntax,type,note" doc:"later-change: a promotion undoes a formal change that is newer than the gray content. similar-namespace: the namespace is new and differs from an existing one only in case. no-listener: a gray rule reaches no listener. lost-canary: no listener holds the gray text that would reach more clients, or some are lost; see canaries. syntax: applications may fail to load the content. type: the type contradicts the dataId's extension. note: for information, also with strict."`
+	Code     string `json:"code" enum:"later-change,similar-namespace,no-listener,lost-canary,untried,syntax,type,note" doc:"later-change: a promotion or a wider beta undoes a formal change that is newer than the gray content. similar-namespace: the namespace is new and differs from an existing one only in case. no-listener: a gray rule reaches no listener. lost-canary: no listener holds the gray text that would reach more clients, or some are lost; see canaries. untried: a beta would skip the narrowest step of a gray release, with a changed text or one that was called off. syntax: applications may fail to load the content. type: the type contradicts the dataId's extension. note: for information, also with strict."`
 	Message  string `json:"message"`
 	Line     int    `json:"line,omitempty"`
 	Column   int    `json:"column,omitempty"`

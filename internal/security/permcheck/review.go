@@ -1,6 +1,7 @@
 package permcheck
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -12,6 +13,11 @@ import (
 type Bypass struct {
 	User           string
 	Draft, Publish apiv1.Permission
+}
+
+func (b Bypass) String() string {
+	return fmt.Sprintf("%s may draft %q through the role %s, but needs no approval where the role %s has %s on %q",
+		b.User, b.Draft.Resource, b.Draft.Role, b.Publish.Role, b.Publish.Action, b.Publish.Resource)
 }
 
 // Bypasses lists one Bypass for each such user, by name.

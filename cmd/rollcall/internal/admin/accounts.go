@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/security/permcheck"
 )
 
 func newAccounts() *cobra.Command {
@@ -202,9 +203,22 @@ func newPermission(verb, method, short, done, unchanged string) *cobra.Command {
 		if strings.HasPrefix(args[1], ":") {
 			defer s.Note("The namespace in %s is empty, which means public.", args[1])
 		}
+		if method == http.MethodPut {
+			defer noteBypasses(ctx, s, args[0])
+		}
 		if !result.Changed {
 			return s.Done(result, unchanged+" (no change)", args[2], args[1], args[0])
 		}
 		return s.Done(result, done, args[2], args[1], args[0])
 	})
+}
+
+// noteBypasses names the users whom a role should make draft, or lets publish what they should draft.
+func noteBypasses(ctx context.Context, s *cli.Session, role string) {
+	roles, _ := api.List[apiv1.Role](ctx, s.API, api.Path("roles"), nil) // doctor checks the same
+	for _, b := range permcheck.Bypasses(roles) {
+		if b.Draft.Role == role || b.Publish.Role == role {
+			s.Note("Warning: %s. Permissions add up, so revoke or narrow that one.", b)
+		}
+	}
 }

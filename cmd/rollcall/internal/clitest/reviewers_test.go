@@ -23,7 +23,7 @@ permissions:
 		s.Must("accounts grant dev public:shop:config/* rda --context west")
 		s.says("export --context west", 0, "(?s)action: rd\n.*action: rda\n")
 		s.neverSays("doctor --context west", "needs no approval")
-		s.Must("accounts grant old public:*:* rw --context west")
+		s.says("accounts grant old public:*:* rw --context west", 0, "Warning: ann may draft")
 		if r := s.Exec("doctor --context west"); !strings.Contains(r.Stdout, "ann may draft") {
 			t.Errorf("doctor does not name the user: %+v", r)
 		}

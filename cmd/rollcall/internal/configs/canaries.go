@@ -1,6 +1,7 @@
 package configs
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -32,11 +33,6 @@ func (s session) publishShare(ctx context.Context, c apiv1.ConfigChange, share c
 		s.noteMistakes(ctx, query(k))
 		return cli.Exitf(cli.ExitDiffers, "%v. Nothing was published", err)
 	}
-	resumes := beta.MD5 == config.MD5(c.Content)
-	if tried := triedOn(history, config.MD5(c.Content)); !resumes && s.given("strict") && tried > 0 && len(addresses) > tried {
-		return cli.Exitf(cli.ExitDiffers, "nothing was changed: a gray release of this text was ended or replaced, and --strict does not take that for a success.\n"+
-			"rollcall configs history %s -n %s shows by whom. To try the text again, begin with --gray-share %d", name(k), k.Namespace, tried)
-	}
 	chosen := config.Beta(strings.Join(addresses, ","))
 	c.Gray = new(apiv1.ConfigGray(chosen))
 	if c.IfRevision == nil {
@@ -46,29 +42,17 @@ func (s session) publishShare(ctx context.Context, c apiv1.ConfigChange, share c
 	if err != nil {
 		return err
 	}
-	if resumes {
+	if beta.MD5 == config.MD5(c.Content) {
 		if err := o.checkWidening(config.Beta(rule), chosen); err != nil {
 			return err
 		}
 	}
-	return o.publish(ctx, c.Gray, "Published")
-}
-
-// triedOn is the number of addresses of the narrowest beta that has had a text since that was last the formal content, or 0.
-func triedOn(history []apiv1.ConfigVersion, md5 string) (narrowest int) {
-	for _, v := range history {
-		switch {
-		case v.MD5 != md5:
-		case isFormal(v):
-			return narrowest
-		case v.GrayName() == config.BetaName:
-			width := len(config.Gray(*v.Gray).Addresses())
-			if narrowest == 0 || width < narrowest {
-				narrowest = width
-			}
-		}
+	doubt := cmp.Or(warningOf(o.step(), apiv1.WarnUntried), warningOf(o.step(), apiv1.WarnLaterChange))
+	if doubt != "" && s.given("strict") {
+		o.tell()
+		return cli.Exitf(cli.ExitDiffers, "nothing was changed: --strict does not go on after that warning. Check the text, and begin with the first step")
 	}
-	return narrowest
+	return o.publish(ctx, c.Gray, "Published")
 }
 
 // checkWidening guards a share of a text that a beta has already. A share that is no wider never replaces or drops a
@@ -77,9 +61,6 @@ func (o *single) checkWidening(before, after config.Gray) error {
 	lost, err := o.checkCanaries(config.BetaName)
 	if err != nil {
 		return err
-	}
-	if o.given("strict") && warningOf(o.step(), apiv1.WarnLaterChange) != "" {
-		return cli.Exitf(cli.ExitDiffers, "nothing was changed: --strict does not widen a gray text that lacks a later change. Add that change, and begin again")
 	}
 	old, chosen := before.Addresses(), after.Addresses()
 	if len(chosen) > len(old) {

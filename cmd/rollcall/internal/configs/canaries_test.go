@@ -132,6 +132,7 @@ func TestShare_ReachesOneThreeAndTen(t *testing.T) {
 			}
 			r.prints(lastStep, 0, "held by 3 listeners")
 			r.holders("v: 2", 10)
+			r.prints(lastStep, cli.ExitNotFound, "beta was promoted")
 		})
 	}
 }
@@ -237,7 +238,8 @@ func TestShare_AnEndedGrayReleaseStopsThePipeline(t *testing.T) {
 			r.write("other", "v: 9")
 			r.firstCanary()
 			r.Must(ending)
-			r.prints(secondStep, cli.ExitDiffers, "was ended or replaced", "--gray-share 1")
+			r.prints(secondStep, cli.ExitDiffers, "begin with 1,")
+			r.prints("configs approve --strict --yes "+r.draft("configs set orders.yaml -f $DIR/next --gray-share 25%"), cli.ExitDiffers, "begin with 1,")
 			r.holders("v: 2", 0)
 
 			r.firstCanary()
@@ -250,11 +252,23 @@ func TestShare_AnEndedGrayReleaseStopsThePipeline(t *testing.T) {
 	}
 }
 
+func TestShare_AChangedTextBeginsWithTheFirstStep(t *testing.T) {
+	withReplicas(t, sdkmodel.Java, func(r *replicas) {
+		r.firstCanary()
+		r.Must(secondStep)
+		r.write("next", "v: 3")
+		r.prints(secondStep, cli.ExitDiffers, "another text than the canaries have tried")
+		r.holders("v: 3", 0)
+		r.prints("configs set orders.yaml -f $DIR/next --gray-share 2", 0, "Warning: this is another text")
+		r.holders("v: 3", 2)
+	})
+}
+
 func TestShare_ALaterChangeStopsThePipeline(t *testing.T) {
 	withReplicas(t, sdkmodel.Java, func(r *replicas) {
 		r.firstCanary()
 		r.set("orders.yaml", "v: 9")
-		r.prints(secondStep, cli.ExitDiffers, "lacks a later change")
+		r.prints(secondStep, cli.ExitDiffers, "the clients that join beta lose")
 		r.holders("v: 9", 9)
 	})
 }
@@ -264,6 +278,9 @@ func TestPromote_TheLastStepPromotesNoOtherGrayContent(t *testing.T) {
 		r.set("orders.yaml --gray-tag blue", "v: 9")
 		r.prints(lastStep, cli.ExitNotFound, "beta")
 		r.holders("v: 9", 0)
+		r.firstCanary()
+		r.Must("configs delete orders.yaml --gray beta --yes")
+		r.prints(lastStep, cli.ExitNotFound, "beta was ended")
 	})
 }
 

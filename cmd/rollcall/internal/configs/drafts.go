@@ -68,9 +68,12 @@ func newDrafts() *cobra.Command {
 		if err := s.showReview(ctx, s.W, r); err != nil {
 			return err
 		}
-		if r.Approve.Allowed {
-			s.Note("It is not published yet. To publish it: rollcall configs approve %d -n %s --wait", r.ID, r.Namespace)
-		} else {
+		switch {
+		case r.Stale:
+			s.Note("It is stale, so nobody can publish it. Discard it, and draft the change again; -o json has its text.")
+		case r.Approve.Allowed:
+			s.Note("It is not published yet. To publish it: rollcall configs approve %d -n %s --strict --wait", r.ID, r.Namespace)
+		default:
 			s.Note("It is not published: %s.", r.Approve.Message)
 		}
 		return nil
@@ -200,7 +203,7 @@ func newApprove() *cobra.Command {
 		}
 		if s.given("strict") && slices.ContainsFunc(r.Steps, isDoubtful) {
 			return cli.Exitf(cli.ExitDiffers, "nothing was changed: --strict publishes only a draft without warnings, and whose canaries all hold the text.\n"+
-				"Draft %d still waits. Remove the cause, or discard it: rollcall configs discard %[1]d -n %s", r.ID, r.Namespace)
+				"Draft %d still waits. Remove the cause, accept it by leaving out --strict, or discard the draft: rollcall configs discard %[1]d -n %s", r.ID, r.Namespace)
 		}
 		if err := s.Confirm("Publish " + output.Escape(draftText(r.ConfigDraft)) + "?"); err != nil {
 			return err

@@ -94,6 +94,9 @@ func effectFacts(c apiv1.ConfigDraftChange, step apiv1.ConfigStep, texts apiv1.C
 	if step.Outcome == apiv1.StepCreated && texts.Old == nil {
 		facts = append(facts, "creates a new configuration")
 	}
+	if step.Source != nil {
+		facts = append(facts, fmt.Sprint("has the content of revision ", step.Source.Revision))
+	}
 	if effect := effectText(step); effect != "" {
 		facts = append(facts, effect)
 	}
@@ -102,6 +105,8 @@ func effectFacts(c apiv1.ConfigDraftChange, step apiv1.ConfigStep, texts apiv1.C
 		facts = append(facts, "its listeners were not counted")
 	case step.Listeners.Total == 0:
 		facts = append(facts, "no client listens to it")
+	case step.Outcome == apiv1.StepDeleted && step.Gray == nil:
+		facts = append(facts, "IT IS IN USE: "+output.Count(step.Listeners.Total, "listener")+" would be left without a content")
 	}
 	switch {
 	case step.Gray == nil:

@@ -99,7 +99,7 @@ func (s session) proposed(p proposal, namespace string) error {
 		state = "already waits"
 	}
 	err := s.Done(p, "Draft %d %s for approval: %s in namespace %s.", d.ID, state, changesText(*d), d.Namespace)
-	s.Note("NOTHING is published yet. To review and publish it, an approver runs: rollcall configs approve %d -n %s --wait", d.ID, d.Namespace)
+	s.Note("NOTHING is published yet. To review and publish it, an approver runs: rollcall configs approve %d -n %s --strict --wait", d.ID, d.Namespace)
 	s.Note("To take it back: rollcall configs discard %d -n %s", d.ID, d.Namespace)
 	return err
 }

@@ -55,6 +55,9 @@ func (o *single) rehearse() error {
 	if step.Source != nil {
 		source = fmt.Sprint(" with the content of revision ", step.Source.Revision)
 	}
+	if step.Gray != nil && step.Action == apiv1.ConfigPublish {
+		source = " as gray content " + step.Gray.Name
+	}
 	return o.Done(o.planned, "Planned: %s %s%s. Nothing was changed.", name(step.ConfigKey), step.Outcome, source)
 }
 

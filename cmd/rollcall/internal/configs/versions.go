@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
@@ -200,9 +201,11 @@ func newPromote() *cobra.Command {
 		}
 		switch {
 		case len(args) == 0:
-			return cli.Exitf(cli.ExitNotFound, "configuration %s has no gray content", k)
+			return cli.Exitf(cli.ExitNotFound, "configuration %s has no gray content%s", k, lastEnding(history, ""))
 		case len(args) > 1:
 			return cli.Usagef("%s has several gray contents; name one of %s", name(k), strings.Join(args, ", "))
+		case now[args[0]].Revision == 0:
+			return cli.Exitf(cli.ExitNotFound, "configuration %s has no gray content %q%s", k, args[0], lastEnding(history, args[0]))
 		}
 		c.Gray, c.Revision, c.IfRevision = &apiv1.ConfigGray{Name: args[0]}, now[args[0]].Revision, new(now[""].Revision)
 		o, err := s.prepare(ctx, c)
@@ -217,6 +220,22 @@ func newPromote() *cobra.Command {
 		}
 		return o.publish(ctx, nil, "Promoted the gray content "+args[0]+" of")
 	})
+}
+
+// lastEnding tells a repeated promotion whether its gray content was promoted or called off. An empty name stands for any.
+func lastEnding(history []apiv1.ConfigVersion, gray string) string {
+	i := slices.IndexFunc(history, func(v apiv1.ConfigVersion) bool { return !isFormal(v) && (gray == "" || v.Gray.Name == gray) })
+	if i < 0 {
+		return ""
+	}
+	ending, verb := history[i], "ended"
+	promotes := func(v apiv1.ConfigVersion) bool {
+		return v.Kind == apiv1.ConfigKindPromote && isFormal(v) && v.From == ending.Replaces
+	}
+	if slices.ContainsFunc(history, promotes) {
+		verb = "promoted"
+	}
+	return fmt.Sprintf(": %s was %s at %s. rollcall configs history shows what followed", ending.Gray.Name, verb, output.Cell(ending.Time))
 }
 
 // confirmUndoing asks before a promotion over a later change.

@@ -31,9 +31,7 @@ func checkPermissions(ctx context.Context, c *api.Client, st status, nodes []api
 			"revoke it; rollcall accounts grant suggests the right form"})
 	}
 	for _, b := range permcheck.Bypasses(roles) {
-		findings = append(findings, finding{permissionsCheck, "", warned,
-			fmt.Sprintf("%s may draft %q through the role %s, but needs no approval where the role %s has %s on %q",
-				b.User, b.Draft.Resource, b.Draft.Role, b.Publish.Role, b.Publish.Action, b.Publish.Resource),
+		findings = append(findings, finding{permissionsCheck, "", warned, b.String(),
 			"roles add up: unless this is an emergency path, revoke or narrow the permission to write"})
 	}
 	for _, r := range roles {

@@ -1,0 +1,56 @@
+package configplan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+)
+
+// reviewBeta warns of a text that more clients should not get yet. These warnings stop nothing, so that scripts which
+// list addresses go on; the command line stops for them under --strict.
+func (s *Step) reviewBeta(stored *config.Config) {
+	warn := func(code, format string, args ...any) {
+		s.Warnings = append(s.Warnings, apiv1.ConfigWarning{Code: code, Message: fmt.Sprintf(format, args...)})
+	}
+	if trial := s.Trial(); trial != nil {
+		later := laterChange(stored, trial)
+		if later != nil && trial.Gray != s.Gray {
+			warn(apiv1.WarnLaterChange, "the clients that join beta lose %s: the gray content does not have that change", s.mention(later))
+		}
+		return
+	}
+	first := narrowestTrial(stored, s.MD5)
+	if first == nil || width(first.Gray) >= width(s.Gray) {
+		return
+	}
+	cause := "this is another text than the canaries have tried"
+	if first.MD5 == s.MD5 {
+		cause = "a gray release of this text was ended or replaced"
+	}
+	warn(apiv1.WarnUntried, "%s, and it would go to %d addresses at once: begin with %d, as revision %d did", cause, width(s.Gray), width(first.Gray), first.Revision)
+}
+
+// narrowestTrial is the version with the fewest addresses among those of the present beta, and of earlier betas with a
+// text that has not been the formal content since. It is nil if there are none.
+func narrowestTrial(stored *config.Config, md5 string) (narrowest *config.Version) {
+	if stored == nil {
+		return nil
+	}
+	present := stored.Content(config.BetaName)
+	promoted := false
+	for _, v := range slices.Backward(stored.Versions) {
+		promoted = promoted || v.Gray.Name == "" && v.MD5 == md5
+		if v.Gray.Name != config.BetaName || v.Deleted() {
+			continue
+		}
+		counts := present != nil && v.Revision >= present.ID || v.MD5 == md5 && !promoted
+		if counts && (narrowest == nil || width(v.Gray) < width(narrowest.Gray)) {
+			narrowest = v
+		}
+	}
+	return narrowest
+}
+
+func width(beta config.Gray) int { return len(beta.Addresses()) }

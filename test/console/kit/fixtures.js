@@ -185,13 +185,18 @@ export const test = base.extend({
     await Promise.all(started.map((proxy) => proxy.stop()));
   },
 
-  // Every scenario also fails on an exception, a violation of the content security policy, or a foreign request.
-  async ui({ page, cluster }, use) {
+  // Makes the Console of a page. The scenario then also fails on an exception, a violation of the content security
+  // policy, or a foreign request.
+  async watch({ cluster }, use) {
     const faults = [];
-    page.on('pageerror', (error) => faults.push(error.stack));
-    page.on('console', (message) => /Content.Security.Policy/.test(message.text()) && faults.push(message.text()));
-    page.on('request', (request) => !request.url().includes('http://127.0.0.1:') && faults.push(request.url()));
-    await use(new Console(page, cluster));
+    await use((page) => {
+      page.on('pageerror', (error) => faults.push(error.stack));
+      page.on('console', (message) => /Content.Security.Policy/.test(message.text()) && faults.push(message.text()));
+      page.on('request', (request) => !request.url().includes('http://127.0.0.1:') && faults.push(request.url()));
+      return new Console(page, cluster);
+    });
     expect(faults).toEqual([]);
   },
+
+  ui: ({ page, watch }, use) => use(watch(page)),
 });

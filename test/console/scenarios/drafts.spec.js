@@ -6,13 +6,14 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { expectAccessible } from '../kit/axe.js';
 import { freeAddresses } from '../kit/cluster.js';
-import { Console, daily, expect, test as base, withCluster } from '../kit/fixtures.js';
+import { daily, expect, test as base, withCluster } from '../kit/fixtures.js';
 
 /** The data of the events that the webhook has delivered. */
 const announced = [];
 
 const test = base.extend({
   cluster: [
+    // eslint-disable-next-line no-empty-pattern -- Playwright reads the dependencies of a fixture from this pattern
     async ({}, use, { project }) => {
       const receiver = createServer(async (request, response) => {
         announced.push((await json(request)).data);
@@ -37,6 +38,15 @@ const test = base.extend({
     },
     { scope: 'worker' },
   ],
+
+  // Opens a link in a browser of its own, and logs in there.
+  visit: ({ browser, watch }, use) =>
+    use(async (url, account, words) => {
+      const person = watch(await browser.newPage({ locale: words.locale }));
+      await person.page.goto(url);
+      await logIn(person, account, words);
+      return person;
+    }),
 });
 
 const en = {
@@ -52,6 +62,9 @@ const en = {
   reach: 'Listeners that get this change: 1 of 1.',
   gone: 'has been approved or discarded',
   stale: 'after this draft was made.',
+  ended: 'Gray content beta was deleted after the draft was made.',
+  rule: 'This replaces the present rule: Addresses 127.0.0.21',
+  dataKey: 'The encrypted data key of db.yaml changes.',
   discard: 'Discard draft',
 };
 const zh = {
@@ -67,17 +80,16 @@ const zh = {
   reach: '1 个监听者中有 1 个将收到此变更。',
   gone: '已被批准或废弃',
   stale: '此草稿保存之后，admin 发布了版本',
+  ended: '灰度内容 beta 已被删除',
+  rule: '将替换当前规则：IP 为 127.0.0.21',
+  dataKey: 'db.yaml 的加密数据密钥将被更改',
   discard: '废弃草稿',
 };
 
-/** Opens a link in a browser of its own, and logs in there. */
-async function visit(browser, cluster, url, { user, password }, { locale, login }) {
-  const person = new Console(await browser.newPage({ locale }), cluster);
-  await person.page.goto(url);
+async function logIn(person, { user, password }, { login }) {
   await person.field(login[0]).fill(user);
   await person.field(login[1]).fill(password);
   await person.button(login[2]).click();
-  return person;
 }
 
 async function submit(person, words, reason) {
@@ -97,7 +109,7 @@ for (const [mine, theirs, details] of [
   test(
     `a draft in ${mine.locale} is approved in ${theirs.locale} through the webhook's link`,
     details,
-    async ({ browser, cluster, listen }) => {
+    async ({ visit, cluster, listen }) => {
       const namespace = `prod-${mine.locale}`;
       const key = { namespace, group: 'SHOP', dataId: 'db.yaml' };
       const text = (size) => `password: hunter2\nsize: ${size}\n`;
@@ -106,13 +118,7 @@ for (const [mine, theirs, details] of [
       const account = (name) => cluster.createUser(`${name}-${mine.locale}`, `${namespace}:*:config/*`, 'rda');
       const [author, approver] = await Promise.all([account('ann'), account('bo')]);
 
-      const ann = await visit(
-        browser,
-        cluster,
-        `${cluster.nodes[0].url}/ui/config?${new URLSearchParams(key)}`,
-        author,
-        mine,
-      );
+      const ann = await visit(`${cluster.nodes[0].url}/ui/config?${new URLSearchParams(key)}`, author, mine);
       await ann.page.locator('.cm-line', { hasText: 'size' }).click();
       await ann.page.keyboard.press('End');
       await ann.page.keyboard.type('0');
@@ -131,8 +137,13 @@ for (const [mine, theirs, details] of [
 
       const event = () => announced.find((data) => data.namespace === namespace);
       await expect.poll(event).toBeDefined();
-      const bo = await visit(browser, cluster, event().link, approver, theirs);
+      const bo = await visit(event().link, approver, theirs);
+      await expect(bo.dialog).toContainText(author.user);
+      await bo.page.context().clearCookies();
+      await expect(bo.button(theirs.login[2])).toBeVisible();
+      await logIn(bo, approver, theirs);
       await expect(bo.diff).toHaveText(['size: 1', 'size: 10']);
+      await expect(bo.dialog).not.toContainText(theirs.dataKey);
       for (const fact of [author.user, 'larger pool', theirs.reach, 'password: ••••••'])
         await expect(bo.dialog).toContainText(fact);
       expect(await bo.page.content()).not.toContain('hunter2');
@@ -161,6 +172,26 @@ for (const [mine, theirs, details] of [
       await submit(bo, theirs, 'outdated');
       expect(await draftsIn(cluster, namespace)).toEqual([]);
       await expect.poll(held).toEqual([text(15)]);
+
+      const gray = (rule) => ({ ...key, content: text(30), gray: { name: 'beta', rule } });
+      await cluster.publish(gray('127.0.0.21'));
+      const widening = {
+        changes: [{ action: 'publish', ...gray('127.0.0.21,127.0.0.22'), encryptedDataKey: 'other' }],
+      };
+      await cluster.call('POST /configs/drafts', { reason: 'wider' }, widening);
+      await bo.button(theirs.review, bo.row('wider')).click();
+      await expect(bo.dialog).toContainText(theirs.rule);
+      await expect(bo.dialog).toContainText(theirs.dataKey);
+      await bo.shoot(`draft-rule-${theirs.locale}`);
+      await bo.page.keyboard.press('Escape');
+      await cluster.call(
+        'POST /configs/changes',
+        {},
+        { changes: [{ action: 'delete', ...key, gray: { name: 'beta' } }] },
+      );
+      await bo.button(theirs.review, bo.row('wider')).click();
+      await expect(bo.dialog).toContainText(theirs.ended);
+      await bo.shoot(`draft-gray-ended-${theirs.locale}`);
       await bo.page.close();
     },
   );
@@ -199,7 +230,7 @@ test(
 test(
   'who may write only some keys drafts a batch, and an approval whose response is lost points to the history',
   daily,
-  async ({ ui, page, browser, cluster }) => {
+  async ({ ui, page, visit, cluster }) => {
     const namespace = 'batch';
     for (const dataId of ['a', 'b']) await cluster.publish({ namespace, dataId, content: `text of ${dataId}` });
     const account = await cluster.createUser('cy', `${namespace}:*:config/a`, 'rw');
@@ -211,7 +242,7 @@ test(
     await ui.field('Allows', ui.dialog).selectOption('Read and draft');
     await ui.confirm();
 
-    const cy = await visit(browser, cluster, `${cluster.nodes[0].url}/ui/configs?namespace=${namespace}`, account, en);
+    const cy = await visit(`${cluster.nodes[0].url}/ui/configs?namespace=${namespace}`, account, en);
     await cy.field('Select all').check();
     await cy.openDialog('Delete');
     await expect(cy.submitButton).toHaveText('Save draft');
@@ -220,6 +251,7 @@ test(
 
     const [{ id }] = await draftsIn(cluster, namespace);
     await ui.open(`/configs?namespace=${namespace}&draft=${id}`);
+    await expect(ui.diff).toHaveText([/^text of a/]);
     await ui.button('Diff', ui.row('DEFAULT_GROUP/b', ui.dialog)).click();
     await expect(ui.diff).toHaveText([/^text of b/]);
     await ui.shoot('draft-batch');
@@ -234,6 +266,59 @@ test(
     await ui.menu('Audit log').click();
     await expect(ui.row(`Draft ${id} (config.draft)`)).toHaveCount(2);
     await expect(ui.row(`draft ${id} by cy`).first()).toContainText('Approval of a draft');
+
+    const key = { namespace, dataId: 'c' };
+    const revision = await cluster.publish({ ...key, content: 'good' });
+    await cluster.publish({ ...key, content: 'bad' });
+    const { draft } = await cluster.call(
+      'POST /configs/drafts',
+      { reason: 'back' },
+      { changes: [{ action: 'rollback', ...key, revision }] },
+    );
+    await cluster.call('POST /configs/draft/approve', { id: draft.id });
+    await expect(ui.row(`Rolled back to ${revision}`)).toContainText('Approval of a draft');
     await ui.shoot('draft-audit');
+  },
+);
+
+test(
+  'a clone that is to be a draft is never published, and names what it leaves out',
+  daily,
+  async ({ visit, cluster }) => {
+    for (const dataId of ['a.yaml', 'b', 'taken'])
+      await cluster.publish({ namespace: 'from', dataId, content: 'size: 1' });
+    await cluster.publish({ namespace: 'to', dataId: 'taken', content: 'size: 2' });
+    await cluster.publish({ namespace: 'blind', group: 'SEEN', dataId: 'other', content: 'size: 2' });
+    const account = await cluster.createUser('di', 'from:*:config/*', 'r');
+    const permissions = { 'to:*:config/*': 'rw', 'blind:SEEN:config/*': 'r', 'blind:DEFAULT_GROUP:config/*': 'w' };
+    for (const [resource, action] of Object.entries(permissions))
+      await cluster.call('PUT /permission', { role: 'di', resource, action });
+
+    const di = await visit(`${cluster.nodes[0].url}/ui/configs?namespace=from`, account, en);
+    await di.field('Select all').check();
+    await di.openDialog('Clone');
+    const target = di.field('Namespace', di.dialog);
+    const asDraft = di.field('Save as a draft instead of publishing');
+    await target.selectOption('to');
+    await asDraft.check();
+    await target.selectOption('blind');
+    await expect(di.dialog).toContainText('This change cannot be drafted');
+    await expect(asDraft).toBeChecked();
+    await expect(di.submitButton).toBeDisabled();
+    await di.field('Reason', di.dialog).fill('by Enter');
+    await di.page.keyboard.press('Enter');
+    await di.shoot('draft-impossible');
+
+    await target.selectOption('to');
+    await expect(di.dialog).toContainText(en.nothing);
+    await di.confirm();
+    await expect(di.result).toContainText('Save draft: done, with exceptions');
+    await expect(di.result).toContainText('DEFAULT_GROUP/taken: not overwritten');
+    await di.shoot('draft-exceptions');
+    expect((await cluster.call('GET /configs', { namespace: 'blind' })).items).toHaveLength(1);
+    await di.result.getByRole('link').click();
+    await expect(di.dialog).toContainText('no findings, but 1 not checked');
+    await di.shoot('draft-clones');
+    await di.page.close();
   },
 );

@@ -4,8 +4,11 @@ import type { Schemas } from '../api/client';
 import { useApi } from '../api/queries';
 import { configLink, useParam } from '../app/location';
 import { useNamespaceLabel } from '../app/namespaces';
+import { translator } from '../i18n';
 import { formatTime } from '../i18n/format';
 import { ruleText } from '../i18n/sentences';
+import zhAudit from '../i18n/zh/audit';
+import zhDrafts from '../i18n/zh/drafts';
 import { HostAnchor } from '../ui/anchors';
 import { useCursors } from '../ui/cursors';
 import { DataTable, pageSize, type Column } from '../ui/DataTable';
@@ -13,7 +16,8 @@ import { ScopeFilter, SearchFilter, TimeFilter, useSearchText, useTime } from '.
 import { Page, Panel } from '../ui/layout';
 import { Loaded, Notice, Status } from '../ui/status';
 import { Ago, Captioned, Hint, maxName, UserText } from '../ui/text';
-import { t } from './drafts/words';
+
+const t = translator({ ...zhAudit, ...zhDrafts });
 
 type Entry = Schemas['AuditRecord'];
 type Feed = Schemas['AuditFeed'];
@@ -30,7 +34,7 @@ function historyOf({ action, target = '' }: Entry) {
   return `${configLink({ namespace, group, dataId })}#history`;
 }
 
-/** The reasons of an approval and of a discarding begin with the draft's id and author. */
+/** The action of a record, with words for those on drafts. */
 function actionOf({ action, new: value }: Entry) {
   const { draft: id } = (value ?? {}) as { draft?: number };
   const words: Record<string, string> = {
@@ -60,11 +64,8 @@ function Change(entry: Entry) {
   const { rolledBackTo } = (entry.new ?? {}) as { rolledBackTo?: number };
   return (
     <div>
-      {rolledBackTo && action !== 'config.approve' ? (
-        <Status tone="warn">{t('Rolled back to {n}', { n: rolledBackTo })}</Status>
-      ) : (
-        <UserText text={actionOf(entry)} />
-      )}
+      {(!rolledBackTo || action === 'config.approve') && <UserText text={actionOf(entry)} />}{' '}
+      {rolledBackTo && <Status tone="warn">{t('Rolled back to {n}', { n: rolledBackTo })}</Status>}
       <Hint>
         <Anchor component={Link} href={history} inherit>
           <UserText text={shown} max={maxName} />

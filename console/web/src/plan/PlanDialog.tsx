@@ -56,8 +56,9 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
   const [wantsDraft, setWantsDraft] = useState(false);
   const writes = useMayUseConfigs('w');
   const draft = planner.data?.draft;
-  const needsApproval = !writes || steps.some(({ warnings }) => warnings?.some(isApprovalNote));
-  const drafting = draft && (needsApproval || wantsDraft);
+  const needsApproval = draft && (!writes || steps.some(({ warnings }) => warnings?.some(isApprovalNote)));
+  const drafting = needsApproval || wantsDraft;
+  const cannotDraft = wantsDraft && planner.data && !draft;
   const asDraft = drafting && {
     action: t('Save draft'),
     title: t('Draft: {change}', { change: `${frame.action} ${revealControls(frame.subject)}` }),
@@ -67,7 +68,7 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
     const allow = stopping.filter((code) => questions.some((question) => question.code === code));
     try {
       const report = drafting
-        ? reportOfDraft(await draft(chosen, allow, reason))
+        ? reportOfDraft(await draft!(chosen, allow, reason), planner.data!.entries, chosen)
         : reportOf(await planner.data!.commit(chosen, allow, reason));
       await onDone?.(Boolean(drafting));
       return report;
@@ -83,7 +84,9 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
       {...frame}
       {...asDraft}
       danger={!drafting && (frame.danger || questions.length > 0)}
-      invalid={blocked || !planner.current || idle || tooLarge || questions.some(({ id }) => !ticked.has(id))}
+      invalid={
+        blocked || cannotDraft || !planner.current || idle || tooLarge || questions.some(({ id }) => !ticked.has(id))
+      }
       apply={apply}
       report={(report) => report}
     >
@@ -116,14 +119,17 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
           }
         </Loaded>
       )}
-      {draft && !needsApproval && (
+      {(draft || wantsDraft) && !needsApproval && (
         <Checkbox
           label={t('Save as a draft instead of publishing')}
           checked={wantsDraft}
           onChange={({ target }) => setWantsDraft(target.checked)}
         />
       )}
-      {drafting && (
+      {cannotDraft && (
+        <Notice tone="bad">{t('This change cannot be drafted: your account may not read what it replaces.')}</Notice>
+      )}
+      {drafting && !cannotDraft && (
         <Notice tone="plain">
           {needsApproval && t('This change needs an approval by another person.')}{' '}
           {t('A draft publishes nothing until it is approved.')}

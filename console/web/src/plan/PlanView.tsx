@@ -129,7 +129,9 @@ const order = Object.keys(outcomes) as Entry['outcome'][];
 
 /** A table of the entries, those that need attention first, and the details of the one that the user opens. */
 function Entries({ entries, overwrite }: Pick<Plan, 'entries'> & Pick<Props, 'overwrite'>) {
-  const [open, setOpen] = useState<string>();
+  const rows = order.flatMap((outcome) => entries.filter((entry) => entry.outcome === outcome));
+  // A draft brings its old texts along, and its reviewer has not seen the change yet.
+  const [open, setOpen] = useState(rows.find(({ readOld }) => readOld)?.name);
   const outcomeOf = (entry: Entry) => (overwrite(entry)?.checked === false ? 'skipped' : entry.outcome);
   const groups = order.map((outcome) => ({
     ...outcomes[outcome],
@@ -182,7 +184,6 @@ function Entries({ entries, overwrite }: Pick<Plan, 'entries'> & Pick<Props, 'ov
         ),
     },
   ];
-  const rows = order.flatMap((outcome) => entries.filter((entry) => entry.outcome === outcome));
   return (
     <>
       <Group gap="xs">

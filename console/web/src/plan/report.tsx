@@ -1,4 +1,5 @@
 import { Anchor, Stack } from '@mantine/core';
+import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import type { Schemas } from '../api/client';
 import { draftLink } from '../app/location';
@@ -10,13 +11,28 @@ import { maxName, UserText } from '../ui/text';
 import type { Entry } from './planner';
 import { outcomes, stayOf } from './words';
 
-export const reportOfDraft = (draft: Schemas['ConfigDraft']): Report => ({
-  text: (
+const leftOut = ({ name, reason }: Entry) => `${name}: ${reason ?? t('not overwritten')}`;
+
+function withExceptions(summary: ReactNode, exceptions: string[]): Report {
+  const text = (
+    <Stack gap={4} mah="30dvh" tabIndex={exceptions.length > 3 ? 0 : undefined} style={{ overflowY: 'auto' }}>
+      {summary}
+      {exceptions.map((exception, i) => (
+        <UserText key={i} text={exception} max={maxName} />
+      ))}
+    </Stack>
+  );
+  return { text, partly: exceptions.length > 0 };
+}
+
+/** The link to a new draft, with every entry of the plan that it left out. */
+export const reportOfDraft = (draft: Schemas['ConfigDraft'], planned: Entry[], chosen: Entry[]) =>
+  withExceptions(
     <Anchor component={Link} href={draftLink(draft)} inherit>
       {t('Draft {id} waits for an approval. Nothing is published.', { id: draft.id })}
-    </Anchor>
-  ),
-});
+    </Anchor>,
+    planned.filter((entry) => !chosen.includes(entry)).map(leftOut),
+  );
 
 /** What a commit really did, with every entry that it left out and every gray content that stays. */
 export function reportOf(entries: Entry[]): Report {
@@ -25,24 +41,17 @@ export function reportOf(entries: Entry[]): Report {
     return n > 0 ? `${t(done)}: ${formatCount(n)}` : [];
   });
   const only = entries.length === 1 ? entries[0]?.step : undefined;
-  const exceptions = entries.flatMap(({ name, outcome, reason, step }) =>
-    outcome === 'skipped' || outcome === 'refused'
-      ? `${name}: ${reason ?? t('not overwritten')}`
-      : (step?.stays ?? []).map((stay) => (only ? '' : `${name}: `) + stayOf(stay, false)),
+  const exceptions = entries.flatMap((entry) =>
+    entry.outcome === 'skipped' || entry.outcome === 'refused'
+      ? leftOut(entry)
+      : (entry.step?.stays ?? []).map((stay) => (only ? '' : `${entry.name}: `) + stayOf(stay, false)),
   );
-  const text = (
-    <Stack gap={4} mah="30dvh" tabIndex={exceptions.length > 3 ? 0 : undefined} style={{ overflowY: 'auto' }}>
-      {only ? (
-        <span>
-          <Place of={only} /> / <UserText text={only.dataId} />: {t(outcomes[only.outcome].done)}
-        </span>
-      ) : (
-        counts.join(' · ')
-      )}
-      {exceptions.map((exception, i) => (
-        <UserText key={i} text={exception} max={maxName} />
-      ))}
-    </Stack>
+  const summary = only ? (
+    <span>
+      <Place of={only} /> / <UserText text={only.dataId} />: {t(outcomes[only.outcome].done)}
+    </span>
+  ) : (
+    counts.join(' · ')
   );
-  return { text, partly: exceptions.length > 0 };
+  return withExceptions(summary, exceptions);
 }

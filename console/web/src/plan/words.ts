@@ -64,6 +64,13 @@ export function warningOf(warning: Warning, { dataId, replaces, canaries }: Step
       user: authorOf(replaces),
       n: replaces.revision,
     });
+  const [, n = '', user] =
+    /^the clients that join .+ lose revision (\d+), which (.+) published at /.exec(warning.message) ?? [];
+  if (user)
+    return t(
+      '{user} published revision {n}, which this gray content lacks. The clients that join it lose that change.',
+      { user, n },
+    );
   return positioned(warning);
 }
 

@@ -45,12 +45,6 @@ export default {
   Switches: '开关',
   'Switches apply to the whole cluster at once.': '开关立即对整个集群生效。',
   Change: '变更',
-  'Who changed what, and why.': '谁改了什么，以及原因。',
-  'Records of {node} may be missing: {error}': '{node} 的记录可能不完整：{error}',
-  '{node} runs an earlier release, which searches only its newest records.':
-    '{node} 运行的是旧版本，只能搜索其最近的记录。',
-  'Searched back to {time}. The next page goes on from there.': '已搜索至 {time}，下一页将继续搜索更早的记录。',
-  'Searched back to the oldest kept records: {times}.': '已搜索至保留的最早记录：{times}。',
   'Nothing matches so far.': '暂未找到匹配的记录。',
   Users: '用户',
   Role: '角色',

@@ -51,7 +51,6 @@ export default {
     '登录已失效。未发布的内容仍然保留，重新登录后即可继续。',
   'Log out': '退出登录',
   'You are logged out here, but the cluster could not revoke your token.': '已在此处退出登录，但集群未能吊销你的令牌。',
-  'The records of these nodes are missing, as they do not answer:': '以下节点无响应，缺少其记录：',
   User: '用户',
   Password: '密码',
   'One node printed the password of admin at the first start with --auth.':

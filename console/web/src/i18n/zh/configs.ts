@@ -184,6 +184,8 @@ export default {
   'This rule reaches no listener, so nobody would try the gray content.':
     '该规则未匹配任何监听者，灰度内容不会得到验证。',
   'The type contradicts the name, which says {type}.': '所选格式与扩展名（{type}）不符。',
+  '{user} published revision {n}, which this gray content lacks. The clients that join it lose that change.':
+    '{user} 发布的版本 {n} 不在此灰度内容中，新加入灰度的客户端将失去该变更。',
   '{user} published revision {n}, which this gray content lacks. Promoting undoes that change.':
     '{user} 发布了版本 {n}，此灰度内容不包含该修改。全量发布将撤销该修改。',
   Reaches: '影响范围',
@@ -221,6 +223,8 @@ export default {
   'Review and draft': '对比并存为草稿',
   'Save as a draft instead of publishing': '存为草稿，暂不发布',
   'This change needs an approval by another person.': '此变更需要由他人审批。',
+  'This change cannot be drafted: your account may not read what it replaces.':
+    '此变更无法存为草稿：您的账号无权读取它将替换的内容。',
   'A draft publishes nothing until it is approved.': '草稿在批准之前不会发布任何内容。',
   'Draft {id} waits for an approval. Nothing is published.': '草稿 {id} 正在等待审批，尚未发布。',
 

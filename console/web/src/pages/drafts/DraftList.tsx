@@ -1,5 +1,5 @@
 import { Anchor } from '@mantine/core';
-import { useEffect, useEffectEvent } from 'react';
+import { useEffect, useEffectEvent, useLayoutEffect, useRef, type RefObject } from 'react';
 import { Link } from 'wouter';
 import { draftLink, useParam } from '../../app/location';
 import { useNamespaceLabel } from '../../app/namespaces';
@@ -43,19 +43,30 @@ const columns: Column<Draft>[] = [
   },
 ];
 
-/** The review that the URL names. The URL forgets it when it closes, so that the same link opens it again. */
-function LinkedReview({ id }: { id: string }) {
+/**
+ * The review that the URL names. The URL forgets it when it closes, so that the same link opens it again,
+ * but not when the whole page gives way to the login.
+ */
+function LinkedReview({ id, pageShown }: { id: string; pageShown: RefObject<boolean> }) {
   const [, setLinked] = useParam('draft');
   const forget = useEffectEvent(() => {
-    if (new URLSearchParams(location.search).get('draft') === id) setLinked('');
+    if (pageShown.current && new URLSearchParams(location.search).get('draft') === id) setLinked('');
   });
   useEffect(() => () => forget(), []);
   return <ReviewDialog id={Number(id)} />;
 }
 
 export function DraftList({ drafts, linked }: { drafts: Draft[]; linked: string }) {
+  const shown = useRef(false);
+  // A layout effect ends before the effects of the dialog do.
+  useLayoutEffect(() => {
+    shown.current = true;
+    return () => {
+      shown.current = false;
+    };
+  }, []);
   useEffect(() => {
-    if (linked) openDialog(<LinkedReview key={linked} id={linked} />);
+    if (linked) openDialog(<LinkedReview key={linked} id={linked} pageShown={shown} />);
   }, [linked]);
   return (
     drafts.length > 0 && (

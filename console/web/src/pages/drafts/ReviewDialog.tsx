@@ -7,16 +7,17 @@ import { useNamespaceLabel } from '../../app/namespaces';
 import { ChangeDialog, closeDialog, openDialog } from '../../change/ChangeDialog';
 import { revealControls } from '../../i18n/format';
 import { PlanDialog } from '../../plan/PlanDialog';
+import type { Step } from '../../plan/steps';
 import { Facts } from '../../ui/layout';
 import { Place } from '../../ui/registry';
 import { Notice, Status } from '../../ui/status';
 import { Ago, maxName, UserText } from '../../ui/text';
-import { audienceOf, authorOf } from '../config/words';
+import { audienceOf, authorOf, isEncrypted, typeOfName } from '../config/words';
 import { discard, planOf, readReview, type Draft, type Review } from './review';
 import { goneText, refusals, summaryOf, t } from './words';
 
 export const DraftStatus = ({ stale }: Draft) => (
-  <Status tone={stale ? 'bad' : 'good'}>{stale ? t('stale') : t('ready to approve')}</Status>
+  <Status tone={stale ? 'bad' : 'good'}>{stale ? t('stale') : t('awaits approval')}</Status>
 );
 
 /** Shows a draft as the plan of its approval, also to those who may not approve it. */
@@ -55,18 +56,26 @@ export function ReviewDialog({ id }: { id: number }) {
   );
 }
 
+/** Whether the server checks the syntax of a new text. The formal content's type stands for the gray ones too. */
+function isChecked({ dataId, gray }: Step, { old, newAttributes }: Review['texts'][number]) {
+  const type = (gray && old ? old : newAttributes)?.type || 'text';
+  const format = type === 'text' ? typeOfName(dataId) : type;
+  return !isEncrypted(dataId) && ['yaml', 'json', 'xml', 'properties', 'toml'].includes(format);
+}
+
 function syntaxOf({ stale, steps, texts }: Review) {
-  if (steps.some(({ warnings }) => warnings?.some(({ code }) => code === 'syntax' || code === 'type')))
+  if (steps.some(({ warnings }) => warnings?.some(({ code, line }) => line || code === 'syntax' || code === 'type')))
     return <Status tone="warn">{t('see the warnings')}</Status>;
-  return !stale && texts.some(({ newText }) => newText) && t('no findings');
+  const checked = steps.flatMap((step, i) => (texts[i]!.newText ? isChecked(step, texts[i]!) : []));
+  const n = checked.filter((done) => !done).length;
+  if (stale || checked.length === 0) return undefined;
+  if (n === checked.length) return t('not checked');
+  return n > 0 ? t('no findings, but {n} not checked', { n }) : t('no findings');
 }
 
 /** Who wants the change and why, whom a gray content is for, and what keeps the caller from approving. */
 function About(review: Review) {
   const { cause, message } = review.approve;
-  const grays = review.changes.flatMap(({ dataId, action, gray }) =>
-    gray?.rule && action !== 'delete' && action !== 'promote' ? { dataId, audience: audienceOf(gray) } : [],
-  );
   return (
     <>
       <Facts
@@ -78,11 +87,43 @@ function About(review: Review) {
           [t('Author’s reason'), review.reason && <UserText text={review.reason} max={2 * maxName} />],
         ]}
       />
-      {grays.map((gray, i) => (
-        <UserText key={i} text={t('{dataId} goes only to these clients: {audience}', gray)} max={20_000} />
+      {review.steps.map((step, i) => (
+        <BeyondText key={i} {...step} {...review.texts[i]} />
       ))}
       {cause && (
         <Notice tone="warn">{cause in refusals ? t(refusals[cause]) : <UserText text={message} max={600} />}</Notice>
+      )}
+    </>
+  );
+}
+
+/** What a step publishes that its diff does not show: the rule of a gray content, and the key that decrypts it. */
+function BeyondText(step: Step & Review['texts'][number]) {
+  const { dataId, action, gray, replaces, old, oldEncryptedDataKey, newEncryptedDataKey } = step;
+  if (action === 'delete') return null;
+  const rule = action !== 'promote' && gray?.rule && audienceOf(gray);
+  const before = replaces?.gray && audienceOf(replaces.gray);
+  return (
+    <>
+      {rule && (
+        <UserText
+          text={t('{dataId} goes only to these clients: {audience}', { dataId, audience: rule })}
+          max={20_000}
+        />
+      )}
+      {rule && before && before !== rule && (
+        <UserText text={t('This replaces the present rule: {audience}', { audience: before })} max={20_000} />
+      )}
+      {old && oldEncryptedDataKey !== newEncryptedDataKey && (
+        <Notice tone="warn">
+          <UserText
+            text={t(
+              'The encrypted data key of {dataId} changes. With a wrong one, clients cannot decrypt the content.',
+              { dataId },
+            )}
+            max={600}
+          />
+        </Notice>
       )}
     </>
   );

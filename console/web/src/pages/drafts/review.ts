@@ -19,7 +19,8 @@ function entryAt({ steps, texts, changes }: Review, i: number): Entry {
     ...entryOf(step),
     ...(stale && { outcome: 'refused', reason: staleText(stale) }),
     ends: removes,
-    read: async () => newAttributes && { content: newText, attributes: step.gray ? undefined : newAttributes },
+    read: () =>
+      Promise.resolve(newAttributes && { content: newText, attributes: step.gray ? undefined : newAttributes }),
     readOld: async () =>
       old && (oldTextOmitted ? readRevision(configKey(step), old.revision) : { content: oldText, version: old }),
   };
@@ -34,7 +35,7 @@ async function approve({ id, steps }: Review, reason: string) {
     throw hasStatus(error, 403) ? conflict(error.message) : error;
   };
   await checkCanaries(steps, () => readReview(id)).catch(explain);
-  const result = await bodyOf(api.POST('/configs/draft/approve', withQuery({ id, reason }))).catch((error) => {
+  const result = await bodyOf(api.POST('/configs/draft/approve', withQuery({ id, reason }))).catch((error: Error) => {
     if (isRefusal(error)) return explain(error);
     const text =
       'The approval may have taken effect: look in the history for a reason that begins with “draft {id}”. {error}';

@@ -30,11 +30,15 @@ export const refusals = {
 
 /** The server's sentence on a stale change, in the user's language if it is a known one. */
 export function staleText(cause: string) {
+  const [, name] = /\bthe gray content (.+?) of /.exec(cause) ?? [];
   const [, user, n = ''] = / since the draft was made: (.+) published revision (\d+)$/.exec(cause) ?? [];
+  if (user && name)
+    return t('{user} published revision {n} of gray content {name} after this draft was made.', { user, n, name });
   if (user) return t('{user} published revision {n} after this draft was made.', { user, n });
-  return cause.endsWith(' deleted since the draft was made')
-    ? t('This content was deleted after the draft was made.')
-    : cause;
+  if (!cause.endsWith(' deleted since the draft was made')) return cause;
+  return name
+    ? t('Gray content {name} was deleted after the draft was made.', { name })
+    : t('This content was deleted after the draft was made.');
 }
 
 export const goneText = (id: number) =>

@@ -231,7 +231,7 @@ var allowed = map[string][]string{
 	cliTree + "logstore": commandsMay("raftnode/store"),
 	cliTree + "backups":  commandsMay("internal/traffic/...", "internal/security/agefile", "registry", "backup/archive", "fsm/state", "internal/system/atomicfile", "internal/config", cliTree+"backups/outline"),
 
-	cliTree + "backups/outline": {"internal/security/rotation", "internal/traffic/...", "registry", "fsm/intern", "fsm/snapshot", "fsm/state", "internal/codec", "internal/codec/lineage", "internal/config", "internal/webhook/outbox"},
+	cliTree + "backups/outline": {"internal/security/keyring", "internal/security/rotation", "internal/traffic/...", "registry", "fsm/intern", "fsm/snapshot", "fsm/state", "internal/codec", "internal/codec/lineage", "internal/config", "internal/webhook/outbox"},
 
 	cliTree + "simulation":            {},
 	"internal/testkit/judge":          {},

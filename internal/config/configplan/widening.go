@@ -11,13 +11,13 @@ import (
 // reviewBeta warns of a text that more clients should not get yet. These warnings stop nothing, so that scripts which
 // list addresses go on; the command line stops for them under --strict.
 func (s *Step) reviewBeta(stored *config.Config) {
-	warn := func(code, format string, args ...any) {
-		s.Warnings = append(s.Warnings, apiv1.ConfigWarning{Code: code, Message: fmt.Sprintf(format, args...)})
+	warn := func(code string, about *config.Version, format string, args ...any) {
+		s.Warnings = append(s.Warnings, apiv1.ConfigWarning{Code: code, Revision: about.Revision, Message: fmt.Sprintf(format, args...)})
 	}
 	if trial := s.Trial(); trial != nil {
 		later := laterChange(stored, trial)
 		if later != nil && trial.Gray != s.Gray {
-			warn(apiv1.WarnLaterChange, "the clients that join beta lose %s: the gray content does not have that change", s.mention(later))
+			warn(apiv1.WarnLaterChange, later, "the clients that join beta lose %s: the gray content does not have that change", s.mention(later))
 		}
 		return
 	}
@@ -29,7 +29,7 @@ func (s *Step) reviewBeta(stored *config.Config) {
 	if first.MD5 == s.MD5 {
 		cause = "a gray release of this text was ended or replaced"
 	}
-	warn(apiv1.WarnUntried, "%s, and it would go to %d addresses at once: begin with %d, as revision %d did", cause, width(s.Gray), width(first.Gray), first.Revision)
+	warn(apiv1.WarnUntried, first, "%s, and it would go to %d addresses at once: begin with %d, as revision %d did", cause, width(s.Gray), width(first.Gray), first.Revision)
 }
 
 // narrowestTrial is the version with the fewest addresses among those of the present beta, and of earlier betas with a

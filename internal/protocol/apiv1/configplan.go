@@ -30,7 +30,7 @@ type ConfigWarning struct {
 	Message  string `json:"message"`
 	Line     int    `json:"line,omitempty"`
 	Column   int    `json:"column,omitempty"`
-	Revision uint64 `json:"revision,omitempty" doc:"For later-change, the revision that would be undone."`
+	Revision uint64 `json:"revision,omitempty" doc:"For later-change, the revision that would be undone. For untried, that of the narrowest step."`
 	Stops    bool   `json:"stops,omitempty" doc:"The change is refused for it, as the request stands."`
 }
 

@@ -118,7 +118,7 @@ func (s Service) describe(ctx context.Context, index uint64) apiv1.SigningKey {
 	slices.Sort(key.Unreachable)
 	key.Grace = key.TokenTTL + apiv1.Duration(margin)
 	if key.Fingerprint == "" {
-		key.Refusal = "accounts are not set up, so there is no signing key: start the nodes with --auth first"
+		key.Refusal = "accounts are not set up, so there is no signing key to replace"
 	} else if level := s.State.FeatureLevel(); level < command.LevelKeyRotation {
 		key.Refusal = belowLevel(level, behind)
 	}

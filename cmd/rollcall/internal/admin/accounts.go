@@ -117,7 +117,8 @@ func newPassword() *cobra.Command {
 		ValidArgsFunction: cli.Positional(userNames()),
 	}), func(ctx context.Context, s *cli.Session, args []string) (err error) {
 		var change apiv1.PasswordChange
-		if len(args) == 0 {
+		own := len(args) == 0 || isCaller(ctx, s, args[0])
+		if own {
 			if change.OldPassword, err = s.AskSecret("Current password: "); err != nil {
 				return err
 			}
@@ -125,13 +126,19 @@ func newPassword() *cobra.Command {
 		if change.Password, err = askNewPassword(s); err != nil {
 			return err
 		}
-		if len(args) == 0 {
+		if own {
 			put := api.Request{Method: http.MethodPut, Path: api.Path("whoami", "password"), Body: change}
 			return s.Change(ctx, put, "Changed your password; run rollcall login again")
 		}
 		put := write(http.MethodPut, "user", apiv1.Password{Password: change.Password}, "user", args[0])
 		return s.Change(ctx, put, "Set the password of %s", args[0])
 	})
+}
+
+// isCaller is false after an error, which the command's own request then reports.
+func isCaller(ctx context.Context, s *cli.Session, user string) bool {
+	id, err := whoami(ctx, s.API)
+	return err == nil && id.User == user
 }
 
 // askNewPassword asks twice at a terminal, where the user cannot see a typing mistake.

@@ -58,12 +58,12 @@ confirmed the end of the earlier keys.`,
 func showRotation(s *cli.Session, plan apiv1.SigningKey, now bool) {
 	ttl := time.Duration(plan.TokenTTL)
 	if now {
-		s.Note("Signing key %s and all earlier ones end at once, with every login token, also yours, and the watches and gRPC connections "+
+		s.Note("Signing key %s and all earlier ones will end at once, with every login token, also yours, and the watches and gRPC connections "+
 			"that used one. That includes SDKs that have an API token as their password. "+
 			"Until a client has logged in again or is restarted, its calls fail and its instances leave their lists:", plan.Fingerprint)
 		fmt.Fprint(s.Cmd.ErrOrStderr(), "\n", output.Render(func(t *output.Text) { renderLoginCosts(t, ttl) }), "\n")
 	} else {
-		s.Note("Signing key %s is replaced. It stays accepted for %s, which outlasts every token that it has signed, so no client notices. "+
+		s.Note("Signing key %s will be replaced. It stays accepted for %s, which outlasts every token that it has signed, so no client notices. "+
 			"Until then a copy of it still works; --now ends it at once.", plan.Fingerprint, output.Cell(time.Duration(plan.Grace)))
 	}
 	s.Note("Passwords, API tokens and access keys keep working.")

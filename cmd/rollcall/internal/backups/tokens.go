@@ -57,15 +57,33 @@ func linkNames(ctx context.Context, s *cli.Session) (names []string) {
 	return slices.Compact(names)
 }
 
+// warnOfEndedLogins says before a restore which running clients would be refused.
+func warnOfEndedLogins(s *cli.Session, c outline.Credentials) {
+	const harm = "Most SDKs then fail until they are restarted, and lose their instances; --keep-accounts avoids that"
+	if c.ReplacesKey {
+		s.Note("the restore replaces the signing key, which ends every login that this cluster has issued. %s", harm)
+	} else if len(c.Passwords) > 0 {
+		s.Note("the logins of users who get an earlier password end. %s", harm)
+	}
+	if len(c.Passwords) > 0 {
+		s.Note("if your own password is among those, you need the backup's to log in afterwards, also for an undo")
+	}
+}
+
 // noteSigningKey says what a restore has done to the key that signs logins.
 func noteSigningKey(s *cli.Session, c outline.Credentials, origin string) {
+	now := s.CommandLine("accounts", "rotate-key", "--now")
 	if c.KeepsKey {
-		s.Note("the backup's signing key has been replaced, so the cluster kept its present one. If that came with a restore from another cluster, "+
-			"run `%s`, and restart the applications that log in", s.CommandLine("accounts", "rotate-key", "--now"))
+		s.Note("the backup's signing key has been replaced, so the cluster kept its present one")
+	}
+	if c.KeyHasEnded {
+		s.Note("logins from the backup's time stay refused. If you are undoing a restore from another cluster, that cluster's logins may "+
+			"still work here: run `%s`, and restart the applications that log in", now)
 	}
 	if c.SharesKey {
-		s.Note("this cluster now shares its signing key with cluster %s, so each accepts the other's logins. If that cluster still exists, "+
-			"run `%s` here and the same there, and replace the passwords and tokens that both have", origin, s.CommandLine("accounts", "rotate-key"))
+		s.Note("this cluster now shares its signing key with cluster %s, so each accepts the other's logins. If this restore was a mistake, undo it "+
+			"before any rotation. Otherwise, if that cluster still exists, run `%s` here, or without --now if applications have logged in. "+
+			"Then replace the key there too, and the passwords and tokens that both have", origin, now)
 	}
 	if n := len(c.OldAccessKeys); n > 0 {
 		s.Note("these access keys derive from a replaced signing key, and `rollcall tokens` says how to replace them: %s", cli.SomeOf(c.OldAccessKeys, n, ", "))

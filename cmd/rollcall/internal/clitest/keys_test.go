@@ -174,7 +174,8 @@ func TestDoctor_WarnsUntilAKeyThatStrangersCouldReadIsReplaced(t *testing.T) {
 		s.restart()
 		s.says("doctor", 0, exposed)
 		s.Must("accounts rotate-key --yes")
-		s.neverSays("doctor", "strangers")
+		s.says("doctor", 0, `ok +replaced key \w+, which strangers could read, is accepted until`)
+		s.neverSays("doctor", "can sign logins with it")
 
 		open = "n2"
 		s.restart()
@@ -204,7 +205,7 @@ func TestLeakedBackup_IsWorthlessAfterTheRunbook(t *testing.T) {
 		time.Sleep(time.Second)
 		atTwin := " --yes --addr " + twin.HTTP
 		s.Must("accounts rotate-key" + atTwin)
-		s.says("backup restore leaked.rcbak --exact"+atTwin, 0, "now shares its signing key with cluster .*`rollcall accounts rotate-key --addr=")
+		s.says("backup restore leaked.rcbak --exact"+atTwin, 0, "(?s)replaces the signing key, which ends every login.*now shares its signing key with cluster .*`rollcall accounts rotate-key --now --addr=")
 		s.Must("backup verify leaked.rcbak --live --exact --addr " + twin.HTTP)
 		tokens := map[string]shown{"a token from the file": bearer(s.tokenFrom("leaked.rcbak")), "a login at the copy": bearer(s.login(twin, adminSecret))}
 		open := map[string]func() bool{}
@@ -233,7 +234,7 @@ func TestLeakedBackup_IsWorthlessAfterTheRunbook(t *testing.T) {
 		s.Must("backup save between.rcbak") // as somebody who has guessed the password from its hash
 		tokens["a token from a backup of the meantime"] = bearer(s.tokenFrom("between.rcbak"))
 		s.Stdin = adminSecret + "\n" + newPassword + "\n"
-		s.Must("accounts password")
+		s.Must("accounts password admin")
 		t.Setenv(cli.EnvPassword, newPassword)
 		s.Must("tokens revoke ci --yes") // as one that nobody can account for
 		s.Must("accounts rotate-key --now --yes")
@@ -243,8 +244,8 @@ func TestLeakedBackup_IsWorthlessAfterTheRunbook(t *testing.T) {
 		s.everywhere("the access key", signed("shop", secret), false)
 		s.everywhere("the API token", bearer(apiToken), false)
 
-		s.says("backup restore leaked.rcbak", 1, `(?s)bring back +the backup's password of admin\nbring back +API token ci\nbring back +API token shop.*nothing was changed`)
-		s.says("backup restore leaked.rcbak --yes", 0, `(?s)kept its present one.*access keys derive from a replaced signing key.*: shop`)
+		s.says("backup restore leaked.rcbak", 1, `(?s)bring back +the backup's password of admin\nbring back +API token ci\nbring back +API token shop.*also for an undo.*nothing was changed`)
+		s.says("backup restore leaked.rcbak --yes", 0, `(?s)kept its present one.*stay refused.*access keys derive from a replaced signing key.*: shop`)
 		t.Setenv(cli.EnvPassword, adminSecret)
 		time.Sleep(time.Second)
 		refused()

@@ -35,7 +35,8 @@ func checkSigningKey(ctx context.Context, s *cli.Session, nodes []apiv1.NodeDiag
 	for _, old := range key.Accepted {
 		if old.Exposed {
 			findings = append(findings, finding{keyCheck, "", passed,
-				"replaced key " + old.Fingerprint + " is accepted until " + old.Until.UTC().Format(time.RFC3339), ""})
+				"replaced key " + old.Fingerprint + ", which strangers could read, is accepted until " + old.Until.UTC().Format(time.RFC3339) +
+					"; rotate-key --now ends it sooner", ""})
 		}
 	}
 	for _, t := range key.AccessKeys {

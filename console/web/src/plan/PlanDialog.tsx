@@ -19,6 +19,7 @@ const answers = {
   'similar-namespace': 'Create a second namespace',
   'no-listener': 'Publish although no listener gets it',
   'lost-canary': 'Go on although the canaries do not show that the text works',
+  untried: 'Go on although the canaries do not show that the text works',
 } as const;
 
 type Frame = Omit<ComponentProps<typeof ChangeDialog>, 'apply' | 'undo' | 'next' | 'report' | 'invalid'>;

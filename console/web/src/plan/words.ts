@@ -52,25 +52,23 @@ function lossesOf({ lost, losses = [] }: Schemas['ConfigCanaries']) {
 }
 
 /** A warning in the user's language, as far as the step has the facts. */
-export function warningOf(warning: Warning, { dataId, replaces, canaries }: Step) {
+export function warningOf(warning: Warning, { action, dataId, replaces, canaries }: Step) {
   const { code, line } = warning;
   if (code === 'no-listener') return t('This rule reaches no listener, so nobody would try the gray content.');
   if (code === 'lost-canary' && canaries) return lossesOf(canaries);
   if (code === 'type' && !line)
     return t('The type contradicts the name, which says {type}.', { type: typeOfName(dataId) });
+  const n = warning.revision ?? 0;
+  if (code === 'untried')
+    return t('No canary has passed this text. Begin with as few addresses as revision {n}.', { n });
+  if (code === 'later-change' && action === 'publish')
+    return t('The clients that join lose revision {n}, which this gray content lacks.', { n });
   // The later change may be older than the present revision, if that repeats it. Only the message names it then.
   if (code === 'later-change' && replaces && warning.revision === replaces.revision)
     return t('{user} published revision {n}, which this gray content lacks. Promoting undoes that change.', {
       user: authorOf(replaces),
       n: replaces.revision,
     });
-  const [, n = '', user] =
-    /^the clients that join .+ lose revision (\d+), which (.+) published at /.exec(warning.message) ?? [];
-  if (user)
-    return t(
-      '{user} published revision {n}, which this gray content lacks. The clients that join it lose that change.',
-      { user, n },
-    );
   return positioned(warning);
 }
 

@@ -184,8 +184,10 @@ export default {
   'This rule reaches no listener, so nobody would try the gray content.':
     '该规则未匹配任何监听者，灰度内容不会得到验证。',
   'The type contradicts the name, which says {type}.': '所选格式与扩展名（{type}）不符。',
-  '{user} published revision {n}, which this gray content lacks. The clients that join it lose that change.':
-    '{user} 发布的版本 {n} 不在此灰度内容中，新加入灰度的客户端将失去该变更。',
+  'The clients that join lose revision {n}, which this gray content lacks.':
+    '版本 {n} 不在此灰度内容中，新加入灰度的客户端将失去该变更。',
+  'No canary has passed this text. Begin with as few addresses as revision {n}.':
+    '该内容尚未通过灰度验证，请像版本 {n} 那样从较少的地址开始。',
   '{user} published revision {n}, which this gray content lacks. Promoting undoes that change.':
     '{user} 发布了版本 {n}，此灰度内容不包含该修改。全量发布将撤销该修改。',
   Reaches: '影响范围',

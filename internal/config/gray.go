@@ -96,6 +96,15 @@ func (g Gray) Addresses() (addresses []netip.Addr) {
 	return slices.Compact(addresses)
 }
 
+// Adds reports whether the rule may reach a client that an earlier rule of the same gray content has not.
+func (g Gray) Adds(earlier Gray) bool {
+	if g.Kind() != ByAddress {
+		return g != earlier
+	}
+	had := earlier.Addresses()
+	return slices.ContainsFunc(g.Addresses(), func(address netip.Addr) bool { return !slices.Contains(had, address) })
+}
+
 func listsAddress(list, address string) bool {
 	if address == "" {
 		return false

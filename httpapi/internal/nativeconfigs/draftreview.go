@@ -1,6 +1,7 @@
 package nativeconfigs
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
@@ -99,7 +100,7 @@ func (r *replaying) texts() []apiv1.ConfigDraftTexts {
 			continue
 		}
 		t.Old = new(version(old))
-		t.OldEncryptedDataKey = old.EncryptedDataKey
+		t.OldEncryptedDataKey = cmp.Or(stored.Content(op.Gray.Name), old).EncryptedDataKey
 		t.Omitted = len(old.Content) > room
 		if !t.Omitted {
 			t.OldText = old.Content
@@ -111,7 +112,7 @@ func (r *replaying) texts() []apiv1.ConfigDraftTexts {
 
 // widens reports whether an operation gives the text of a gray content to other clients. Those hold the formal one until then.
 func widens(op *config.Op, old *config.Version) bool {
-	return op.Gray != old.Gray && op.Content == old.Content
+	return op.Content == old.Content && op.Gray.Adds(old.Gray)
 }
 
 // graysRemoved are the gray contents that an operation deletes without naming them.

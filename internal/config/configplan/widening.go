@@ -16,7 +16,7 @@ func (s *Step) reviewBeta(stored *config.Config) {
 	}
 	if trial := s.Trial(); trial != nil {
 		later := laterChange(stored, trial)
-		if later != nil && trial.Gray != s.Gray {
+		if later != nil && s.Gray.Adds(trial.Gray) {
 			warn(apiv1.WarnLaterChange, later, "the clients that join beta lose %s: the gray content does not have that change", s.mention(later))
 		}
 		return

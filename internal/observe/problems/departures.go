@@ -57,7 +57,7 @@ func (s *Suspects) Departures(key config.Key, listeners []Listener, since int64)
 		back := now != nil && now.Healthy
 		next, registered := returned[which]
 		renewed := e.Kind == timeline.Deregistered && registered && between(e.Time, next) < sameRegistration
-		harmless := renewed || back && e.Cause == timeline.ByNodeLost
+		harmless := back && (renewed || e.Cause == timeline.ByNodeLost)
 		if !harmless {
 			found = append(found, Departure{e, back})
 		}

@@ -42,7 +42,7 @@ type ConfigDraftReview struct {
 
 // ConfigDraftTexts are both sides of one change.
 type ConfigDraftTexts struct {
-	Old     *ConfigVersion  `json:"old,omitempty" doc:"The present version to compare with: the one that is replaced, or the formal one if a gray content is new or keeps its text under another rule."`
+	Old     *ConfigVersion  `json:"old,omitempty" doc:"The present version to compare with: the one that is replaced, or the formal one if a gray content is new or gives its text to more clients."`
 	OldText string          `json:"oldText,omitempty"`
 	Omitted bool            `json:"oldTextOmitted,omitempty" doc:"The old texts of the draft exceed 4 MiB: read this one by its revision."`
 	NewText string          `json:"newText,omitempty" doc:"Absent for a deletion."`

@@ -139,6 +139,7 @@ func remember(own, other []keyring.Replaced, present keyring.Print) []keyring.Re
 		switch {
 		case i >= 0:
 			own[i].Displaced = own[i].Displaced && old.Displaced
+			own[i].Exposed = own[i].Exposed || old.Exposed
 		case old.Print != present:
 			old.Key = ""
 			added = append(added, old)

@@ -59,9 +59,10 @@ func linkNames(ctx context.Context, s *cli.Session) (names []string) {
 
 // warnOfEndedLogins says before a restore which running clients would be refused.
 func warnOfEndedLogins(s *cli.Session, c outline.Credentials) {
-	const harm = "Most SDKs then fail until they are restarted, and lose their instances; --keep-accounts avoids that"
-	if c.ReplacesKey {
-		s.Note("the restore replaces the signing key, which ends every login that this cluster has issued. %s", harm)
+	const harm = "Most SDKs with such a login then fail until they are restarted, and lose their instances; --keep-accounts avoids that"
+	if c.EndsKey {
+		s.Note("the restore replaces the signing key, which ends every login that this cluster has issued. %s. "+
+			"But if you are rebuilding the backup's cluster, its clients need the backup's accounts: do not pass that flag", harm)
 	} else if len(c.Passwords) > 0 {
 		s.Note("the logins of users who get an earlier password end. %s", harm)
 	}
@@ -75,10 +76,8 @@ func noteSigningKey(s *cli.Session, c outline.Credentials, origin string) {
 	now := s.CommandLine("accounts", "rotate-key", "--now")
 	if c.KeepsKey {
 		s.Note("the backup's signing key has been replaced, so the cluster kept its present one")
-	}
-	if c.KeyHasEnded {
-		s.Note("logins from the backup's time stay refused. If you are undoing a restore from another cluster, that cluster's logins may "+
-			"still work here: run `%s`, and restart the applications that log in", now)
+		s.Note("if you are undoing a restore from another cluster, that cluster's logins may still work here: run `%s`, "+
+			"and restart the applications that log in", now)
 	}
 	if c.SharesKey {
 		s.Note("this cluster now shares its signing key with cluster %s, so each accepts the other's logins. If this restore was a mistake, undo it "+

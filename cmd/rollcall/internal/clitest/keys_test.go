@@ -245,7 +245,7 @@ func TestLeakedBackup_IsWorthlessAfterTheRunbook(t *testing.T) {
 		s.everywhere("the API token", bearer(apiToken), false)
 
 		s.says("backup restore leaked.rcbak", 1, `(?s)bring back +the backup's password of admin\nbring back +API token ci\nbring back +API token shop.*also for an undo.*nothing was changed`)
-		s.says("backup restore leaked.rcbak --yes", 0, `(?s)kept its present one.*stay refused.*access keys derive from a replaced signing key.*: shop`)
+		s.says("backup restore leaked.rcbak --yes", 0, `(?s)kept its present one.*undoing a restore.*access keys derive from a replaced signing key.*: shop`)
 		t.Setenv(cli.EnvPassword, adminSecret)
 		time.Sleep(time.Second)
 		refused()

@@ -1,7 +1,6 @@
 package configs
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -47,12 +46,27 @@ func (s session) publishShare(ctx context.Context, c apiv1.ConfigChange, share c
 			return err
 		}
 	}
-	doubt := cmp.Or(warningOf(o.step(), apiv1.WarnUntried), warningOf(o.step(), apiv1.WarnLaterChange))
-	if doubt != "" && s.given("strict") {
-		o.tell()
-		return cli.Exitf(cli.ExitDiffers, "nothing was changed: --strict does not go on after that warning. Check the text, and begin with the first step")
+	if err := o.checkOrder(); err != nil {
+		return err
 	}
 	return o.publish(ctx, c.Gray, "Published")
+}
+
+// checkOrder stops --strict at the warnings that a step of the gray release is missing or outdated.
+func (o *single) checkOrder() error {
+	advice := ""
+	switch {
+	case !o.given("strict"):
+		return nil
+	case warningOf(o.step(), apiv1.WarnUntried) != "":
+		advice = "Run the command once with that number as --gray-share, and then the pipeline"
+	case warningOf(o.step(), apiv1.WarnLaterChange) != "" && !o.allows(apiv1.WarnLaterChange):
+		advice = "Add that change to the file and begin with the first step, or pass --allow " + apiv1.WarnLaterChange
+	default:
+		return nil
+	}
+	o.tell()
+	return cli.Exitf(cli.ExitDiffers, "nothing was changed: --strict does not go on after that warning.\n%s", advice)
 }
 
 // checkWidening guards a share of a text that a beta has already. A share that is no wider never replaces or drops a
@@ -126,8 +140,16 @@ func checkNoNewLoss(shown, now []apiv1.ConfigStep) error {
 	return nil
 }
 
+// rechecks is false for a script without --strict, which goes on whatever has become of the canaries.
+func (s session) rechecks() bool {
+	return s.given("strict") || !s.given("yes") && cli.IsTerminal(s.Cmd.InOrStdin())
+}
+
 // recheckCanaries plans again after a question.
 func (o *single) recheckCanaries(ctx context.Context) error {
+	if !o.rechecks() {
+		return nil
+	}
 	shown := o.planned.Steps
 	if err := o.plan(ctx); err != nil {
 		return err

@@ -270,6 +270,9 @@ func TestShare_ALaterChangeStopsThePipeline(t *testing.T) {
 		r.set("orders.yaml", "v: 9")
 		r.prints(secondStep, cli.ExitDiffers, "the clients that join beta lose")
 		r.holders("v: 9", 9)
+		r.Must(secondStep + " --allow later-change")
+		r.Must(firstStep)
+		r.holders("v: 2", 1)
 	})
 }
 

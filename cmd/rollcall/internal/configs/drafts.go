@@ -201,9 +201,8 @@ func newApprove() *cobra.Command {
 		if err := s.showReview(ctx, w, r); err != nil {
 			return err
 		}
-		if s.given("strict") && slices.ContainsFunc(r.Steps, isDoubtful) {
-			return cli.Exitf(cli.ExitDiffers, "nothing was changed: --strict publishes only a draft without warnings, and whose canaries all hold the text.\n"+
-				"Draft %d still waits. Remove the cause, accept it by leaving out --strict, or discard the draft: rollcall configs discard %[1]d -n %s", r.ID, r.Namespace)
+		if err := s.checkStrict(r); err != nil {
+			return err
 		}
 		if err := s.Confirm("Publish " + output.Escape(draftText(r.ConfigDraft)) + "?"); err != nil {
 			return err
@@ -217,14 +216,25 @@ func newApprove() *cobra.Command {
 
 // recheckDraft reads the review again after the question, if it tells of canaries.
 func (s session) recheckDraft(ctx context.Context, shown apiv1.ConfigDraftReview) error {
-	if !slices.ContainsFunc(shown.Steps, func(step apiv1.ConfigStep) bool { return step.Canaries != nil }) {
+	if !s.rechecks() || !slices.ContainsFunc(shown.Steps, func(step apiv1.ConfigStep) bool { return step.Canaries != nil }) {
 		return nil
 	}
 	now, err := s.review(ctx, fmt.Sprint(shown.ID))
 	if err != nil {
 		return err
 	}
-	return checkNoNewLoss(shown.Steps, now.Steps)
+	if err := checkNoNewLoss(shown.Steps, now.Steps); err != nil {
+		return err
+	}
+	return s.checkStrict(now)
+}
+
+func (s session) checkStrict(r apiv1.ConfigDraftReview) error {
+	if !s.given("strict") || !slices.ContainsFunc(r.Steps, isDoubtful) {
+		return nil
+	}
+	return cli.Exitf(cli.ExitDiffers, "nothing was changed: --strict publishes only a draft without warnings, and whose canaries all hold the text.\n"+
+		"Draft %d still waits. Remove the cause, accept it by leaving out --strict, or discard the draft: rollcall configs discard %[1]d -n %s", r.ID, r.Namespace)
 }
 
 // isDoubtful also holds for a promotion whose canaries the node had no time to judge.

@@ -17,8 +17,8 @@ type Credentials struct {
 	Users, Passwords, Tokens []string
 	// KeepsKey says that the cluster has replaced the backup's signing key, and SharesKey that it would have another cluster's.
 	KeepsKey, SharesKey bool
-	// KeyHasEnded says besides that the backup's key had no grace, and ReplacesKey that the cluster would give up a key of its own.
-	KeyHasEnded, ReplacesKey bool
+	// EndsKey says that the cluster's present key would no longer be accepted.
+	EndsKey bool
 	// OldAccessKeys are the valid access keys that would derive from a replaced signing key.
 	OldAccessKeys []string
 }
@@ -48,9 +48,8 @@ func (c *comparison) accounts() {
 	r := &c.Credentials
 	r.KeepsKey = next.Key != saved.Key
 	r.SharesKey = !r.KeepsKey && !c.sameOrigin
-	known, _ := live.Keys.Find(keyring.PrintOf(saved.Key))
-	r.KeyHasEnded = r.KeepsKey && known.Ended
-	r.ReplacesKey = live.Key != "" && next.Key != live.Key
+	givenUp, found := next.Keys.Find(keyring.PrintOf(live.Key))
+	r.EndsKey = found && !givenUp.Accepted(c.NowMs)
 	for _, u := range next.Users {
 		if present, found := live.User(u.Name); !found {
 			r.Users = append(r.Users, u.Name)

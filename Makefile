@@ -233,6 +233,9 @@ bench-restore: ## a restore, beside the baseline
 bench-threads: ## threads on one connection, beside the baseline; needs strace
 	$(call beside_baseline,Threads)
 
+bench-providers: ## gRPC registrations with 20 and 200 services for a connection, beside the baseline
+	$(call beside_baseline,Providers)
+
 bench-distance: ROUND_TRIP ?= 20ms
 bench-distance: ## writes and reads between distant nodes; ROUND_TRIP=60ms
 	go test ./test/perf -run '^$$' -bench Distance -benchtime 1x -round-trip $(ROUND_TRIP)
@@ -271,8 +274,8 @@ bench-soak: ## growth under churn in real time; DURATION=24h FLAGS='-pace 2 -sam
 bench-problems: ## the overview and a graph with 100,000 subscriptions
 	go test ./test/perf -run '^$$' -bench 'Problems$$' -benchtime 1x -timeout 30m
 
-bench-standing: ## what standing drains and fallbacks cost
-	go test ./test/perf -run '^$$' -bench 'StandingDrain|Fallback' -benchtime 1x -timeout 30m
+bench-standing: ## what standing drains and fallbacks cost, beside the baseline
+	$(call beside_baseline,(StandingDrain|Fallback).*)
 
 bench-link: ## two linked nodes with 100,000 instances each
 	go test ./test/perf -run '^$$' -bench 'Link$$' -benchtime 1x -timeout 30m

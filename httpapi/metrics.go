@@ -2,9 +2,9 @@ package httpapi
 
 import (
 	"errors"
+	"net/http"
 	"strconv"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -96,8 +96,8 @@ func (m *metrics) refused(err error) {
 type routeMetrics struct {
 	all     *prometheus.CounterVec
 	seconds func() prometheus.Observer
-	// byCode holds the counters of codes seen so far, from 100 on.
-	byCode [500]atomic.Pointer[prometheus.Counter]
+	// ok is the counter of the status 200.
+	ok func() prometheus.Counter
 }
 
 func (m *metrics) route(rt request.Route) *routeMetrics {
@@ -106,9 +106,12 @@ func (m *metrics) route(rt request.Route) *routeMetrics {
 		method = "any" // a client may send any word as its verb: no label of its own
 	}
 	labels := prometheus.Labels{"method": method, "route": rt.Path}
-	return &routeMetrics{all: m.requests.MustCurryWith(labels), seconds: sync.OnceValue(func() prometheus.Observer {
-		return m.seconds.With(labels)
-	})}
+	all := m.requests.MustCurryWith(labels)
+	return &routeMetrics{
+		all:     all,
+		seconds: sync.OnceValue(func() prometheus.Observer { return m.seconds.With(labels) }),
+		ok:      sync.OnceValue(func() prometheus.Counter { return all.WithLabelValues("200") }),
+	}
 }
 
 func (rm *routeMetrics) observe(code int, took time.Duration) {
@@ -117,14 +120,8 @@ func (rm *routeMetrics) observe(code int, took time.Duration) {
 }
 
 func (rm *routeMetrics) counter(code int) prometheus.Counter {
-	i := code - 100
-	if i < 0 || i >= len(rm.byCode) {
-		return rm.all.WithLabelValues(strconv.Itoa(code))
+	if code == http.StatusOK {
+		return rm.ok()
 	}
-	if c := rm.byCode[i].Load(); c != nil {
-		return *c
-	}
-	c := rm.all.WithLabelValues(strconv.Itoa(code))
-	rm.byCode[i].Store(&c)
-	return c
+	return rm.all.WithLabelValues(strconv.Itoa(code))
 }

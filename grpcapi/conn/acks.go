@@ -77,6 +77,10 @@ func (c *Conn) tick(now time.Time) (more bool) {
 		c.queue(d)
 	}
 	more = len(c.acks) > 0 || len(c.later) > 0 || c.doomed != ""
+	if !more { // an empty map keeps its memory, and most connections are now idle for long
+		c.acks = nil
+		c.later = nil
+	}
 	doomed := c.doomed
 	if doomed != "" && now.Before(c.doom) {
 		doomed = ""

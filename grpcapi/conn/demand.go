@@ -20,7 +20,7 @@ func (d *demand) add(v *view, n int) {
 	if v.clusters == "" {
 		return
 	}
-	subject := consumers.Subject{Service: v.key, Clusters: v.clusters}
+	subject := consumers.Subject{Service: v.sub.key, Clusters: v.clusters}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.views == nil {

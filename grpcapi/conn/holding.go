@@ -110,7 +110,7 @@ func (c *Conn) consumer(info Info, key registry.ServiceKey, clusters string) con
 func (c *Conn) describe(info Info, v *view) consumers.Consumer {
 	h := &v.holding
 	out := consumers.Consumer{
-		Identity: c.consumer(info, v.key, v.clusters), Why: consumers.Unacknowledged, Unconfirmed: h.unconfirmed,
+		Identity: c.consumer(info, v.sub.key, v.clusters), Why: consumers.Unacknowledged, Unconfirmed: h.unconfirmed,
 		Holds: consumers.Sighting{List: consumers.List{Revision: h.held, Empty: h.heldEmpty}, At: h.at},
 		Lacks: h.lacks, Opened: c.opened.UnixNano(), Heard: c.active.Load(), Sent: max(h.sent, h.held), PushMissed: v.misses > 0,
 	}
@@ -149,7 +149,7 @@ func (c *Conn) rememberClosed() {
 	for _, sub := range c.subs {
 		for _, v := range sub.views {
 			was := c.describe(info, v)
-			held = append(held, consumers.Subscription{Subject: consumers.Subject{Service: v.key, Clusters: v.clusters}, Holds: was.Holds.List, Sent: was.Sent})
+			held = append(held, consumers.Subscription{Subject: consumers.Subject{Service: v.sub.key, Clusters: v.clusters}, Holds: was.Holds.List, Sent: was.Sent})
 		}
 	}
 	client := consumers.Consumer{Identity: c.consumer(info, registry.ServiceKey{}, ""), Opened: c.opened.UnixNano(), Heard: c.active.Load()}
@@ -193,7 +193,7 @@ func (c *Conn) eachConsumer(q *consumers.Query, visit func(consumers.Consumer)) 
 	}
 	each := func(sub *subscription) {
 		for _, v := range sub.views {
-			if !q.Recent(v.holding.lacks) && q.Wants(v.key) {
+			if !q.Recent(v.holding.lacks) && q.Wants(v.sub.key) {
 				info, _ := c.Info()
 				visit(c.describe(info, v))
 			}

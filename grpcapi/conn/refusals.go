@@ -63,7 +63,7 @@ func (s subscriber) Subscriptions() []refusal.Subject {
 	all := make([]refusal.Subject, 0, s.conn.views)
 	for _, sub := range s.conn.subs {
 		for _, v := range sub.views {
-			all = append(all, refusal.Subject{Service: v.key, Clusters: v.clusters, Subscribes: true})
+			all = append(all, refusal.Subject{Service: v.sub.key, Clusters: v.clusters, Subscribes: true})
 		}
 	}
 	return all

@@ -30,7 +30,7 @@ type subscription struct {
 // of clusters have several for one service.
 type view struct {
 	delivery
-	key      registry.ServiceKey
+	sub      *subscription
 	clusters string
 	starved  bool // the last push found no memory; only the writer uses it
 }
@@ -39,7 +39,7 @@ type view struct {
 func (v *view) render(newerThan int64) (m rendered, ok bool) {
 	t := v.conn.table
 	date := v.conn.state.Arrival.Date()
-	s := t.Present(v.key)
+	s := t.Present(v.sub.key)
 	if s.Stamp <= newerThan {
 		return m, false
 	}
@@ -57,7 +57,7 @@ func (v *view) render(newerThan int64) (m rendered, ok bool) {
 
 // envelop implements source.
 func (v *view) envelop(id string, m rendered) *payload.Payload {
-	return stamps.Put(message.Notify(id, v.key, m.shared), m.stamp)
+	return stamps.Put(message.Notify(id, v.sub.key, m.shared), m.stamp)
 }
 
 // Subscribe adds a service in a list of clusters to what the client hears of. told is the
@@ -82,7 +82,7 @@ func (c *Conn) Subscribe(key registry.ServiceKey, clusters string, told *registr
 			c.refusals.Short(viewBytes(key, clusters))
 			return err
 		}
-		sub, v = c.add(sub, key, clusters)
+		sub, v = c.add(sub, key, clusters, told)
 	}
 	v.told = max(v.told, stamp)
 	c.hold(&v.delivery)
@@ -118,16 +118,16 @@ func (s subscriptions) find(key registry.ServiceKey, clusters string) (*subscrip
 }
 
 // add needs mu.
-func (c *Conn) add(sub *subscription, key registry.ServiceKey, clusters string) (*subscription, *view) {
+func (c *Conn) add(sub *subscription, key registry.ServiceKey, clusters string, told *registry.Service) (*subscription, *view) {
 	if sub == nil {
-		key = registry.ServiceKey{Namespace: strings.Clone(key.Namespace), Grouped: strings.Clone(key.Grouped)}
+		key = ownKey(key, told)
 		sub = &subscription{key: key}
 		if c.subs == nil {
 			c.subs = make(subscriptions)
 		}
 		c.subs[key] = sub
 	}
-	v := &view{key: sub.key, clusters: strings.Clone(clusters)}
+	v := &view{sub: sub, clusters: strings.Clone(clusters)}
 	c.begin(&v.delivery, v, sub.key)
 	v.lacksSince(time.Now())
 	sub.views = append(sub.views, v)
@@ -135,6 +135,14 @@ func (c *Conn) add(sub *subscription, key registry.ServiceKey, clusters string) 
 	c.table.subscriptions.Add(1)
 	c.table.demand.add(v, 1)
 	return sub, v
+}
+
+// ownKey is a key that shares no memory with a request. The subscribers of a known service all take its texts.
+func ownKey(key registry.ServiceKey, told *registry.Service) registry.ServiceKey {
+	if told != nil && told.Key == key {
+		return told.Key
+	}
+	return registry.ServiceKey{Namespace: strings.Clone(key.Namespace), Grouped: strings.Clone(key.Grouped)}
 }
 
 // endView needs mu.

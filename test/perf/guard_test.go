@@ -37,16 +37,19 @@ var budgets = []budget{
 	{"list", list, 8, 10_000, map[string]float64{allocations: 10, heapBytes: 800, syncs: 0}},
 }
 
+// providerBudget is for registrations over gRPC, 64 at once.
+var providerBudget = budget{name: "register over gRPC", count: 40 * conns, limits: map[string]float64{allocations: 220, heapBytes: 24_000, syncs: 0.3}}
+
 // guardRounds is how often a budget is measured. The median counts: it ignores a round to which
 // a busy machine added timers or an election, but not a cost that most rounds have.
 const guardRounds = 5
 
 // BenchmarkGuard fails when a hot path exceeds its budget.
 func BenchmarkGuard(b *testing.B) {
-	c := nodes.Start(b, binary(b), 3, "--election-timeout", "2s")
+	c := startOn(b, binary(b), nodes.New(b, binary(b), 3, "--election-timeout", "2s")).Cluster
 	registered := 0
 	for _, budget := range budgets {
-		medians := budget.measure(b, c, func() {
+		budget.check(b, c, func() {
 			next := scattered(budget.count, 200)
 			if budget.limits[syncs] > 0 { // only new instances reach the log
 				next = between(registered, registered+budget.count)
@@ -54,12 +57,19 @@ func BenchmarkGuard(b *testing.B) {
 			}
 			load(b, c.Followers()[:1], budget.conns, budget.request, next)
 		})
-		for _, series := range slices.Sorted(maps.Keys(medians)) {
-			got, limit := medians[series], budget.limits[series]
-			fmt.Printf("%-22s %-42s %10.3f of %g\n", budget.name, series, got, limit)
-			if got > limit {
-				b.Errorf("%s: %s is %.3f per request, the budget is %g", budget.name, series, got, limit)
-			}
+	}
+	dubbo := connectProviders(b, c.Followers()[:1], conns, providerBudget.count/conns)
+	defer dubbo.close()
+	providerBudget.check(b, c, func() { dubbo.register() })
+}
+
+func (g budget) check(b *testing.B, c *nodes.Cluster, round func()) {
+	medians := g.measure(b, c, round)
+	for _, series := range slices.Sorted(maps.Keys(medians)) {
+		got, limit := medians[series], g.limits[series]
+		fmt.Printf("%-22s %-42s %10.3f of %g\n", g.name, series, got, limit)
+		if got > limit {
+			b.Errorf("%s: %s is %.3f per request, the budget is %g", g.name, series, got, limit)
 		}
 	}
 }

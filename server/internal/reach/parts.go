@@ -69,6 +69,11 @@ func (p parts) look(ctx context.Context) (all waits.Result, err error) {
 		}
 	}
 	err = looks.Wait()
+	held := 0
+	for _, result := range p.results {
+		held += len(result.Consumers)
+	}
+	all.Consumers = slices.Grow(all.Consumers, held) // a standing drain has thousands, and other writes wait for the collector
 	for _, result := range p.results {
 		all.Add(result)
 	}

@@ -13,9 +13,9 @@ func TestDemand_FollowsSubscriptionsAndTheirEnd(t *testing.T) {
 	table := New(DefaultOptions())
 	a, b := pair(t, table, "127.0.0.1:80"), pair(t, table, "127.0.0.1:81")
 	key := registry.NewServiceKey("public", "G", "orders")
-	a.add(nil, key, "")
-	sub, v := b.add(nil, key, "")
-	b.add(sub, key, "HZ")
+	a.add(nil, key, "", nil)
+	sub, v := b.add(nil, key, "", nil)
+	b.add(sub, key, "HZ", nil)
 	expect := func(lacking int, want ...string) {
 		t.Helper()
 		var got []string

@@ -234,7 +234,7 @@ bench-threads: ## threads on one connection, beside the baseline; needs strace
 	$(call beside_baseline,Threads)
 
 bench-providers: ## gRPC registrations with 20 and 200 services for a connection, beside the baseline
-	$(call beside_baseline,Providers)
+	$(call beside_baseline,BenchmarkProviders)
 
 bench-distance: ROUND_TRIP ?= 20ms
 bench-distance: ## writes and reads between distant nodes; ROUND_TRIP=60ms

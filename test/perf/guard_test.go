@@ -38,7 +38,7 @@ var budgets = []budget{
 }
 
 // providerBudget is for registrations over gRPC, 64 at once.
-var providerBudget = budget{name: "register over gRPC", count: 40 * conns, limits: map[string]float64{allocations: 220, heapBytes: 24_000, syncs: 0.3}}
+var providerBudget = budget{name: "register over gRPC", count: 40 * conns, limits: map[string]float64{allocations: 205, heapBytes: 23_000, syncs: 0.3}}
 
 // guardRounds is how often a budget is measured. The median counts: it ignores a round to which
 // a busy machine added timers or an election, but not a cost that most rounds have.
@@ -46,7 +46,7 @@ const guardRounds = 5
 
 // BenchmarkGuard fails when a hot path exceeds its budget.
 func BenchmarkGuard(b *testing.B) {
-	c := startOn(b, binary(b), nodes.New(b, binary(b), 3, "--election-timeout", "2s")).Cluster
+	c := nodes.Start(b, binary(b), 3, "--election-timeout", "2s")
 	registered := 0
 	for _, budget := range budgets {
 		budget.check(b, c, func() {
@@ -58,6 +58,11 @@ func BenchmarkGuard(b *testing.B) {
 			load(b, c.Followers()[:1], budget.conns, budget.request, next)
 		})
 	}
+}
+
+// BenchmarkGuardProviders does the same for registrations over gRPC.
+func BenchmarkGuardProviders(b *testing.B) {
+	c := startOn(b, binary(b), nodes.New(b, binary(b), 3, "--election-timeout", "2s")).Cluster
 	dubbo := connectProviders(b, c.Followers()[:1], conns, providerBudget.count/conns)
 	defer dubbo.close()
 	providerBudget.check(b, c, func() { dubbo.register() })

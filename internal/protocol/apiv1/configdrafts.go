@@ -49,7 +49,7 @@ type ConfigDraftTexts struct {
 	Removes []ConfigVersion `json:"removes,omitempty" doc:"The gray contents that go with a deleted formal one."`
 
 	NewAttributes       *ConfigAttributes `json:"newAttributes,omitempty" doc:"All that the new version has; absent for a deletion."`
-	OldEncryptedDataKey string            `json:"oldEncryptedDataKey,omitempty"`
+	OldEncryptedDataKey string            `json:"oldEncryptedDataKey,omitempty" doc:"That of the version that is replaced, which is not old if a gray content gets more clients."`
 	NewEncryptedDataKey string            `json:"newEncryptedDataKey,omitempty"`
 }
 

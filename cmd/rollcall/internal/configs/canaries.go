@@ -59,7 +59,7 @@ func (o *single) checkOrder() error {
 	case !o.given("strict"):
 		return nil
 	case warningOf(o.step(), apiv1.WarnUntried) != "":
-		advice = "Run the command once with that number as --gray-share, and then the pipeline"
+		advice = "Set --gray-share once to the number after \"begin with\", and then run the pipeline again"
 	case warningOf(o.step(), apiv1.WarnLaterChange) != "" && !o.allows(apiv1.WarnLaterChange):
 		advice = "Add that change to the file and begin with the first step, or pass --allow " + apiv1.WarnLaterChange
 	default:
@@ -140,14 +140,10 @@ func checkNoNewLoss(shown, now []apiv1.ConfigStep) error {
 	return nil
 }
 
-// rechecks is false for a script without --strict, which goes on whatever has become of the canaries.
-func (s session) rechecks() bool {
-	return s.given("strict") || !s.given("yes") && cli.IsTerminal(s.Cmd.InOrStdin())
-}
-
-// recheckCanaries plans again after a question.
+// recheckCanaries plans again after a question. A script without --strict goes on whatever has become of the canaries.
 func (o *single) recheckCanaries(ctx context.Context) error {
-	if !o.rechecks() {
+	asked := !o.given("yes") && cli.IsTerminal(o.Cmd.InOrStdin())
+	if !asked && !o.given("strict") {
 		return nil
 	}
 	shown := o.planned.Steps

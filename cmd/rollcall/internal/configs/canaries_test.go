@@ -293,7 +293,7 @@ func TestShare_ACanaryThatDiesDuringAQuestionStopsTheStep(t *testing.T) {
 			canary := r.firstCanary()
 			line := lastStep
 			if drafted {
-				line = "configs approve --strict " + r.draft("configs promote orders.yaml")
+				line = "configs approve " + r.draft("configs promote orders.yaml")
 			} else {
 				r.set("orders.yaml", "v: 9") // which the promotion would undo, so it asks
 			}

@@ -216,7 +216,8 @@ func newApprove() *cobra.Command {
 
 // recheckDraft reads the review again after the question, if it tells of canaries.
 func (s session) recheckDraft(ctx context.Context, shown apiv1.ConfigDraftReview) error {
-	if !s.rechecks() || !slices.ContainsFunc(shown.Steps, func(step apiv1.ConfigStep) bool { return step.Canaries != nil }) {
+	unasked := s.given("yes") && !s.given("strict")
+	if unasked || !slices.ContainsFunc(shown.Steps, func(step apiv1.ConfigStep) bool { return step.Canaries != nil }) {
 		return nil
 	}
 	now, err := s.review(ctx, fmt.Sprint(shown.ID))

@@ -72,7 +72,7 @@ func (c *Conn) Denied(key registry.ServiceKey) {
 func (c *Conn) Unserved(key registry.ServiceKey, clusters string, holds consumers.List) {
 	info, _ := c.Info()
 	now := time.Now().UnixNano()
-	left := consumers.Consumer{Identity: c.consumer(info, key, clusters), Why: consumers.Refused, Opened: c.opened.UnixNano(), Left: now}
+	left := consumers.Consumer{Identity: c.consumer(info, key, clusters), Why: consumers.Refused, Opened: c.opened.UnixNano(), Left: now, Dial: info.dial}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.ended {
@@ -110,7 +110,7 @@ func (c *Conn) consumer(info Info, key registry.ServiceKey, clusters string) con
 func (c *Conn) describe(info Info, v *view) consumers.Consumer {
 	h := &v.holding
 	out := consumers.Consumer{
-		Identity: c.consumer(info, v.sub.key, v.clusters), Why: consumers.Unacknowledged, Unconfirmed: h.unconfirmed,
+		Identity: c.consumer(info, v.sub.key, v.clusters), Why: consumers.Unacknowledged, Unconfirmed: h.unconfirmed, Dial: info.dial,
 		Holds: consumers.Sighting{List: consumers.List{Revision: h.held, Empty: h.heldEmpty}, At: h.at},
 		Lacks: h.lacks, Opened: c.opened.UnixNano(), Heard: c.active.Load(), Sent: max(h.sent, h.held), PushMissed: v.misses > 0,
 	}
@@ -152,7 +152,7 @@ func (c *Conn) rememberClosed() {
 			held = append(held, consumers.Subscription{Subject: consumers.Subject{Service: v.sub.key, Clusters: v.clusters}, Holds: was.Holds.List, Sent: was.Sent})
 		}
 	}
-	client := consumers.Consumer{Identity: c.consumer(info, registry.ServiceKey{}, ""), Opened: c.opened.UnixNano(), Heard: c.active.Load()}
+	client := consumers.Consumer{Identity: c.consumer(info, registry.ServiceKey{}, ""), Opened: c.opened.UnixNano(), Heard: c.active.Load(), Dial: info.dial}
 	c.table.opts.Consumers.Closed(client, held)
 }
 

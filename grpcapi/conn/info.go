@@ -1,9 +1,11 @@
 package conn
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/grpcapi/message"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -21,6 +23,7 @@ type Info struct {
 	ClientIP string
 
 	namespace string // Java and Go name none
+	dial      consumers.Dial
 }
 
 // ModuleNaming is the module of a connection that publishes and subscribes.
@@ -40,7 +43,21 @@ func NewInfo(m message.ConnectionSetup, clientIP string) Info {
 	if module == "" {
 		module = ModuleNaming
 	}
-	return Info{Version: clean(string(m.ClientVersion)), Module: clean(module), App: clean(app), ClientIP: clean(clientIP), namespace: clean(string(m.Tenant))}
+	return Info{
+		Version: clean(string(m.ClientVersion)), Module: clean(module), App: clean(app), ClientIP: clean(clientIP),
+		namespace: clean(string(m.Tenant)), dial: dialOf(string(m.Labels["rollcall.dial"])),
+	}
+}
+
+// dialOf reads a label of the form SESSION.NUMBER, in which neither is 0. It ignores any other.
+func dialOf(label string) consumers.Dial {
+	left, right, _ := strings.Cut(label, ".")
+	session, badSession := strconv.ParseUint(left, 10, 64)
+	number, badNumber := strconv.ParseUint(right, 10, 64)
+	if badSession != nil || badNumber != nil || session == 0 || number == 0 {
+		return consumers.Dial{}
+	}
+	return consumers.Dial{Session: session, Number: number}
 }
 
 func clean(s string) string {

@@ -42,7 +42,7 @@ type Credentials interface {
 	ConfigSignature(tenant, group string) map[string]string
 }
 
-// Options configure connections. All fields but TLS, App and Module are required.
+// Options configure connections. All fields but TLS, App, Module and Dial are required.
 type Options struct {
 	Namespace, App, Version string
 	Module                  string                       // what the connection is for; "naming" when empty
@@ -52,6 +52,8 @@ type Options struct {
 	Credentials             Credentials
 	Count                   func(op, code string)
 	Pushed                  func(name naming.ServiceName, stamp int64) // must not block
+	// Dial has the form SESSION.NUMBER. It tells nodes which connections of a session this one replaces.
+	Dial string
 	// WhenHeld, unless nil, calls done when the list of a push is in place. It must not block.
 	WhenHeld func(name naming.ServiceName, stamp int64, done func())
 }
@@ -154,7 +156,10 @@ func (c *Conn) setUp(negotiate bool) (grpc.ClientStream, error) {
 	}
 	err = stream.SendMsg(c.envelope("ConnectionSetupRequest", nil, object{
 		"clientVersion": "rollcall-go:v" + c.opts.Version, "tenant": c.opts.Namespace, "abilityTable": object{},
-		"labels": object{"source": "sdk", "module": cmp.Or(c.opts.Module, "naming"), "AppName": c.opts.App},
+		"labels": object{
+			"source": "sdk", "module": cmp.Or(c.opts.Module, "naming"), "AppName": c.opts.App,
+			"rollcall.dial": c.opts.Dial,
+		},
 	}))
 	if err != nil || !negotiate {
 		return stream, err

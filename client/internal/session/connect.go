@@ -128,6 +128,9 @@ func (s *Session) attempt(ctx context.Context, old *rpc.Conn) (conn *rpc.Conn, o
 func (s *Session) dialFirst(ctx context.Context, servers []string) (*rpc.Conn, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	s.attempts++
+	opts := s.opts.Conn
+	opts.Dial = fmt.Sprintf("%d.%d", s.id, s.attempts)
 	var winner atomic.Pointer[rpc.Conn]
 	var dials sync.WaitGroup
 	errs := make([]error, len(servers))
@@ -135,7 +138,7 @@ func (s *Session) dialFirst(ctx context.Context, servers []string) (*rpc.Conn, e
 		headStart, done := context.WithTimeout(ctx, dialStagger)
 		dials.Go(func() {
 			defer done()
-			conn, err := rpc.Dial(ctx, server, s.opts.Conn)
+			conn, err := rpc.Dial(ctx, server, opts)
 			if errs[i] = err; err == nil && winner.CompareAndSwap(nil, conn) {
 				cancel()
 			} else {

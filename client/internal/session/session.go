@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"math/rand/v2"
 	"sync"
 	"sync/atomic"
 
@@ -28,6 +29,9 @@ type Options struct {
 // Session is a sequence of connections. It is safe for concurrent use. Its calls block and fail
 // like those of nacosapi.API, and with ErrNotOffered.
 type Session struct {
+	// id and attempts label the connections. Only Run counts the attempts.
+	id, attempts uint64
+
 	opts   Options
 	needed chan struct{} // closed by the first call: an unused client does not connect
 	need   func()
@@ -59,6 +63,7 @@ func New(o Options) *Session {
 		published: map[naming.ServiceName]publication{}, watches: map[naming.ServiceName][]*watch{},
 	}
 	s.opts.Conn.Pushed = s.pushed
+	s.id = rand.Uint64()
 	s.need = sync.OnceFunc(func() { close(s.needed) })
 	s.state.Store(&state{replaced: make(chan struct{})})
 	return s

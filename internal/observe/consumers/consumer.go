@@ -100,6 +100,12 @@ type Sighting struct {
 	At int64 `json:",omitempty"`
 }
 
+// Dial is the place of a connection among those that one client makes in turn, as that client tells it.
+type Dial struct {
+	// Session is random, and Number grows with each connection.
+	Session, Number uint64
+}
+
 // Consumer is what a node knows of one consumer of one service. It travels between nodes as JSON.
 type Consumer struct {
 	Identity
@@ -123,6 +129,8 @@ type Consumer struct {
 	PollsEnded bool `json:",omitempty"`
 	// Merge sets these: a newer connection stands for it; or it is refused, and no node remembers giving it a list.
 	Replaced, OnlyDenied bool `json:"-"`
+	// Dial is zero except for the gRPC connections of rollcall's client.
+	Dial Dial `json:",omitzero"`
 	// Sent is the revision of the newest list that a gRPC client was sent.
 	Sent uint64 `json:",omitempty"`
 	// Heard is its last sign of life. Members of 1.1.0 report neither that nor Requests.

@@ -72,6 +72,10 @@ func TestMerge_KeepsWhoHasNotComeBack(t *testing.T) {
 	client := func(connection string, opened, left int64) Consumer {
 		return Consumer{Identity: Identity{Protocol: GRPC, Service: shop, Connection: connection}, Opened: opened, Left: left}
 	}
+	of := func(session, number uint64, c Consumer) Consumer {
+		c.Dial = Dial{session, number}
+		return c
+	}
 	other := client("other", 9, 0)
 	other.Service = stock
 	for want, reports := range map[string][]Consumer{
@@ -79,6 +83,11 @@ func TestMerge_KeepsWhoHasNotComeBack(t *testing.T) {
 		"[c]":       {client("a", 1, 2), client("b", 3, 4), client("c", 5, 0)},
 		"[b c]":     {client("a", 1, 2), client("b", 1, 3), client("c", 5, 0)},
 		"[a]":       {client("a", 1, 2), client("a", 1, 0)},
+		"[g]":       {of(7, 1, client("e", 1, 5)), of(7, 2, client("f", 4, 6)), of(7, 3, client("g", 8, 0))},
+		"[e g]":     {of(7, 1, client("e", 1, 5)), of(8, 2, client("g", 4, 0))},
+		"[f q]":     {of(8, 1, client("q", 1, 2)), of(7, 1, client("e", 1, 3)), of(7, 2, client("f", 5, 0))},
+		"[f]":       {of(7, 1, client("e", 5, 6)), of(7, 2, client("f", 3, 4))}, // the first node's clock is ahead
+		"[restart]": {of(7, 1, client("e", 1, 2)), of(8, 1, client("restart", 3, 0))},
 		"[a other]": {client("a", 1, 2), other},
 	} {
 		var got []string

@@ -76,8 +76,9 @@ func pollsEnded(reports []Consumer) bool {
 
 // opening is when and where a connection began.
 type opening struct {
-	at   int64
-	node string
+	at      int64
+	node    string
+	session uint64
 }
 
 func (o opening) compare(at int64) int { return cmp.Compare(o.at, at) }
@@ -88,7 +89,10 @@ func (o opening) beside(c *Consumer) bool {
 	return c.Due != 0 && !c.Closed && o.node == c.Node && o.at < c.Left
 }
 
-// markReplaced marks the consumers that have left and come back. Nothing links a client's connections, so each
+// precedes reports whether the connection is the first of a consumer's own session, whatever the nodes' clocks say.
+func (o opening) precedes(c *Consumer) bool { return o.session != 0 && o.session == c.Dial.Session }
+
+// markReplaced marks the consumers that have left and come back. Nothing links the connections of a Nacos SDK, so each
 // one that began afterwards, with the same addresses, application and SDK, stands for one of them.
 func markReplaced(alike []Consumer) []Consumer {
 	connected := map[string]bool{}
@@ -96,10 +100,7 @@ func markReplaced(alike []Consumer) []Consumer {
 		connected[c.Connection] = connected[c.Connection] || c.Left == 0
 	}
 	alike = slices.DeleteFunc(alike, func(c Consumer) bool { return c.Left != 0 && c.Connection != "" && connected[c.Connection] })
-	opened := make([]opening, len(alike))
-	for i, c := range alike {
-		opened[i] = opening{c.Opened, c.Node}
-	}
+	opened := markSucceeded(alike)
 	slices.SortFunc(opened, func(a, b opening) int { return a.compare(b.at) })
 	slices.SortFunc(alike, func(a, b Consumer) int { return cmp.Compare(a.Left, b.Left) })
 	for _, closed := range []bool{false, true} { // those that are expected back come first
@@ -109,13 +110,33 @@ func markReplaced(alike []Consumer) []Consumer {
 				left = min(left, max(left-int64(overlap), c.Heard+1))
 			}
 			next, _ := slices.BinarySearchFunc(opened, max(left, c.Opened+1), opening.compare)
-			for next < len(opened) && opened[next].beside(&c) {
+			for next < len(opened) && (opened[next].beside(&c) || opened[next].precedes(&c)) {
 				next++
 			}
-			if c.Left != 0 && c.Closed == closed && next < len(opened) {
+			if c.Left != 0 && !c.Replaced && c.Closed == closed && next < len(opened) {
 				opened, alike[i].Replaced = slices.Delete(opened, next, next+1), true
 			}
 		}
 	}
 	return alike
+}
+
+// markSucceeded marks the connections that have ended and have a later one in their session, and returns the openings of
+// those that follow none. rollcall's client keeps its old connection until its instances have moved, which during an
+// election takes longer than overlap.
+func markSucceeded(alike []Consumer) (opened []opening) {
+	first, last := map[uint64]uint64{}, map[uint64]uint64{}
+	for _, c := range alike {
+		if d := c.Dial; d.Session != 0 {
+			first[d.Session] = min(d.Number, cmp.Or(first[d.Session], d.Number))
+			last[d.Session] = max(d.Number, last[d.Session])
+		}
+	}
+	for i, c := range alike {
+		alike[i].Replaced = c.Left != 0 && c.Dial.Number < last[c.Dial.Session]
+		if c.Dial.Number == first[c.Dial.Session] {
+			opened = append(opened, opening{c.Opened, c.Node, c.Dial.Session})
+		}
+	}
+	return opened
 }

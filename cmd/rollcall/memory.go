@@ -16,8 +16,7 @@ const (
 	collectEvery, rateWindow = 10 * time.Second, 30 * time.Second
 	// maxAllowance is enough to keep collection at about 1% of the CPU.
 	maxAllowance = 128 << 20
-	// plainPercent is Go's own rule, which holds where it allows more; topPercent
-	// bounds how far a tiny heap strays from it.
+	// plainPercent is Go's own rule; topPercent bounds how far a tiny heap strays from it.
 	plainPercent, topPercent = 100, 1000
 	// paceEvery is how soon a heap that grows fast comes under the rule.
 	paceEvery = 250 * time.Millisecond
@@ -25,7 +24,7 @@ const (
 
 // paceCollector sets how much garbage may pile up, until ctx ends. It
 // does nothing when the environment sets GOGC; GOMEMLIMIT holds in any case.
-func paceCollector(ctx context.Context, readHeap func() (live, allocated uint64)) {
+func paceCollector(ctx context.Context, readHeap func() heapUsage) {
 	if os.Getenv("GOGC") != "" {
 		return
 	}
@@ -33,7 +32,7 @@ func paceCollector(ctx context.Context, readHeap func() (live, allocated uint64)
 	defer ticker.Stop()
 	set := plainPercent
 	defer func() { debug.SetGCPercent(plainPercent) }()
-	_, before := readHeap()
+	before := readHeap()
 	var rate allocationRate
 	for {
 		select {
@@ -41,21 +40,27 @@ func paceCollector(ctx context.Context, readHeap func() (live, allocated uint64)
 			return
 		case <-ticker.C:
 		}
-		live, allocated := readHeap()
-		rate, before = rate.after(allocated-before, paceEvery), allocated
+		now := readHeap()
+		rate = rate.after(now.allocated-before.allocated, paceEvery)
+		before = now
 		// Setting it stops the program for a moment: not for a change that matters little.
-		if p := percentFor(live, rate); p < set*9/10 || p > set*11/10 || p == plainPercent && p != set {
+		if p := percentFor(now, rate); p < set*19/20 || p > set*11/10 {
 			debug.SetGCPercent(p)
 			set = p
 		}
 	}
 }
 
-// readHeap returns the bytes that Go's percentage refers to, and all that were ever allocated.
-func readHeap() (live, allocated uint64) {
+// heapUsage is in bytes. Go's percentage refers to the sum of live and stacks.
+type heapUsage struct {
+	live, stacks uint64
+	allocated    uint64 // since the start
+}
+
+func readHeap() heapUsage {
 	s := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/stack:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
 	metrics.Read(s)
-	return s[0].Value.Uint64() + s[1].Value.Uint64(), s[2].Value.Uint64()
+	return heapUsage{live: s[0].Value.Uint64(), stacks: s[1].Value.Uint64(), allocated: s[2].Value.Uint64()}
 }
 
 // allocationRate is a moving average, in bytes a second.
@@ -67,8 +72,11 @@ func (r allocationRate) after(bytes uint64, elapsed time.Duration) allocationRat
 	return allocationRate(float64(r)*kept + float64(bytes)/elapsed.Seconds()*(1-kept))
 }
 
-// percentFor is the garbage that a live heap of so many bytes allows, in percent of it.
-func percentFor(live uint64, rate allocationRate) int {
+// percentFor lets as much garbage pile up as the allowance, or as the live heap if that is more. Go would add the stacks,
+// so that each connection would cost their size twice.
+func percentFor(heap heapUsage, rate allocationRate) int {
 	allowance := min(float64(rate)*collectEvery.Seconds(), maxAllowance)
-	return int(min(max(allowance*100/float64(max(live, 1)), plainPercent), topPercent))
+	garbage := max(allowance, float64(heap.live), 1)
+	scanned := float64(max(heap.live+heap.stacks, 1))
+	return int(min(garbage*100/scanned, topPercent))
 }

@@ -21,9 +21,20 @@ func TestPercentFor(t *testing.T) {
 		{0, idle, 100}, {16 << 20, idle, 100}, {16 << 20, light, 250}, {64 << 20, light, 100},
 		{0, heavy, 1000}, {1 << 20, heavy, 1000}, {16 << 20, heavy, 800}, {64 << 20, heavy, 200}, {128 << 20, heavy, 100}, {1 << 50, heavy, 100},
 	} {
-		if got := percentFor(c.live, c.rate); got != c.want {
+		if got := percentFor(heapUsage{live: c.live}, c.rate); got != c.want {
 			t.Errorf("%d MiB live, %.0f bytes a second: %d %%, want %d", c.live>>20, c.rate, got, c.want)
 		}
+	}
+}
+
+func TestPercentFor_StacksEarnNoGarbage(t *testing.T) {
+	t.Parallel()
+	heap := heapUsage{live: 96 << 20, stacks: 32 << 20}
+	if got := percentFor(heap, 0); got != 75 {
+		t.Errorf("at rest: %d %%, want 75, which is the live heap", got)
+	}
+	if got := percentFor(heap, 100<<20); got != 100 {
+		t.Errorf("under load: %d %%, want 100, which is the allowance", got)
 	}
 }
 
@@ -43,7 +54,7 @@ func TestAllocationRate_ALastingLoadEarnsTheAllowanceAndABurstDoesNot(t *testing
 		for range step.lasts / time.Second {
 			rate = rate.after(step.perSecond, time.Second)
 		}
-		if got := percentFor(32<<20, rate); got != step.want {
+		if got := percentFor(heapUsage{live: 32 << 20}, rate); got != step.want {
 			t.Errorf("after %s: %d %%, want %d", step.what, got, step.want)
 		}
 	}
@@ -51,13 +62,16 @@ func TestAllocationRate_ALastingLoadEarnsTheAllowanceAndABurstDoesNot(t *testing
 
 func TestReadHeap_CountsWhatIsHeld(t *testing.T) {
 	const size = 64 << 20
-	_, before := readHeap()
+	before := readHeap()
 	held := make([]byte, size)
 	runtime.GC()
-	live, allocated := readHeap()
+	after := readHeap()
 	runtime.KeepAlive(held)
-	if live < size || allocated-before < size {
-		t.Errorf("%d bytes live and %d allocated, want at least %d", live, allocated-before, size)
+	if allocated := after.allocated - before.allocated; after.live < size || allocated < size {
+		t.Errorf("%d bytes live and %d allocated, want at least %d", after.live, allocated, size)
+	}
+	if after.stacks == 0 {
+		t.Error("no stack was scanned")
 	}
 }
 
@@ -75,22 +89,23 @@ func TestPaceCollector(t *testing.T) {
 	defer debug.SetGCPercent(gcPercent())
 	for name, c := range map[string]struct {
 		gogc        string
-		live        uint64
+		heap        heapUsage
 		given, want int
 	}{
-		"small heap":          {"", 32 << 20, 100, 400},
-		"large heap":          {"", 2 * maxAllowance, 100, 100},
-		"set by the operator": {"70", 32 << 20, 70, 70},
+		"small heap":          {"", heapUsage{live: 32 << 20}, 100, 400},
+		"large heap":          {"", heapUsage{live: 2 * maxAllowance}, 100, 100},
+		"many connections":    {"", heapUsage{live: 4 * maxAllowance, stacks: maxAllowance}, 100, 80},
+		"set by the operator": {"70", heapUsage{live: 32 << 20}, 70, 70},
 	} {
 		t.Setenv("GOGC", c.gogc)
 		debug.SetGCPercent(c.given)
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
-			var allocated uint64
-			go paceCollector(ctx, func() (uint64, uint64) {
-				allocated += 1 << 30
-				return c.live, allocated
+			heap := c.heap
+			go paceCollector(ctx, func() heapUsage {
+				heap.allocated += 1 << 30
+				return heap
 			})
 			time.Sleep(3 * paceEvery)
 			if p := gcPercent(); p != c.want {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/grpcapi/transport"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -109,6 +110,18 @@ func TestInfo_IsBoundedAndClean(t *testing.T) {
 	for version, kind := range map[string]string{"Nacos-Go-Client:v2.3.5": "go 2.x", "Nacos-Python-Client:v3.2.0": "python 3.x", "": "other", "x:y": "other", "Nacos-Java-Client:v12.0": "java"} {
 		if got := (Info{Version: version}).Kind(); got != kind {
 			t.Errorf("%q: %q", version, got)
+		}
+	}
+}
+
+func TestInfo_TakesOnlyAWellFormedDial(t *testing.T) {
+	for label, want := range map[string]consumers.Dial{
+		"7.2": {Session: 7, Number: 2}, "18446744073709551615.1": {Session: 1<<64 - 1, Number: 1},
+		"": {}, "7": {}, "0.2": {}, "7.0": {}, "7.2.1": {}, "-7.2": {},
+	} {
+		info := NewInfo(message.ConnectionSetup{Labels: map[string]message.Text{"rollcall.dial": message.Text(label)}}, "10.0.0.1")
+		if info.dial != want {
+			t.Errorf("%q: %v, want %v", label, info.dial, want)
 		}
 	}
 }

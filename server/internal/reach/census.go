@@ -25,6 +25,10 @@ const maxLapsed = 500
 // client then still has to fetch the list.
 const watchDelivery = 100 * time.Millisecond
 
+// longestHandover is how long rollcall's client is taken to use its old connection beside the new one. It does so until
+// its instances have moved, so the old one's last sign of life can follow the opening of the new one.
+const longestHandover = time.Minute
+
 // question and response are JSON, so that nodes of different versions understand each other.
 type question struct {
 	consumers.Query
@@ -65,7 +69,18 @@ type response struct {
 // counts reports whether a consumer need not be listed.
 func (q *question) counts(c *consumers.Consumer) bool {
 	i, found := slices.BinarySearchFunc(q.Services, c.Service, registry.ServiceKey.Compare)
-	return found && i < len(q.Bars) && q.Bars[i].ClearedBy(c) && (q.Since == 0 || c.Opened < q.Since)
+	return found && i < len(q.Bars) && q.Bars[i].ClearedBy(c) && !q.mayReplace(c)
+}
+
+// mayReplace reports whether a consumer's connection is new enough to stand for one that has left.
+func (q *question) mayReplace(c *consumers.Consumer) bool {
+	if q.Since == 0 {
+		return false
+	}
+	if c.Dial.Number > 1 {
+		return c.Opened >= q.Since-int64(longestHandover)
+	}
+	return c.Opened >= q.Since
 }
 
 // Answer serves another node's question. It fails on malformed JSON.

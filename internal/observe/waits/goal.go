@@ -39,8 +39,12 @@ type Goal struct {
 	served   []registry.Address
 	clusters map[string]bool // in which they are or were
 	spans    []span
-	known    []registry.Address // those that are more than the trace of a mistyped request
-	changed  time.Time          // when they last left the list
+	changed  time.Time // when they last left the list
+	// provided says that one of them is more than the trace of a mistyped request. known lists those that are in named,
+	// and so none of the many that a selector matches.
+	provided bool
+	named    Targets
+	known    []registry.Address
 }
 
 // span is the revisions whose lists have an instance, or may have it: from up to, but without, until.
@@ -51,7 +55,7 @@ type span struct {
 
 // NewGoal works out the goal of a request whose Revision is set.
 func NewGoal(r *Request, h *consumers.History) *Goal {
-	g := &Goal{Bar: Bar{Want: consumers.ListOf(h.Service)}, history: h, removes: r.Removes(), clusters: map[string]bool{}}
+	g := &Goal{Bar: Bar{Want: consumers.ListOf(h.Service)}, history: h, removes: r.Removes(), named: r.Instances, clusters: map[string]bool{}}
 	g.Want.Revision = min(g.Want.Revision, r.Revision)
 	switch {
 	case !g.removes:
@@ -101,7 +105,11 @@ func (g *Goal) know(in *registry.Instance) {
 	if in == nil {
 		return
 	}
-	if consumers.Listed(in) || in.Session != "" || in.Registered().Enabled {
+	if !consumers.Listed(in) && in.Session == "" && !in.Registered().Enabled {
+		return
+	}
+	g.provided = true
+	if g.named.Has(in.Address) {
 		g.known = append(g.known, in.Address)
 	}
 }
@@ -139,7 +147,7 @@ func (g *Goal) trace(isTarget func(registry.Address) bool) {
 			}
 		}
 	}
-	if len(g.known) == 0 { // the address may be mistyped, so all changes so far count
+	if !g.provided { // the address may be mistyped, so all changes so far count
 		g.spans = append(g.spans, span{until: g.Want.Revision})
 	}
 	g.Want = consumers.List{Revision: h.Oldest()}

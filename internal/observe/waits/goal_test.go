@@ -72,7 +72,7 @@ func TestGoal_PassesNobodyWhoHasTheInstance(t *testing.T) {
 			for _, c := range clients {
 				c.offer(s, random)
 				passes := len(g.served) == 0 && (g.ClearedBy(&c.Consumer) || g.lacks(&c.Consumer, time.Time{}) == "")
-				exact := !snapshots && len(g.served) == 0 && c.Protocol == consumers.HTTP && kept == len(changes) && len(g.known) > 0 && c.Holds.Revision > 0
+				exact := !snapshots && len(g.served) == 0 && c.Protocol == consumers.HTTP && kept == len(changes) && g.provided && c.Holds.Revision > 0
 				if has := slices.Contains(c.list, target); passes && has || exact && !passes && !has {
 					t.Fatalf("seed %d, revision %d, %d changes: passes is %t for %+v", seed, revision, kept, passes, c)
 				}

@@ -37,7 +37,7 @@ func (j *Judge) Look(reports []consumers.Consumer, evidence consumers.Evidence, 
 			r.Served = append(r.Served, a.In(key))
 		}
 		r.Known = append(r.Known, g.known...)
-		if g.removes && len(g.known) == 0 {
+		if g.removes && !g.provided {
 			r.Unknown = append(r.Unknown, key)
 		}
 	}

@@ -36,3 +36,18 @@ func TestGoal_OfASelectorDoesNotFailWhenAnUnrelatedServiceIsRemoved(t *testing.T
 		}
 	}
 }
+
+// Each look copies the known addresses, and a zone can have 100,000.
+func TestGoal_OfASelectorListsNoKnownAddresses(t *testing.T) {
+	all, _ := standing.Parse(standing.Selector{Terms: []string{standing.All}})
+	address := registry.Address{Cluster: "DEFAULT", IP: "127.0.0.1", Port: 80}
+	draft := registry.NewDraft(registry.NewServiceKey("", "", "orders"), 1)
+	draft.Put(&registry.Instance{Spec: registry.Spec{Address: address, Enabled: true}})
+	history := &consumers.History{Service: draft.Service()}
+	if g := NewGoal(&Request{Selector: &all}, history); !g.provided || len(g.known) != 0 {
+		t.Errorf("for a selector: provided is %t, and %v are known", g.provided, g.known)
+	}
+	if g := NewGoal(&Request{Instances: Targets{address}}, history); !g.provided || len(g.known) != 1 {
+		t.Errorf("for the address: provided is %t, and %v are known", g.provided, g.known)
+	}
+}

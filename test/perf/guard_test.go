@@ -3,10 +3,12 @@ package perf
 import (
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/turns"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 )
 
@@ -40,6 +42,12 @@ var budgets = []budget{
 // providerBudget is for registrations over gRPC, 64 at once.
 var providerBudget = budget{name: "register over gRPC", count: 40 * conns, limits: map[string]float64{allocations: 205, heapBytes: 23_000, syncs: 0.3}}
 
+// These two are for one node. A request of drainBudget is one service, whose ten instances a rule drains and releases.
+var (
+	lendingBudget = budget{name: "register, lent to 64", count: 20 * conns, limits: map[string]float64{allocations: 460, heapBytes: 100_000}}
+	drainBudget   = budget{name: "standing drain and end", count: 1000, limits: map[string]float64{allocations: 60, heapBytes: 8500}}
+)
+
 // guardRounds is how often a budget is measured. The median counts: it ignores a round to which
 // a busy machine added timers or an election, but not a cost that most rounds have.
 const guardRounds = 5
@@ -66,6 +74,25 @@ func BenchmarkGuardProviders(b *testing.B) {
 	dubbo := connectProviders(b, c.Followers()[:1], conns, providerBudget.count/conns)
 	defer dubbo.close()
 	providerBudget.check(b, c, func() { dubbo.register() })
+}
+
+// BenchmarkGuardRules does the same for the work that fallbacks and standing drains add to Apply.
+func BenchmarkGuardRules(b *testing.B) {
+	s := newDrainedSite(b, binary(b), conns)
+	s.each(fallback.MaxBorrowers, func(i int) error { return s.fallBack(fmt.Sprint("borrower-", i), "lender") })
+	lendingBudget.check(b, s.fleet.Cluster, func() {
+		s.rate(lendingBudget.count, func(client, i int) error { return s.register(client, "lender", (client+i)%100) })
+	})
+
+	const instances = 10
+	s.each(drainBudget.count*instances, func(i int) error { return s.register(i%instances, "public", i/instances) })
+	drainBudget.check(b, s.fleet.Cluster, func() {
+		for _, method := range []string{http.MethodPut, http.MethodDelete} {
+			if err := s.send(method, "/standing-drain?select=metadata.zone=a", `"changed":true`); err != nil {
+				b.Fatal(err)
+			}
+		}
+	})
 }
 
 func (g budget) check(b *testing.B, c *nodes.Cluster, round func()) {

@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
@@ -27,59 +28,65 @@ func TestUpgrade_ClientsKeepTheirListsDrainsAndConfigurations(t *testing.T) {
 		t.Skip("this earlier version has no configurations")
 	}
 	t.Parallel()
-	const sessionTTL = 15 * time.Second
-	c := nodes.New(t, binary, 3, "--session-ttl", sessionTTL.String())
-	for _, n := range c.Nodes() {
-		n.GRPC = c.FreeAddress()
-		n.Command = []string{*previous, "--grpc-addr", n.GRPC}
-		n.Start()
-	}
-	w := workplace{t: t, dir: t.TempDir(), addr: c.Nodes()[0].HTTP}
-	w.awaitLevel(c, *previousLevel)
-	s := startShop(t, c)
-	w.must(*previous, "", "drain orders 127.0.0.1:4")
-	w.must(*previous, "", "drain orders 127.0.0.1:5 --for 1h --reason upgrade")
+	s := newShop(t)
+	s.start(1, "orders")
+	s.must(*previous, "", "drain orders 127.0.0.1:4")
+	s.must(*previous, "", "drain orders 127.0.0.1:5 --for 1h --reason upgrade")
 	s.setEnabled(6, false)
-	s.awaitLists(1, 2, 3)
+	s.awaitLists("orders", 1, 2, 3)
 	s.freezeLists(true)
 
 	s.upgrade()
-	w.awaitLevel(c, fsm.Level)
-	pass(sessionTTL + 2*time.Second) // the end of an old session must take no instance or drain with it
-	s.publish(c.Leader())
+	pass(shopSessionTTL + 2*time.Second) // the end of an old session must take no instance or drain with it
+	s.publish(s.c.Leader())
 	s.awaitClients()
 
 	s.freezeLists(false)
-	w.must(binary, "", "drain orders 127.0.0.1:4 --undo")
-	w.must(binary, "", "drain orders 127.0.0.1:5 --undo")
+	s.must(binary, "", "drain orders 127.0.0.1:4 --undo")
+	s.must(binary, "", "drain orders 127.0.0.1:5 --undo")
 	s.setEnabled(6, true)
-	s.awaitLists(1, 2, 3, 4, 5, 6)
+	s.awaitLists("orders", 1, 2, 3, 4, 5, 6)
 }
+
+const shopSessionTTL = 15 * time.Second
 
 // shop is the applications of a cluster. The content of their configuration counts its publishes.
 type shop struct {
-	t         *testing.T
+	workplace
 	c         *nodes.Cluster
 	apps      []*shopApp
 	published int
 }
 
-// startShop gives each node a Java and a Go application. Python's redo would make each restart take 30 s.
-func startShop(t *testing.T, c *nodes.Cluster) *shop {
-	s := &shop{t: t, c: c}
-	s.publish(c.Leader())
+func newShop(t *testing.T) *shop {
+	c := nodes.New(t, binary, 3, "--session-ttl", shopSessionTTL.String())
+	return &shop{workplace: workplace{t: t, dir: t.TempDir(), addr: c.Nodes()[0].HTTP}, c: c}
+}
+
+// start runs the nodes with the earlier version, and gives each a Java and a Go application. Python's redo would make
+// each restart take 30 s. The applications have consecutive ports, and each provides and consumes all the services.
+func (s *shop) start(firstPort int, services ...string) {
 	var addrs []string
-	for _, n := range c.Nodes() {
+	for _, n := range s.c.Nodes() {
+		n.GRPC = s.c.FreeAddress()
+		n.Command = []string{*previous, "--grpc-addr", n.GRPC}
+		n.Start()
 		addrs = append(addrs, n.GRPC)
 	}
+	s.awaitLevel(s.c, *previousLevel)
+	s.publish(s.c.Leader())
+	var ports []int
 	for i, sdk := range slices.Repeat([]sdkmodel.SDK{sdkmodel.Java, sdkmodel.Go}, len(addrs)) {
-		a := &shopApp{t: t, name: sdk.Name + " application " + strconv.Itoa(i+1)}
-		a.start(sdkmodel.Options{SDK: sdk, Nodes: addrs, Seed: i, Observer: a}, i+1)
+		port := firstPort + i
+		a := &shopApp{t: s.t, name: sdk.Name + " application " + strconv.Itoa(port), ports: map[string][]int{}}
+		a.start(sdkmodel.Options{SDK: sdk, Nodes: addrs, Seed: i, Observer: a}, port, services)
 		s.apps = append(s.apps, a)
+		ports = append(ports, port)
 	}
 	s.awaitClients()
-	s.awaitLists(1, 2, 3, 4, 5, 6)
-	return s
+	for _, service := range services {
+		s.awaitLists(service, ports...)
+	}
 }
 
 // upgrade restarts each node with this build, and publishes while the node is down.
@@ -93,6 +100,7 @@ func (s *shop) upgrade() {
 		s.c.WaitReady(s.c.Nodes()...)
 		s.awaitClients()
 	}
+	s.awaitLevel(s.c, fsm.Level)
 }
 
 func (s *shop) publish(n *nodes.Node) {
@@ -117,17 +125,15 @@ func (s *shop) awaitClients() {
 	for _, a := range s.apps {
 		s.c.Until(a.name+" is connected and has the last content", func() bool {
 			_, _, settled := a.naming.Settled()
-			_, content := a.held()
-			return settled && content == s.published
+			return settled && a.heldContent() == s.published
 		})
 	}
 }
 
-func (s *shop) awaitLists(want ...int) {
+func (s *shop) awaitLists(service string, want ...int) {
 	for _, a := range s.apps {
-		s.c.Until(a.name+" holds "+strconv.Itoa(len(want))+" instances", func() bool {
-			ports, _ := a.held()
-			return slices.Equal(ports, want)
+		s.c.Until(fmt.Sprintf("%s holds the ports %v of %s", a.name, want, service), func() bool {
+			return slices.Equal(a.heldPorts(service), want)
 		})
 	}
 }
@@ -147,29 +153,37 @@ type shopApp struct {
 	naming *sdkmodel.Naming
 
 	mu      sync.Mutex
-	ports   []int // of the instances that serve, sorted
-	frozen  bool  // a change of ports fails the test
+	ports   map[string][]int // of the instances that serve, by service and sorted
+	frozen  bool             // a change of ports fails the test
 	content int
 }
 
-func (a *shopApp) start(o sdkmodel.Options, port int) {
+func (a *shopApp) start(o sdkmodel.Options, port int, services []string) {
 	a.naming = sdkmodel.StartNaming(o)
 	a.t.Cleanup(a.naming.Close)
-	if err := a.naming.Register("orders", sdkmodel.Instance{IP: "127.0.0.1", Port: port}); err != nil {
-		a.t.Fatal(err)
-	}
-	if err := a.naming.Subscribe("orders"); err != nil {
-		a.t.Fatal(err)
+	for _, service := range services {
+		if err := a.naming.Register(service, sdkmodel.Instance{IP: "127.0.0.1", Port: port}); err != nil {
+			a.t.Fatal(err)
+		}
+		if err := a.naming.Subscribe(service); err != nil {
+			a.t.Fatal(err)
+		}
 	}
 	configs := sdkmodel.StartConfigs(o)
 	a.t.Cleanup(configs.Close)
 	configs.Listen("shop", "count", a.changed)
 }
 
-func (a *shopApp) held() (ports []int, content int) {
+func (a *shopApp) heldPorts(service string) []int {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.ports, a.content
+	return a.ports[service]
+}
+
+func (a *shopApp) heldContent() int {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.content
 }
 
 func (a *shopApp) changed(content string) {
@@ -184,7 +198,7 @@ func (a *shopApp) changed(content string) {
 // Failed ignores the attempts that meet a stopped node.
 func (*shopApp) Failed(sdkmodel.Step, error) {}
 
-func (a *shopApp) Listed(_ string, body []byte) {
+func (a *shopApp) Listed(service string, body []byte) {
 	var list struct {
 		ServiceInfo struct {
 			Hosts []struct {
@@ -205,8 +219,8 @@ func (a *shopApp) Listed(_ string, body []byte) {
 	slices.Sort(ports)
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.frozen && !slices.Equal(ports, a.ports) {
-		a.t.Errorf("the list of %s changed from the ports %v to %v", a.name, a.ports, ports)
+	if a.frozen && !slices.Equal(ports, a.ports[service]) {
+		a.t.Errorf("the list of %s in %s changed from the ports %v to %v", service, a.name, a.ports[service], ports)
 	}
-	a.ports = ports
+	a.ports[service] = ports
 }

@@ -88,7 +88,7 @@ func BenchmarkGuardRules(b *testing.B) {
 	s.each(drainBudget.count*instances, func(i int) error { return s.register(i%instances, "public", i/instances) })
 	drainBudget.check(b, s.fleet.Cluster, func() {
 		for _, method := range []string{http.MethodPut, http.MethodDelete} {
-			if err := s.send(method, "/standing-drain?select=metadata.zone=a", `"changed":true`); err != nil {
+			if err := s.send(method, "/standing-drain?select=metadata.zone=a", fmt.Sprint(`"instances":`, drainBudget.count*instances)); err != nil {
 				b.Fatal(err)
 			}
 		}

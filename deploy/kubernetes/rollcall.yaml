@@ -85,7 +85,7 @@ spec:
     metadata:
       labels: {"app.kubernetes.io/instance":"rollcall","app.kubernetes.io/name":"rollcall"}
       annotations:
-        rollcall.io/template: "a418856afc52f655"
+        rollcall.io/template: "95d6afdf505a2db5"
     spec:
       terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false

@@ -66,7 +66,8 @@ func TestEveryRoute_KeepsGroupsApart(t *testing.T) {
 	for _, reads := range []bool{true, false} { // reads first, while the subject has its listener
 		for _, route := range routes {
 			if name := route.Method + " " + route.Path; reads == (route.Method == http.MethodGet) && !aboutNoGroup.MatchString(name) && !w.serves(route) {
-				t.Errorf("%s shows and changes nothing even for an entitled user: teach the walk its parameters", name)
+				t.Errorf("%s shows and changes nothing even for an entitled user: teach the walk its parameters in permissions_requests_test.go. "+
+					"If it shows no names, list it in aboutNoGroup and test its permissions yourself", name)
 			}
 		}
 	}

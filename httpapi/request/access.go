@@ -30,7 +30,7 @@ type Right uint8
 const (
 	RightUndeclared    Right = iota // a route without a declaration: for administrators
 	RightNone                       // nothing: login, liveness and readiness
-	RightUser                       // any account: what shows nothing of a namespace
+	RightUser                       // any account: the route shows nothing of a namespace, or checks each service itself
 	RightService                    // the service that the request names, or its whole namespace
 	RightNamespace                  // the whole namespace, whatever service the request names
 	RightNative                     // the service that a request of the native API names, or its namespace

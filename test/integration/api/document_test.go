@@ -30,7 +30,7 @@ func TestDocument_CommittedEqualsServed(t *testing.T) {
 			}
 		}
 		if committed, err := os.ReadFile(documentFile); err != nil || string(committed) != served.Body+"\n" {
-			t.Fatalf("docs/openapi.json is out of date (%v): go test ./test/integration/api -run TestDocument -update", err)
+			t.Fatalf("docs/openapi.json is out of date (%v): scripts/test.sh ./test/integration/api -run TestDocument -update", err)
 		}
 	})
 }

@@ -45,7 +45,11 @@ func (b *Bootstrap) join(ctx context.Context, address string) bool {
 		switch {
 		case err != nil:
 			b.noteRefusal(err.Error())
-			b.obstacles.set(address, explain(err))
+			reason := explain(err)
+			b.obstacles.set(address, reason)
+			if reason != "" { // a cluster of one is ready all the same, so /readyz would not tell
+				b.opts.Warn("another node turns this one away", "address", address, "reason", reason)
+			}
 			b.opts.Log.Debug("join call failed", "address", address, "err", err)
 			return false
 		case resp.Refusal != "":

@@ -72,12 +72,15 @@ func (b *Bootstrap) Awaited() string {
 	last := b.reached.round()
 	reached, expect, callers := max(1, len(last.view)), b.expect(), b.opts.Callers.all()
 	silent := "no response from " + strings.Join(last.silent, ", ") + ": start the nodes there or check --join"
+	shared := last.sharedAddress()
 	switch {
 	case anyCluster(last.answers):
 		return "waiting for the leader of the existing cluster to take this node in: is there a majority?"
 	case len(callers) > 0:
 		return fmt.Sprintf("node %s of the existing cluster %s dials this node, which therefore founds none: "+
 			"name the other members in --join", callers[0].Node, callers[0].Cluster)
+	case shared != "":
+		return shared + ": give each its own address in --advertise"
 	case len(last.silent) > 0 && reached < expect:
 		return fmt.Sprintf("%d of %d nodes reached; %s", reached, expect, silent)
 	case len(last.silent) > 0:
@@ -94,4 +97,23 @@ func (b *Bootstrap) Awaited() string {
 		return "another empty node knows of an existing cluster: name its members in --join"
 	}
 	return fmt.Sprintf("%d of %d nodes reached: check that all have the same --join and --bootstrap-expect", reached, expect)
+}
+
+// sharedAddress names two nodes that advertise one address, and is empty if there are none. It also
+// reads the others' views, because a node never dials the address that it takes for its own.
+func (r round) sharedAddress() string {
+	nodes := slices.Clone(r.view)
+	for _, a := range r.answers {
+		nodes = append(nodes, a.View...)
+	}
+	idAt := map[string]string{}
+	for _, node := range nodes {
+		id, address := node.GetId(), node.GetAddress()
+		first, taken := idAt[address]
+		if taken && first != id {
+			return fmt.Sprintf("nodes %s and %s both advertise %s", min(first, id), max(first, id), address)
+		}
+		idAt[address] = id
+	}
+	return ""
 }

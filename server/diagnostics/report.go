@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/common/expfmt"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // Diagnose returns the measurements of all members; details adds their settings, metrics
@@ -34,7 +35,12 @@ func (n Node) Diagnose(ctx context.Context, details bool) apiv1.Diagnostics {
 
 func (n Node) report(ctx context.Context, details bool) apiv1.NodeDiagnostics {
 	r := n.Describe()
+	var foreign []apiv1.PeerProbe
+	var probing sync.WaitGroup
+	probing.Go(func() { foreign = n.probeJoinList(ctx) })
 	r.Peers = n.probePeers(ctx)
+	probing.Wait()
+	r.Peers = append(r.Peers, foreign...)
 	families, _ := n.Metrics.Gather() // after an error it still returns what it could gather
 	for _, family := range families {
 		for _, m := range family.Metric {
@@ -92,6 +98,28 @@ func (n Node) probePeers(ctx context.Context) []apiv1.PeerProbe {
 		}
 	}
 	return probes
+}
+
+// probeJoinList returns the addresses of --join at which a node of another cluster runs. That happens when nodes were first
+// started alone: each keeps its own cluster, and looks healthy. An address at which nothing runs is harmless.
+func (n Node) probeJoinList(ctx context.Context) []apiv1.PeerProbe {
+	members := n.Cluster.Members()
+	if len(members) == 0 { // probePeers then reports all addresses
+		return nil
+	}
+	var probes []apiv1.PeerProbe
+	for _, address := range slices.Compact(slices.Sorted(slices.Values(n.Join))) {
+		isMember := slices.ContainsFunc(members, func(m report.Member) bool { return m.PeerAddress == address })
+		if !isMember {
+			probes = append(probes, apiv1.PeerProbe{Address: address})
+		}
+	}
+	var dials sync.WaitGroup
+	for i := range probes {
+		dials.Go(func() { n.dial(ctx, &probes[i]) })
+	}
+	dials.Wait()
+	return slices.DeleteFunc(probes, func(p apiv1.PeerProbe) bool { return !p.OfAnotherCluster() })
 }
 
 func (n Node) dial(ctx context.Context, p *apiv1.PeerProbe) {

@@ -1,6 +1,9 @@
 package apiv1
 
-import "time"
+import (
+	"strings"
+	"time"
+)
 
 // Verification compares the replicated state of all members at one log index.
 type Verification struct {
@@ -83,7 +86,8 @@ type Certificate struct {
 }
 
 // PeerProbe is the result of a new connection to a member's advertised peer address. A node
-// probes itself too and, before it has a cluster, the addresses that it is to join.
+// probes itself too and, before it has a cluster, the addresses that it is to join. Later it
+// reports only those of them that lead to another cluster.
 type PeerProbe struct {
 	ID      string   `json:"id,omitempty"`
 	Address string   `json:"address"`
@@ -92,6 +96,12 @@ type PeerProbe struct {
 	Behind  Duration `json:"clockBehind,omitempty" doc:"The peer's clock is behind this node's by at least so much."`
 
 	RoundTrip Duration `json:"roundTrip,omitempty" doc:"The shortest of three calls on an open connection."`
+}
+
+// OfAnotherCluster reports whether the handshake failed because the node there has another cluster, and
+// not because a recovery has replaced one of the two.
+func (p PeerProbe) OfAnotherCluster() bool {
+	return strings.Contains(p.Error, " is of cluster ") && !strings.Contains(p.Error, " was replaced by ")
 }
 
 // NodeDetails are the parts of a debug bundle that only a node has. They hold no secret.

@@ -206,3 +206,26 @@ func TestNodeThatCannotJoin_NamesTheCauseAndTheFlag(t *testing.T) {
 		awaitNotReady(t, n1, "2 empty nodes reached, but --bootstrap-expect is 1")
 	})
 }
+
+func TestNotReady_NamesTwoNodesThatAdvertiseOneAddress(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		copied := ""
+		_, n1, n2, n3 := startThree(t, func(o *server.Options) {
+			if o.NodeID == "n3" && copied != "" {
+				o.Advertise = copied
+			}
+		})
+		all := []*cluster.Member{n1, n2, n3}
+		for _, m := range all {
+			m.Stop()
+			m.Wipe()
+		}
+		copied = n1.Peer
+		for _, m := range all {
+			m.Start()
+		}
+		for _, m := range all {
+			awaitNotReady(t, m, "n1 and n3 both advertise "+n1.Peer, "--advertise")
+		}
+	})
+}

@@ -2,6 +2,7 @@ package diagnose
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"slices"
@@ -36,6 +37,15 @@ type finding struct {
 	Result string `json:"result"`
 	Detail string `json:"detail"`
 	Advice string `json:"advice,omitempty"`
+}
+
+// notChecked is the detail of a check whose request has failed. It fits one row of the table.
+func notChecked(err error) string {
+	lines := strings.Split(err.Error(), "\n")
+	if errors.Is(err, api.ErrUnavailable) && len(lines) > 1 {
+		lines = lines[:len(lines)-1] // the last advises status or doctor itself
+	}
+	return "not checked: " + strings.Join(strings.Fields(strings.Join(lines, " ")), " ")
 }
 
 func newDoctor() *cobra.Command {

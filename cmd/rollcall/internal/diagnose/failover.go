@@ -27,7 +27,7 @@ func checkSites(ctx context.Context, s *cli.Session, links *apiv1.Links) []findi
 	switch {
 	case api.IsNotFound(err): // an earlier release
 	case err != nil:
-		findings = append(findings, finding{failoverCheck, "", warned, "not checked: " + err.Error(), ""})
+		findings = append(findings, finding{failoverCheck, "", warned, notChecked(err), ""})
 	case len(found.Findings) == 0:
 		findings = append(findings, finding{failoverCheck, "", passed, "no fallback or drain keeps a service with consumers from a live mirror", ""})
 	}

@@ -61,7 +61,7 @@ func checkLinks(ctx context.Context, s *cli.Session, state *apiv1.Links, idle []
 	case api.IsNotFound(err): // an earlier release
 		return nil
 	case err != nil:
-		return []finding{{linksCheck, "", warned, "not checked: " + err.Error(), ""}}
+		return []finding{{linksCheck, "", warned, notChecked(err), ""}}
 	case state == nil && len(tried.Links)+len(tried.Findings) == 0:
 		return nil
 	case state == nil:

@@ -24,7 +24,7 @@ func checkPermissions(ctx context.Context, c *api.Client, st status, nodes []api
 		namespaces, err = api.List[apiv1.Namespace](ctx, c, api.Path("namespaces"), nil)
 	}
 	if err != nil {
-		return []finding{{permissionsCheck, "", warned, "not checked: " + err.Error(), ""}}
+		return []finding{{permissionsCheck, "", warned, notChecked(err), ""}}
 	}
 	for _, p := range permcheck.Unusable(roles, namespaces) {
 		findings = append(findings, finding{permissionsCheck, "", warned, fmt.Sprintf("%q of the role %s: %s", p.Resource, p.Role, p.Refusal.Cause),

@@ -23,7 +23,7 @@ func checkServices(ctx context.Context, c *api.Client) (findings []finding) {
 	case api.IsNotFound(err): // an earlier release
 		return nil
 	case err != nil:
-		return []finding{{servicesCheck, "", warned, "not checked: " + err.Error(), ""}}
+		return []finding{{servicesCheck, "", warned, notChecked(err), ""}}
 	case found.Total == 0 && len(found.Incomplete) == 0:
 		return []finding{{servicesCheck, "", passed, "none is down, misdirected, degraded or behind", ""}}
 	}

@@ -26,7 +26,7 @@ func checkSignIn(ctx context.Context, c *api.Client, nodes []apiv1.NodeDiagnosti
 	checks := survey("sign-in")
 	checks.Path += "/checks"
 	if err := c.Do(ctx, checks, &results); err != nil {
-		findings = append(findings, finding{signInCheck, "", failed, "not checked: " + err.Error(), "run doctor again"})
+		findings = append(findings, finding{signInCheck, "", failed, notChecked(err), "run doctor again"})
 	}
 	return slices.Concat(findings, compareSignIn(nodes), judgeSources(nodes, results))
 }

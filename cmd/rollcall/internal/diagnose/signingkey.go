@@ -19,7 +19,7 @@ func checkSigningKey(ctx context.Context, s *cli.Session, nodes []apiv1.NodeDiag
 	case api.IsNotFound(err): // an earlier release
 		return nil
 	case err != nil:
-		return []finding{{keyCheck, "", warned, "not checked: " + err.Error(), ""}}
+		return []finding{{keyCheck, "", warned, notChecked(err), ""}}
 	}
 	rotate := "set a new password for each administrator, and run " + s.CommandLine("accounts", "rotate-key")
 	guarded := slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return n.Auth })

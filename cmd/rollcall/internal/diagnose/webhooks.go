@@ -19,7 +19,7 @@ func checkWebhooks(ctx context.Context, c *api.Client) (findings []finding) {
 	case api.IsNotFound(err): // an earlier release
 		return nil
 	case err != nil:
-		return []finding{{webhooksCheck, "", warned, "not checked: " + err.Error(), ""}}
+		return []finding{{webhooksCheck, "", warned, notChecked(err), ""}}
 	}
 	for _, w := range list.Items {
 		if w.State == apiv1.WebhookOK {

@@ -30,6 +30,8 @@ func Commands() []*cobra.Command {
 		}
 		if api.Outside(node) {
 			s.Note("the cluster goes on without %s, so this list may be wrong: %s", node.ID, node.NotReady)
+		} else if len(node.Members) == 0 {
+			s.Note("%s is not ready: %s", node.ID, node.NotReady)
 		}
 		list, err := fetch(ctx, s)
 		if err != nil {

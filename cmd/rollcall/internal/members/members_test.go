@@ -72,3 +72,18 @@ func recoverFrom(s *clitest.Shell, survivor *cluster.Member) {
 	s.Show("members recover --data-dir $DIR/n1 --dry-run")
 	once(s, "members recover --data-dir $DIR/n1", "n1\n")
 }
+
+func TestMembers_SaysWhyNoClusterHasFormed(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, Commands, nil)
+		for _, m := range c.Members() {
+			m.Stop()
+			m.Wipe()
+		}
+		n1 := c.Members()[0]
+		n1.Start()
+		if r := s.Exec("members --addr " + n1.HTTP); !strings.Contains(r.Stderr, "1 of 3 nodes reached") {
+			t.Errorf("members does not name the cause: %+v", r)
+		}
+	})
+}

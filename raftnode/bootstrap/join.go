@@ -45,10 +45,9 @@ func (b *Bootstrap) join(ctx context.Context, address string) bool {
 		switch {
 		case err != nil:
 			b.noteRefusal(err.Error())
-			reason := explain(err)
-			b.obstacles.set(address, reason)
-			if reason != "" { // a cluster of one is ready all the same, so /readyz would not tell
-				b.opts.Warn("another node turns this one away", "address", address, "reason", reason)
+			b.obstacles.set(address, explain(err))
+			if strings.Contains(err.Error(), " is of cluster ") {
+				b.opts.Warn("a known address leads to another cluster: run rollcall doctor", "address", address)
 			}
 			b.opts.Log.Debug("join call failed", "address", address, "err", err)
 			return false

@@ -119,7 +119,7 @@ func (n Node) probeJoinList(ctx context.Context) []apiv1.PeerProbe {
 		dials.Go(func() { n.dial(ctx, &probes[i]) })
 	}
 	dials.Wait()
-	return slices.DeleteFunc(probes, func(p apiv1.PeerProbe) bool { return !p.OfAnotherCluster() })
+	return slices.DeleteFunc(probes, func(p apiv1.PeerProbe) bool { return !strings.Contains(p.Error, " is of cluster ") })
 }
 
 func (n Node) dial(ctx context.Context, p *apiv1.PeerProbe) {

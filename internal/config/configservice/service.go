@@ -121,7 +121,7 @@ func Unavailable(err error) bool { return errors.As(err, new(unavailable)) }
 var (
 	errDisabled = notNow("the configuration service is off on this node (--config-service=false)")
 	errLevel    = notNow(fmt.Sprintf("the configuration service needs feature level %d: upgrade all members, "+
-		"and see in rollcall status whether the level waits for one that is unreachable", command.LevelConfigs))
+		"and start or remove those that rollcall status cannot reach", command.LevelConfigs))
 )
 
 // Available is nil unless the service is off, below its feature level or awaits an import. Protocols put its error before

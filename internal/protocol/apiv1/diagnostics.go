@@ -1,9 +1,6 @@
 package apiv1
 
-import (
-	"strings"
-	"time"
-)
+import "time"
 
 // Verification compares the replicated state of all members at one log index.
 type Verification struct {
@@ -96,12 +93,6 @@ type PeerProbe struct {
 	Behind  Duration `json:"clockBehind,omitempty" doc:"The peer's clock is behind this node's by at least so much."`
 
 	RoundTrip Duration `json:"roundTrip,omitempty" doc:"The shortest of three calls on an open connection."`
-}
-
-// OfAnotherCluster reports whether the handshake failed because the node there has another cluster, and
-// not because a recovery has replaced one of the two.
-func (p PeerProbe) OfAnotherCluster() bool {
-	return strings.Contains(p.Error, " is of cluster ") && !strings.Contains(p.Error, " was replaced by ")
 }
 
 // NodeDetails are the parts of a debug bundle that only a node has. They hold no secret.

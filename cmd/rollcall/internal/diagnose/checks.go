@@ -42,7 +42,7 @@ func checkCluster(st status, d apiv1.Diagnostics) (findings []finding) {
 	case st.outside():
 		advice = "do what " + st.ID + " says above; to check the cluster, " + askAnother
 	case len(st.Members) == 0:
-		advice = "do what " + st.ID + " says above: it belongs to no cluster yet"
+		advice = "do what " + st.ID + " says above"
 	case st.Leader == "":
 		advice = "start the members that are down and read their logs; if a majority is lost for good, see rollcall members recover --help"
 	case len(st.passed) > 0:
@@ -95,11 +95,8 @@ func checkPeers(n apiv1.NodeDiagnostics) (findings []finding) {
 		switch {
 		case p.Error == "":
 			continue
-		case p.ID == "" && p.OfAnotherCluster():
-			f.Check = "join"
-			f.Detail = p.Address + " is in its --join, but belongs to another cluster"
-			f.Advice = "if these nodes are meant to be one cluster, clients get different data from each: save a backup of each, " +
-				"stop all but the cluster that you keep, empty their data directories, and then start them. Otherwise correct --join"
+		case p.ID == "" && unrelatedClusters(p.Error) != "":
+			f = separateCluster(n.ID, p)
 		case strings.Contains(p.Error, " is of cluster "):
 			f.Check = "handshake"
 			f.Advice = "the nodes are of different clusters, as after a recovery: rollcall health on each says which one to empty"

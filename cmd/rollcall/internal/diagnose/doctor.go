@@ -54,7 +54,8 @@ func newDoctor() *cobra.Command {
 		GroupID: cli.GroupCluster,
 		Short:   "Check ports, secrets, clocks, disks, limits and versions, and say what to do",
 		Long: `Check the setup of every member. Each member dials the advertised peer address of all
-members, which tests ports, secrets and certificates; this machine dials their client ports.
+members and those in its --join, which tests ports, secrets and certificates; this machine
+dials their client ports.
 Point --addr at a node that cannot join to learn why. The exit code is 1 if a check fails;
 warnings do not count.`,
 		Example: "  rollcall doctor\n  rollcall doctor --addr n4 -o json",

@@ -1,6 +1,11 @@
 package diagnose
 
-import "github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+import (
+	"regexp"
+
+	"github.com/rollcall-io/rollcall/internal/codec/lineage"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+)
 
 // checkFounding warns of members whose flags would found a second cluster after the loss of a disk.
 func checkFounding(nodes []apiv1.NodeDiagnostics) (findings []finding) {
@@ -12,4 +17,25 @@ func checkFounding(nodes []apiv1.NodeDiagnostics) (findings []finding) {
 		}
 	}
 	return findings
+}
+
+var twoClusters = regexp.MustCompile(`node \S+ is of cluster (\w+), node \S+ of cluster (\w+)`)
+
+// unrelatedClusters returns the part of a refused handshake that names two clusters. It is empty if there is
+// none, or if a recovery made one of the other: the nodes then know which one to keep.
+func unrelatedClusters(refusal string) string {
+	parts := twoClusters.FindStringSubmatch(refusal)
+	if parts == nil || lineage.Of(parts[1]).Origin == lineage.Of(parts[2]).Origin {
+		return ""
+	}
+	return parts[0]
+}
+
+// separateCluster is the finding for an address of --join that leads to an unrelated cluster.
+func separateCluster(node string, p apiv1.PeerProbe) finding {
+	return finding{"join", node, failed,
+		p.Address + " is in its --join, but belongs to another cluster: " + unrelatedClusters(p.Error),
+		"if that address is wrong, correct --join. If the nodes are meant to be one cluster, run rollcall members --addr NODE for each, " +
+			"and keep the cluster that clients use, which is usually the largest. Back up and stop all nodes outside it, " +
+			"empty their data directories, and start them"}
 }

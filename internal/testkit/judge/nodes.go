@@ -15,6 +15,8 @@ type Probe struct {
 	// Leader is the node that it took for the leader of Term, or empty.
 	Leader string
 	Term   uint64
+	// Lag is for how long it had had no word from a leader.
+	Lag time.Duration
 	// Digest sums up its state after the entry at Index.
 	Index  uint64
 	Digest string

@@ -137,3 +137,26 @@ func TestSawElection_AlsoBetweenTwoProbes(t *testing.T) {
 		t.Error("only n2 has seen an election, before second 39")
 	}
 }
+
+func TestStayedInTouch_OnlyIfNoSilenceFitsBetweenTwoProbes(t *testing.T) {
+	probe := func(second int64, lag time.Duration) judge.Probe {
+		return judge.Probe{Node: "n2 since 0", At: time.Unix(second, 0), Lag: lag}
+	}
+	rs := &readers{probes: []judge.Probe{
+		probe(30, 0), probe(31, 900*time.Millisecond), probe(32, 0), probe(33, 1100*time.Millisecond), probe(34, 0), probe(35, 0), probe(38, 0), probe(39, 0),
+	}}
+	for name, c := range map[string]struct {
+		span judge.Span
+		want bool
+	}{
+		"a quick election":       {seconds(31, 33), true},
+		"a lag that could grow":  {seconds(33, 35), false},
+		"a gap between probes":   {seconds(36, 37), false},
+		"before the first probe": {seconds(29, 31), false},
+		"after the last probe":   {seconds(39, 41), false},
+	} {
+		if got := rs.stayedInTouch(1, c.span); got != c.want {
+			t.Errorf("%s: %v, want %v", name, got, c.want)
+		}
+	}
+}

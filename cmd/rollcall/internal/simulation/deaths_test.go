@@ -161,7 +161,8 @@ func (w *world) keepsSession(a *app, at seat, end judge.Span) (may, known bool) 
 	if known || reconnected || w.readers.leaderless(at.node, before) > 2 {
 		return true, true
 	}
-	may = may || w.readers.sawElection(at.node, before) || meets(w.timeline.outages(), end) || meets(w.timeline.moves, moved)
+	longElection := w.readers.sawElection(at.node, before) && !w.readers.stayedInTouch(at.node, before)
+	may = may || longElection || meets(w.timeline.outages(), end) || meets(w.timeline.moves, moved)
 	return may, !may
 }
 

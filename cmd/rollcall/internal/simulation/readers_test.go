@@ -135,6 +135,7 @@ func (r *reader) read(ctx context.Context, client *http.Client) int {
 func (rs *readers) probe(r *reader, node *server.Node) {
 	p := judge.Probe{At: time.Now(), Node: r.name(), Cluster: node.Raft().Status().ClusterID}
 	p.Leader, p.Term, _ = node.Raft().Leader()
+	p.Lag = node.Raft().Lag()
 	applied, digest := node.State().Digest()
 	p.Index, p.Digest = applied, fmt.Sprint(digest)
 	rs.mu.Lock()
@@ -168,6 +169,28 @@ func (rs *readers) sawElection(node int, s judge.Span) bool {
 			return true
 		}
 		last = p.Term
+	}
+	return false
+}
+
+// stayedInTouch reports whether the probes rule out that a node was without word from a leader for over 2 s in a span.
+// Its lag can grow only by the time until the next probe.
+func (rs *readers) stayedInTouch(node int, s judge.Span) bool {
+	const longestSilence = 2 * time.Second
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
+	var lastWord time.Time
+	for _, p := range rs.probes {
+		if !strings.HasPrefix(p.Node, nodeID(node)+" ") {
+			continue
+		}
+		if !p.At.Before(s.From) && p.At.Sub(lastWord) > longestSilence {
+			return false
+		}
+		if !p.At.Before(s.To) {
+			return true
+		}
+		lastWord = p.At.Add(-p.Lag)
 	}
 	return false
 }

@@ -4,11 +4,23 @@
 # A -tags option replaces them, so add to it: -tags "more,$release_tags".
 release_tags=nomsgpack,grpcnotrace,validator_novalidatefn
 # The compiler and linker are faster with fewer garbage collections, and without the DWARF that a release drops.
-GOFLAGS="$(go env GOFLAGS) -trimpath -buildvcs=false -tags=$release_tags -gcflags=all=-dwarf=false '-toolexec=env GOGC=400'"
+# gin's BSON codec is never called, and is smaller without inlining.
+release_flags="-trimpath -buildvcs=false -tags=$release_tags -gcflags=all=-dwarf=false '-toolexec=env GOGC=400' -gcflags=go.mongodb.org/...=-l"
 # Inlining takes a third of the compiler's time. These packages are in no release, and their speed is not measured.
+test_only_flags=
 for only_in_tests in github.com/rollcall-io/rollcall/test/integration github.com/getkin github.com/santhosh-tekuri \
   github.com/nacos-group github.com/alibabacloud-go github.com/aliyun golang.org/x/vuln; do
-  GOFLAGS="$GOFLAGS '-gcflags=$only_in_tests/...=-l -dwarf=false'"
+  test_only_flags="$test_only_flags '-gcflags=$only_in_tests/...=-l -dwarf=false'"
 done
-GOFLAGS="$GOFLAGS -gcflags=go.mongodb.org/...=-l"
+
+# drop_goflags removes a text from GOFLAGS. The go command matches each pattern anew against all imports of each test,
+# so every needless pattern delays `go test ./...` by seconds.
+drop_goflags() {
+  case $GOFLAGS in *"$1"*) GOFLAGS=${GOFLAGS%%"$1"*}${GOFLAGS#*"$1"} ;; esac
+}
+
+GOFLAGS=$(go env GOFLAGS)
+drop_goflags "$test_only_flags" # a calling script may have sourced this file too
+drop_goflags "$release_flags"
+GOFLAGS="$GOFLAGS $release_flags$test_only_flags"
 export GOFLAGS CGO_ENABLED=0

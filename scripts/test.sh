@@ -70,6 +70,7 @@ core_packages() {
 classify() {
   local module package has_node has_rapid folder
   module=$(go list -m)
+  drop_goflags "$test_only_flags" # only in this subshell
   go list -test -f '{{.ImportPath}} {{join .Deps " "}} ' ./... |
     awk -v node=" $module/raftnode " 'sub(/\.test$/, "", $1) { $0 = $0 " "; print $1, index($0, node), index($0, " pgregory.net/rapid ") }' |
     while read -r package has_node has_rapid; do
@@ -103,6 +104,7 @@ case $selection in
     classes=$(classify)
     packages=$(grep -xF "$(of_class 'whole|shortened')" <<<"$packages")
     flags+=(-short)
+    drop_goflags "$test_only_flags" # these tests import none of those packages
     ;;
   --rest)
     classes=$(classify)

@@ -80,6 +80,9 @@ func TestRegister_WeightsAreClamped(t *testing.T) {
 }
 
 func TestRegister_FullServiceAndTooManyClusters(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes over a second; scripts/test.sh --rest runs it")
+	}
 	n := newNode(t)
 	var commands []command.Command
 	for i := range registry.MaxInstances {

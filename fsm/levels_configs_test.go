@@ -20,6 +20,9 @@ func TestLevels_Configurations(t *testing.T) {
 }
 
 func TestLevels_EqualTextsOfConfigurations(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes over a second; scripts/test.sh --rest runs it")
+	}
 	const size = 512 << 10
 	text := strings.Repeat("x", size)
 	put := writeOf(putConfig("a", text))

@@ -259,6 +259,9 @@ func TestSession_AllOrNothing(t *testing.T) {
 
 // A service that is full takes a set that is no larger than the one it replaces.
 func TestSession_RoomInTheService(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes over a second; scripts/test.sh --rest runs it")
+	}
 	n := sessionNode(t)
 	all := make([]uint16, registry.MaxPublish)
 	for i := range all {

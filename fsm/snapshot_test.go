@@ -173,6 +173,9 @@ func replay(t *testing.T, name string) {
 
 // A bad file is an error that says what is wrong, and the old state stays.
 func TestRestore_BadFiles(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes over a second; scripts/test.sh --rest runs it")
+	}
 	file := save(t, richSessions(t).FSM)
 	n := newNode(t)
 	n.ok(register("kept", "10.0.0.1", 80))

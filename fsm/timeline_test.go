@@ -116,6 +116,9 @@ func TestTimeline_FlappingInstanceKeepsOthersEvents(t *testing.T) {
 
 // A node that starts from a snapshot of a full timeline drops the same events as the others.
 func TestTimeline_IsBoundedInAll(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes over a second; scripts/test.sh --rest runs it")
+	}
 	const events = 16_000
 	n, long := timelineNode(t), strings.Repeat("x", 250)
 	nth := func(i int) command.Command { return register(fmt.Sprint(long, long, i/20), long, uint16(i)) }

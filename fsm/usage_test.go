@@ -76,6 +76,9 @@ func TestDemand_CoversWhatACommandAdds(t *testing.T) {
 }
 
 func TestUsage_IsCloseToTheHeap(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes over a second; scripts/test.sh --rest runs it")
+	}
 	instance := func(i int, metadata ...registry.Pair) registry.Spec {
 		s := spec(fmt.Sprintf("127.%d.%d.1", i/256, i%256), 80)
 		s.Metadata = registry.NewMetadata(append(s.Metadata, metadata...))

@@ -166,6 +166,9 @@ func (c churnCase) judge(t *testing.T, f *fleet, living, dead map[uint32]bool) {
 // TestChurn_TheDeadLeaveAndTheLivingStay: terms shorter than the grace expired nobody, and
 // a leader that crashed and won again at once forgot who had been silent.
 func TestChurn_TheDeadLeaveAndTheLivingStay(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes over a second; scripts/test.sh --rest runs it")
+	}
 	const seed = 7
 	for _, like := range []churnCase{
 		{name: "defaults", interval: 5 * time.Second, expire: 30 * time.Second, who: []bool{false, true}},

@@ -126,6 +126,6 @@ fi
 if [ "$selection" = --quick ]; then
   if [ $status = 0 ]; then echo "Passed in $SECONDS s."; else echo "FAILED: see the lines with FAIL above."; fi
   echo "Left out: $(count "$(of_class other)") packages with tests of whole nodes, such as httpapi, raftnode, client and cmd," \
-    "and further rounds in $(count "$(of_class shortened)"). Run one with scripts/test.sh ./httpapi, or all with scripts/test.sh --all"
+    "and the longest tests and further rounds in $(count "$(of_class shortened)"). Run one with scripts/test.sh ./httpapi, or all with scripts/test.sh --all"
 fi
 exit $status

@@ -41,6 +41,9 @@ func TestMaskLines_ReadsALongLineOfUnfinishedConstructsToItsEnd(t *testing.T) {
 
 // Each of these takes many minutes if a part is read again for each repetition.
 func TestRanges_ReadsRepetitionsOnce(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes over a second; scripts/test.sh --rest runs it")
+	}
 	for name, text := range map[string]string{
 		"names":     "@" + strings.Repeat(`name=a">`, 1<<17),
 		"indent":    strings.Repeat(" ", 1<<21) + "a " + strings.Repeat("key： {,", 1<<17),

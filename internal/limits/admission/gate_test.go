@@ -129,6 +129,9 @@ func disconnect(session string) command.Command {
 }
 
 func TestFlood_IsRefusedWhileItsNeighboursRegister(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes over a second; scripts/test.sh --rest runs it")
+	}
 	for name, next := range map[string]func(i int) command.Command{
 		"one connection":                    func(i int) command.Command { return publish("f", service(i), 5, 16_000) },
 		"one connection, small instances":   func(i int) command.Command { return publish("f", service(i), 50, 10) },

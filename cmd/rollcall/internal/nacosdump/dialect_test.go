@@ -155,6 +155,9 @@ func TestRead_TakesWhatPgDumpWrites(t *testing.T) {
 }
 
 func TestRead_BoundsTheSecondReadingOfOddRows(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes over a second; scripts/test.sh --rest runs it")
+	}
 	const rows = 50_000 // without the bound, each is read again up to the end of the file
 	var sql strings.Builder
 	for i := range rows {

@@ -4,8 +4,9 @@
 # A -tags option replaces them, so add to it: -tags "more,$release_tags".
 release_tags=nomsgpack,grpcnotrace,validator_novalidatefn
 # The compiler and linker are faster with fewer garbage collections, and without the DWARF that a release drops.
-# gin's BSON codec is never called, and is smaller without inlining.
-release_flags="-trimpath -buildvcs=false -tags=$release_tags -gcflags=all=-dwarf=false '-toolexec=env GOGC=400' -gcflags=go.mongodb.org/...=-l"
+release_flags="-trimpath -buildvcs=false -tags=$release_tags -gcflags=all=-dwarf=false '-toolexec=env GOGC=400'"
+# gin's BSON codec is never called, and is smaller without inlining. This comes last, since a binary records its last -gcflags.
+bson_flags=-gcflags=go.mongodb.org/...=-l
 # Inlining takes a third of the compiler's time. These packages are in no release, and their speed is not measured.
 test_only_flags=
 for only_in_tests in github.com/rollcall-io/rollcall/test/integration github.com/getkin github.com/santhosh-tekuri \
@@ -21,6 +22,6 @@ drop_goflags() {
 
 GOFLAGS=$(go env GOFLAGS)
 drop_goflags "$test_only_flags" # a calling script may have sourced this file too
-drop_goflags "$release_flags"
-GOFLAGS="$GOFLAGS $release_flags$test_only_flags"
+drop_goflags "$release_flags $bson_flags"
+GOFLAGS="$GOFLAGS $release_flags$test_only_flags $bson_flags"
 export GOFLAGS CGO_ENABLED=0

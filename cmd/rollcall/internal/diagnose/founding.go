@@ -25,7 +25,11 @@ var twoClusters = regexp.MustCompile(`node \S+ is of cluster (\w+), node \S+ of 
 // none, or if a recovery made one of the other: the nodes then know which one to keep.
 func unrelatedClusters(refusal string) string {
 	parts := twoClusters.FindStringSubmatch(refusal)
-	if parts == nil || lineage.Of(parts[1]).Origin == lineage.Of(parts[2]).Origin {
+	if parts == nil {
+		return ""
+	}
+	one, other := lineage.Of(parts[1]), lineage.Of(parts[2])
+	if one.Origin == other.Origin && one.Recoveries != other.Recoveries {
 		return ""
 	}
 	return parts[0]
@@ -37,5 +41,5 @@ func separateCluster(node string, p apiv1.PeerProbe) finding {
 		p.Address + " is in its --join, but belongs to another cluster: " + unrelatedClusters(p.Error),
 		"if that address is wrong, correct --join. If the nodes are meant to be one cluster, run rollcall members --addr NODE for each, " +
 			"and keep the cluster that clients use, which is usually the largest. Back up and stop all nodes outside it, " +
-			"empty their data directories, and start them"}
+			"empty their data directories, and start them with its members in --join"}
 }

@@ -17,11 +17,13 @@ func TestCheckFounding_OnlyWarns(t *testing.T) {
 
 func TestCheckPeers_LeavesTheChoiceAfterARecoveryToTheNodes(t *testing.T) {
 	const first = "0123456789abcdef0123456789abcdef"
+	recovered := lineage.Of(first).Next("aaaaaaaaaaaa")
 	for other, check := range map[string]string{
-		lineage.Of(first).Next("aaaaaaaaaaaa"): "handshake",
+		first:                                  "handshake",
+		lineage.Of(first).Next("bbbbbbbbbbbb"): "join", // neither of two separate recoveries replaces the other
 		"fedcba9876543210fedcba9876543210":     "join",
 	} {
-		refusal := "refused: node n2 is of cluster " + first + ", node n1 of cluster " + other
+		refusal := "refused: node n2 is of cluster " + recovered + ", node n1 of cluster " + other
 		got := checkPeers(apiv1.NodeDiagnostics{ID: "n1", Peers: []apiv1.PeerProbe{{Address: "n2:7848", Error: refusal}}})
 		if len(got) != 1 || got[0].Check != check || got[0].Result != failed || !strings.Contains(got[0].Detail, other) {
 			t.Errorf("%s: %+v, want a failed check %q that names the clusters", refusal, got, check)

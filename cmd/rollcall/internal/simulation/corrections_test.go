@@ -143,7 +143,7 @@ func TestStayedInTouch_OnlyIfNoSilenceFitsBetweenTwoProbes(t *testing.T) {
 		return judge.Probe{Node: "n2 since 0", At: time.Unix(second, 0), Lag: lag}
 	}
 	rs := &readers{probes: []judge.Probe{
-		probe(30, 0), probe(31, 900*time.Millisecond), probe(32, 0), probe(33, 1100*time.Millisecond), probe(34, 0), probe(35, 0), probe(38, 0), probe(39, 0),
+		probe(30, 0), probe(31, 400*time.Millisecond), probe(32, 0), probe(33, 600*time.Millisecond), probe(34, 0), probe(35, 0), probe(38, 0), probe(39, 0),
 	}}
 	for name, c := range map[string]struct {
 		span judge.Span

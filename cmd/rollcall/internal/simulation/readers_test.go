@@ -174,9 +174,9 @@ func (rs *readers) sawElection(node int, s judge.Span) bool {
 }
 
 // stayedInTouch reports whether the probes rule out that a node was without word from a leader for over 2 s in a span.
-// Its lag can grow only by the time until the next probe.
+// Its lag grows by the time until the next probe, and by half a second more while it applies a new leader's first entries.
 func (rs *readers) stayedInTouch(node int, s judge.Span) bool {
-	const longestSilence = 2 * time.Second
+	const longestSilence = 1500 * time.Millisecond
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
 	var lastWord time.Time

@@ -41,5 +41,6 @@ func separateCluster(node string, p apiv1.PeerProbe) finding {
 		p.Address + " is in its --join, but belongs to another cluster: " + unrelatedClusters(p.Error),
 		"if that address is wrong, correct --join. If the nodes are meant to be one cluster, run rollcall members --addr NODE for each, " +
 			"and keep the cluster that clients use, which is usually the largest. Back up and stop all nodes outside it, " +
-			"empty their data directories, and start them with its members in --join"}
+			"empty their data directories, and start them with its members in --join. " +
+			"Bring back their configurations with rollcall configs import FILE -A; a restore would replace the data that you kept"}
 }

@@ -3,6 +3,7 @@ package push
 import (
 	"encoding/json"
 	"fmt"
+	"net"
 	"net/netip"
 	"sync"
 	"sync/atomic"
@@ -14,6 +15,19 @@ import (
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
+
+func receivePush(t *testing.T, conn net.PacketConn) (acknowledge func()) {
+	t.Helper()
+	packet := make([]byte, 65536)
+	size, from, err := conn.ReadFrom(packet)
+	var push struct{ LastRefTime int64 }
+	if err != nil || json.Unmarshal(packet[:size], &push) != nil {
+		t.Fatalf("%v: %s", err, packet[:size])
+	}
+	return func() {
+		_, _ = conn.WriteTo(fmt.Appendf(nil, `{"type":"push-ack","lastRefTime":"%d"}`, push.LastRefTime), from)
+	}
+}
 
 func TestPusher_HeadStartDelaysNoOtherSubscriber(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
@@ -33,10 +47,16 @@ func TestPusher_HeadStartDelaysNoOtherSubscriber(t *testing.T) {
 			query(1000 + i)
 			time.Sleep(45 * time.Millisecond)
 			changed := time.Now()
-			w.put(orders, "10.0.0.1", int(1+i))
-			if _, _, err := conn.ReadFrom(make([]byte, 65536)); err != nil || time.Since(changed) > 0 {
-				t.Fatalf("change %d came after %v: %v", i, time.Since(changed), err)
+			if i%2 == 0 { // a short list is not compressed
+				w.put(orders, "10.0.0.1", 1)
+			} else {
+				w.remove(orders, "10.0.0.1", 1)
 			}
+			acknowledge := receivePush(t, conn)
+			if took := time.Since(changed); took > 0 {
+				t.Fatalf("change %d came after %v", i, took)
+			}
+			acknowledge()
 			synctest.Wait()
 		}
 	})
@@ -63,7 +83,16 @@ func TestPusher_HeadStartEndsWithRun(t *testing.T) {
 }
 
 func TestPusher_APushCannotOvertakeTheLastOne(t *testing.T) {
-	for ackAfter, want := range map[time.Duration]time.Duration{0: 30 * time.Millisecond, 60 * time.Millisecond: 60 * time.Millisecond, time.Second: responseHeadStart} {
+	for _, c := range []struct {
+		first          bool // the client has had no push before
+		ackAfter, want time.Duration
+	}{
+		{false, 0, 30 * time.Millisecond},
+		{false, 60 * time.Millisecond, 60 * time.Millisecond},
+		{false, time.Second, responseHeadStart},
+		{true, 60 * time.Millisecond, 60 * time.Millisecond},
+		{true, time.Second, responseHeadStart},
+	} {
 		memnet.Test(t, func(t *testing.T) {
 			w, orders := newWorld(t, nil), key("orders")
 			conn, err := sockets.ListenPacket("udp", "127.0.0.1:900")
@@ -71,30 +100,21 @@ func TestPusher_APushCannotOvertakeTheLastOne(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer conn.Close()
-			receive := func() (acknowledge func()) {
-				packet := make([]byte, 65536)
-				size, from, err := conn.ReadFrom(packet)
-				var push struct{ LastRefTime int64 }
-				if err != nil || json.Unmarshal(packet[:size], &push) != nil {
-					t.Fatalf("%v: %s", err, packet[:size])
-				}
-				return func() {
-					_, _ = conn.WriteTo(fmt.Appendf(nil, `{"type":"push-ack","lastRefTime":"%d"}`, push.LastRefTime), from)
-				}
-			}
 			w.pusher.Subscribe(notify.Subscriber{Service: orders, Addr: netip.MustParseAddrPort("127.0.0.1:900")}, nil)
-			w.put(orders, "10.0.0.1", 1)
-			receive()()
+			if !c.first {
+				w.put(orders, "10.0.0.1", 1)
+				receivePush(t, conn)()
+			}
 			time.Sleep(5 * time.Second)
 
 			w.put(orders, "10.0.0.1", 2)
-			defer time.AfterFunc(ackAfter, receive()).Stop()
+			defer time.AfterFunc(c.ackAfter, receivePush(t, conn)).Stop()
 			sent := time.Now()
 			time.Sleep(30 * time.Millisecond)
 			w.put(orders, "10.0.0.1", 3)
-			receive()
-			if gap := time.Since(sent); gap < want || gap > want+20*time.Millisecond {
-				t.Errorf("with an acknowledgement after %v, the next push came after %v, want %v", ackAfter, gap, want)
+			receivePush(t, conn)
+			if gap := time.Since(sent); gap < c.want || gap > c.want+20*time.Millisecond {
+				t.Errorf("first push %t, acknowledged after %v: the next came after %v, want %v", c.first, c.ackAfter, gap, c.want)
 			}
 		})
 	}

@@ -199,10 +199,9 @@ func (sub *subscriber) headStart(service *registry.Service, now time.Time) time.
 	return responseHeadStart - now.Sub(sub.queried)
 }
 
-// keepOrder is how much longer a push of the service must wait for the last one. A client that has never
-// acknowledged one is not waited for. It needs mu.
+// keepOrder is how much longer a push of the service must wait for the last one. It needs mu.
 func (sub *subscriber) keepOrder(service *registry.Service, now time.Time) time.Duration {
-	if stamp, _ := stampOf(service); !sub.acked || sub.waits.at.IsZero() || stamp == sub.told {
+	if stamp, _ := stampOf(service); sub.waits.at.IsZero() || stamp == sub.told {
 		return 0
 	}
 	wait := responseHeadStart - now.Sub(sub.waits.at)

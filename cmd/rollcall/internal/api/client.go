@@ -45,6 +45,7 @@ type Client struct {
 	http  *http.Client
 	first atomic.Int64 // index of the node that answered last
 	roots sync.Map     // by base, what root has found
+	once  atomic.Bool  // see StopWaiting
 }
 
 // New checks the configuration and reads the certificate files. It does not connect.
@@ -83,6 +84,10 @@ func New(cfg Config) (*Client, error) {
 func (c *Client) As(agent string) *Client {
 	return &Client{cfg: c.cfg, agent: agent, bases: c.bases, http: c.http}
 }
+
+// StopWaiting makes later requests try each node only once. It is for a caller that knows that
+// a node is not ready and has many requests, each of which would wait for the timeout.
+func (c *Client) StopWaiting() { c.once.Store(true) }
 
 // BaseURL completes an address to a URL without a trailing slash. secure selects the scheme
 // of an address that has none.

@@ -48,7 +48,7 @@ func (c *Client) failover(ctx context.Context, r Request, take func(*http.Respon
 			reachable = reachable || sent
 			failures[node] = fmt.Errorf("  %s: %w", c.bases[node], err)
 		}
-		if !reachable || time.Until(deadline) < roundPause || !Pause(ctx, roundPause) {
+		if !reachable || c.once.Load() || time.Until(deadline) < roundPause || !Pause(ctx, roundPause) {
 			return nil, unavailable(failures, reachable, r.reads() && !r.Local && !c.cfg.Stale)
 		}
 	}

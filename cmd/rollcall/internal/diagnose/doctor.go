@@ -68,6 +68,9 @@ warnings do not count.`,
 		if err := s.API.Do(ctx, survey("diagnostics"), &d); err != nil {
 			return err
 		}
+		if !st.Ready {
+			s.API.StopWaiting()
+		}
 		findings := slices.Concat(examine(st, d), checkCredentials(d.Nodes, time.Now()), checkFounding(d.Nodes), checkOldMembers(d.Nodes),
 			checkNacosImage(d.Nodes), checkTokens(d.Nodes, time.Now()), checkSigningKey(ctx, s, d.Nodes),
 			checkRecoveredVoters(st), checkOpenNodes(d.Nodes), checkLists(d.Nodes), checkConfigs(d.Nodes), checkSignIn(ctx, s.API, d.Nodes, st.FeatureLevel),

@@ -67,7 +67,7 @@ func readError(resp *http.Response) *Error {
 func unavailable(failures []error, reachable, staleHelps bool) error {
 	advice := "Is a node running there? Name the nodes with --addr or ROLLCALL_ADDR"
 	if slices.ContainsFunc(failures, hasCode(apiv1.CodeNotReady)) && !slices.ContainsFunc(failures, hasCode(apiv1.CodeNoLeader)) {
-		advice = "Run rollcall doctor to check the cluster"
+		advice = "Run rollcall health to learn why a node is not ready, or rollcall doctor to check the cluster"
 	} else if reachable {
 		advice = "Run rollcall status to see which members are down"
 		if staleHelps {

@@ -24,7 +24,7 @@ func (c *Client) failover(ctx context.Context, r Request, take func(*http.Respon
 	deadline, first := time.Now().Add(timeout), int(c.first.Load())
 	repeatable := r.reads() || r.Repeatable
 	if repeatable {
-		timeout /= time.Duration(min(len(c.bases), 3)) // a node that hangs leaves time for the others
+		timeout = c.share(timeout)
 	}
 	if _, err := json.Marshal(r.Body); err != nil { // such as a weight of NaN: no node is at fault
 		return nil, fmt.Errorf("encode the request: %w", err)
@@ -52,6 +52,11 @@ func (c *Client) failover(ctx context.Context, r Request, take func(*http.Respon
 			return nil, unavailable(failures, reachable, r.reads() && !r.Local && !c.cfg.Stale)
 		}
 	}
+}
+
+// share is the part of a timeout that one node gets, so that a node that hangs leaves time for the others.
+func (c *Client) share(timeout time.Duration) time.Duration {
+	return timeout / time.Duration(min(len(c.bases), 3))
 }
 
 // finalError returns the error that ends a request, or nil if another attempt is safe and

@@ -10,19 +10,62 @@ import (
 // Outside reports whether the cluster goes on without a node, whose view of it is then misleading.
 func Outside(s apiv1.Status) bool { return s.Condition == "removed" || s.Condition == "left_behind" }
 
-// Status returns the status of the first node that is not Outside, to which later requests then go, and
-// those of the nodes that it passed over. If all are outside, it returns the first.
-func (c *Client) Status(ctx context.Context) (status apiv1.Status, passed []apiv1.Status, err error) {
-	for {
-		var next apiv1.Status
-		if err := c.Do(ctx, Request{Path: Path("status"), Local: true}, &next); err != nil || !Outside(next) {
-			return next, passed, err
-		}
-		// Through a load balancer the first node may not come again, so the addresses bound the search too.
-		if len(c.bases) == 1 || len(passed) == len(c.bases) || slices.ContainsFunc(passed, func(s apiv1.Status) bool { return s.ID == next.ID }) {
-			return next, nil, nil
-		}
-		passed = append(passed, next)
-		c.first.Store((c.first.Load() + 1) % int64(len(c.bases)))
+// How well a node can tell how the cluster is.
+const (
+	viewOutside    = iota
+	viewLeaderless // the majority is lost, or only this node is cut off or has a wrong secret
+	viewWithLeader
+)
+
+func view(s apiv1.Status) int {
+	switch {
+	case Outside(s):
+		return viewOutside
+	case s.Leader == "":
+		return viewLeaderless
 	}
+	return viewWithLeader
+}
+
+// WhyPassed says in a sentence why Status passed over a node.
+func WhyPassed(s apiv1.Status) string {
+	if s.Ready {
+		return s.ID + " knows no leader"
+	}
+	return s.ID + " is not ready: " + s.NotReady
+}
+
+// Status returns the status of the first node with the best view, to which later requests then go, and
+// those of the nodes that it passed over.
+func (c *Client) Status(ctx context.Context) (status apiv1.Status, passed []apiv1.Status, err error) {
+	began := int(c.first.Load())
+	r := Request{Path: Path("status"), Local: true}
+	if err := c.Do(ctx, r, &status); err != nil {
+		return status, nil, err
+	}
+	after := func(node int) int { return (node + 1) % len(c.bases) }
+	asked := []apiv1.Status{status}
+	for node := after(int(c.first.Load())); node != began && view(status) != viewWithLeader; node = after(node) {
+		var next apiv1.Status
+		if c.only(node).Do(ctx, r, &next) != nil {
+			continue // an address that fails must not cost the status at hand
+		}
+		if view(next) > view(status) {
+			status = next
+			passed = asked
+			c.first.Store(int64(node))
+		}
+		if !slices.ContainsFunc(asked, func(s apiv1.Status) bool { return s.ID == next.ID }) {
+			asked = append(asked, next)
+		}
+	}
+	return status, passed, ctx.Err()
+}
+
+// only returns a client that tries one node once, in that node's share of the timeout.
+func (c *Client) only(node int) *Client {
+	single := &Client{cfg: c.cfg, agent: c.agent, bases: c.bases[node : node+1], http: c.http}
+	single.cfg.Timeout = c.share(c.cfg.Timeout)
+	single.StopWaiting()
+	return single
 }

@@ -45,7 +45,7 @@ func checkCluster(st status, d apiv1.Diagnostics) (findings []finding) {
 		advice = "do what " + st.ID + " says above"
 	case st.Leader == "":
 		advice = "start the members that are down and read their logs; if a majority is lost for good, see rollcall members recover --help"
-	case len(st.passed) > 0:
+	case slices.ContainsFunc(st.passed, func(n apiv1.Status) bool { return !n.Ready }):
 		advice = "do what the nodes that are not ready say above"
 	}
 	for _, problem := range st.Problems {

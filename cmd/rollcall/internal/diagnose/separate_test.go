@@ -64,7 +64,7 @@ func TestDoctor_SaysWhyNoClusterHasFormed(t *testing.T) {
 		n1 := c.Members()[0]
 		n1.Start()
 		said := s.Until("doctor --addr "+n1.HTTP, clitest.Prints("1 of 3 nodes reached")).Stdout
-		if wrong := regexp.MustCompile(`members recover|\\n|Run rollcall doctor`).FindString(said); wrong != "" {
+		if wrong := regexp.MustCompile(`members recover|\\n|rollcall doctor to`).FindString(said); wrong != "" {
 			t.Errorf("%q does not help before the first start:\n%s", wrong, said)
 		}
 	})

@@ -38,7 +38,7 @@ type status struct {
 	Links *apiv1.Links `json:"links,omitempty"`
 
 	unreachable []string
-	passed      []apiv1.Status // nodes of --addr that the cluster goes on without
+	passed      []apiv1.Status // nodes of --addr that cannot tell how the cluster is
 }
 
 func newStatus() *cobra.Command {
@@ -151,7 +151,9 @@ func (s *status) findProblems() {
 	}
 	add(s.Leader == "", "no leader is known: writes are refused until a majority is up")
 	for _, n := range s.passed {
-		add(!slices.ContainsFunc(s.Peers, func(p apiv1.Status) bool { return p.ID == n.ID }), "%s is not ready: %s", n.ID, n.NotReady)
+		// A stray node with a copy of a member's settings has that member's id too.
+		isPeer := func(p apiv1.Status) bool { return p.ID == n.ID && (p.ClusterID == n.ClusterID || api.Outside(n)) }
+		add(!slices.ContainsFunc(s.Peers, isPeer), "%s", api.WhyPassed(n))
 	}
 	for _, n := range s.nodes() {
 		add(!n.Ready, "%s is not ready: %s", n.ID, n.NotReady)

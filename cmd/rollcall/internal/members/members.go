@@ -26,7 +26,7 @@ func Commands() []*cobra.Command {
 			return err
 		}
 		for _, n := range passed {
-			s.Note("%s is not ready: %s", n.ID, n.NotReady)
+			s.Note("%s", api.WhyPassed(n))
 		}
 		if api.Outside(node) {
 			s.Note("the cluster goes on without %s, so this list may be wrong: %s", node.ID, node.NotReady)

@@ -27,6 +27,12 @@ func view(s apiv1.Status) int {
 	return viewWithLeader
 }
 
+// tellsMore reports whether next has the better view. The leader of another cluster must not hide a lost majority.
+func tellsMore(next, current apiv1.Status) bool {
+	foreign := !Outside(current) && current.ClusterID != "" && current.ClusterID != next.ClusterID
+	return view(next) > view(current) && !foreign
+}
+
 // WhyPassed says in a sentence why Status passed over a node.
 func WhyPassed(s apiv1.Status) string {
 	if s.Ready {
@@ -50,7 +56,7 @@ func (c *Client) Status(ctx context.Context) (status apiv1.Status, passed []apiv
 		if c.only(node).Do(ctx, r, &next) != nil {
 			continue // an address that fails must not cost the status at hand
 		}
-		if view(next) > view(status) {
+		if tellsMore(next, status) {
 			status = next
 			passed = asked
 			c.first.Store(int64(node))

@@ -14,12 +14,13 @@ func TestStatus_TakesTheFirstNodeWithTheBestView(t *testing.T) {
 	addrs["refusing"], _ = node(t, refuse(http.StatusForbidden, "forbidden"))
 	addrs["busy"], _ = node(t, refuse(http.StatusServiceUnavailable, apiv1.CodeNotReady))
 	for _, s := range []apiv1.Status{
-		{ID: "led", Ready: true, Leader: "led"},
-		{ID: "other", Ready: true, Leader: "led"},
-		{ID: "cut", Ready: true},
+		{ID: "led", ClusterID: "a", Ready: true, Leader: "led"},
+		{ID: "other", ClusterID: "a", Ready: true, Leader: "led"},
+		{ID: "cut", ClusterID: "a", Ready: true},
+		{ID: "foreign", ClusterID: "b", Ready: true, Leader: "foreign"},
 		{ID: "starting"},
 		{ID: "removed", Condition: "removed", Leader: "led"},
-		{ID: "behind", Condition: "left_behind"},
+		{ID: "behind", ClusterID: "old", Condition: "left_behind"},
 	} {
 		addrs[s.ID], _ = node(t, func(w http.ResponseWriter, _ *http.Request) { _ = json.NewEncoder(w).Encode(s) })
 	}
@@ -36,6 +37,8 @@ func TestStatus_TakesTheFirstNodeWithTheBestView(t *testing.T) {
 		{[]string{"removed", "cut", "starting"}, "cut", []string{"removed"}},
 		{[]string{"starting", "refusing", "removed", "dead"}, "starting", nil},
 		{[]string{"behind", "removed"}, "behind", nil},
+		{[]string{"behind", "led"}, "led", []string{"behind"}},
+		{[]string{"cut", "foreign"}, "cut", nil},
 	} {
 		var cfg Config
 		for _, name := range c.nodes {

@@ -77,10 +77,12 @@ func (d *director) command(args ...string) (r clitest.Result) {
 }
 
 func (d *director) must(args ...string) {
-	d.persist(func() (bool, string) {
-		r := d.command(args...)
-		return r.Code == cli.ExitOK, "rollcall " + strings.Join(args, " ") + ": " + r.Stderr
-	})
+	d.persist(func() (bool, string) { return d.succeeds(args...) })
+}
+
+func (d *director) succeeds(args ...string) (done bool, why string) {
+	r := d.command(args...)
+	return r.Code == cli.ExitOK, "rollcall " + strings.Join(args, " ") + ": " + r.Stderr
 }
 
 // awaitVoters waits until `rollcall members` shows nodes as healthy voters.
@@ -97,10 +99,13 @@ func (d *director) awaitVoters(nodes ...*node) {
 	})
 }
 
+// transfer records each attempt on its own. Over slow links one that timed out still takes effect, so each can begin an election.
 func (d *director) transfer() bool {
-	defer d.timeline.begin(trouble{})()
 	d.writers.burst(d.rand)
-	d.must("members", "transfer-leader")
+	d.persist(func() (bool, string) {
+		defer d.timeline.begin(trouble{})()
+		return d.succeeds("members", "transfer-leader")
+	})
 	return true
 }
 

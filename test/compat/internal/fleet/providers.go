@@ -103,3 +103,13 @@ func (p *providers) links() map[string][]gate.Link {
 	}
 	return links
 }
+
+func (p *providers) posts() map[string][]gate.Registration {
+	posts := map[string][]gate.Registration{}
+	for i, c := range p.clients {
+		if c != nil {
+			posts[p.plan.Providers[i].Name] = c.gate.Registrations()
+		}
+	}
+	return posts
+}

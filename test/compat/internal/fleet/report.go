@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -118,6 +119,12 @@ func (h *history) writeInstance(w io.Writer, ip string) {
 			if s.IP == ip {
 				fmt.Fprintf(w, "    sent at %s: register=%t %v\n", h.at(s.At), s.Register, s.Metadata)
 			}
+		}
+	}
+	for _, r := range h.Posts[in.Provider] {
+		if r.IP == ip {
+			request := judge.Span{From: r.At, To: cmp.Or(r.Ended, h.End)}
+			fmt.Fprintf(w, "  registration over HTTP %s: %v\n", h.span(request), r.Metadata)
 		}
 	}
 	for _, e := range in.Excuses {

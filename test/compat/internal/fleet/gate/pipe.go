@@ -13,6 +13,7 @@ type pipe struct {
 	client, server net.Conn
 	silent         *atomic.Bool
 	recorder       *recorder // nil for HTTP
+	registrations  *registrations
 }
 
 // run returns when both directions have ended.
@@ -34,10 +35,15 @@ func (p *pipe) copy(from Side, src, dst net.Conn) {
 			}
 			continue
 		}
-		if p.recorder != nil {
+		switch {
+		case p.recorder != nil:
 			for _, e := range frames.feed(buf[:n]) {
 				p.recorder.note(from, e, time.Now())
 			}
+		case from == Client:
+			p.registrations.request(p, buf[:n], time.Now())
+		default:
+			p.registrations.end(p, time.Now())
 		}
 		if err != nil {
 			p.close(from)

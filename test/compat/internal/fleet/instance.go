@@ -9,7 +9,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/test/compat/agent"
-	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/evidence"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/plan"
 )
@@ -161,6 +160,6 @@ func (in *instance) history() judge.Instance {
 	links := in.client.gate.Links()
 	outages := in.log.outages()
 	h.Excuses = slices.Concat(outages.Gaps(in.IP, links, in.client.sdk.redoLimit), outages.LateRedos(h, links),
-		evidence.SecondRegistrations(h, in.client.gate.Registrations()))
+		outages.SecondRegistrations(h, in.client.gate.Requests()))
 	return h
 }

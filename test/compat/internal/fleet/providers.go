@@ -104,12 +104,12 @@ func (p *providers) links() map[string][]gate.Link {
 	return links
 }
 
-func (p *providers) posts() map[string][]gate.Registration {
-	posts := map[string][]gate.Registration{}
+func (p *providers) requests() map[string][]gate.Request {
+	requests := map[string][]gate.Request{}
 	for i, c := range p.clients {
 		if c != nil {
-			posts[p.plan.Providers[i].Name] = c.gate.Registrations()
+			requests[p.plan.Providers[i].Name] = c.gate.Requests()
 		}
 	}
-	return posts
+	return requests
 }

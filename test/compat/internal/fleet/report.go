@@ -121,10 +121,14 @@ func (h *history) writeInstance(w io.Writer, ip string) {
 			}
 		}
 	}
-	for _, r := range h.Posts[in.Provider] {
-		if r.IP == ip {
-			request := judge.Span{From: r.At, To: cmp.Or(r.Ended, h.End)}
-			fmt.Fprintf(w, "  registration over HTTP %s: %v\n", h.span(request), r.Metadata)
+	for _, r := range h.Requests[in.Provider] {
+		when := h.span(judge.Span{From: r.At, To: cmp.Or(r.Ended, h.End)})
+		switch {
+		case r.IP != ip:
+		case r.Register:
+			fmt.Fprintf(w, "  registration at %s, %s: %v\n", h.Nodes[r.Node], when, r.Metadata)
+		case r.Unknown:
+			fmt.Fprintf(w, "  heartbeat at %s, %s: unknown instance\n", h.Nodes[r.Node], when)
 		}
 	}
 	for _, e := range in.Excuses {

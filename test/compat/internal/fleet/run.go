@@ -29,9 +29,9 @@ type history struct {
 	Plan       plan.Plan
 	Nodes      []string // their ids, by the numbers used here
 	Faults     []faultEntry
-	Links      map[string][]gate.Link         // by client
-	Posts      map[string][]gate.Registration // over HTTP, by provider
-	Restarts   map[string][]agent.Line        // of SDK tasks, by client
+	Links      map[string][]gate.Link    // by client
+	Requests   map[string][]gate.Request // over HTTP, by provider
+	Restarts   map[string][]agent.Line   // of SDK tasks, by client
 	Instances  []judge.Instance
 	Consumers  []judge.Consumer
 	Configs    versions.History
@@ -146,7 +146,7 @@ func (f *fleet) converge(ctx context.Context) *history {
 func (f *fleet) history() *history {
 	h := &history{Start: f.start, Plan: f.plan, Consumers: f.consumers.views(), Instances: f.providers.histories(),
 		Links: f.providers.links(), Restarts: f.world.restarts(), Faults: f.log.all(), Configs: f.configs.history(), End: time.Now()}
-	h.Posts = f.providers.posts()
+	h.Requests = f.providers.requests()
 	for _, s := range f.consumers.subscribers {
 		h.Links[s.sdk.name+"-consumer"] = s.gate.Links()
 	}

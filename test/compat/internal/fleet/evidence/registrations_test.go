@@ -3,6 +3,7 @@ package evidence
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
@@ -16,44 +17,69 @@ func acked(from, to float64, op judge.Op) judge.Call {
 	return judge.Call{Change: change, Span: span(from, to), Acked: true}
 }
 
-func posted(from, to float64) gate.Registration {
-	return gate.Registration{Sent: register(from, "1"), Ended: at(to)}
+func refused(from, to float64, op judge.Op) judge.Call {
+	c := acked(from, to, op)
+	c.Acked = false
+	return c
+}
+
+func posted(from, to float64) gate.Request {
+	return gate.Request{At: at(from), Ended: at(to), IP: "a", Register: true, Metadata: map[string]string{judge.VersionKey: "1"}}
+}
+
+func unknown(s float64, node int) gate.Request {
+	return gate.Request{Node: node, At: at(s), Ended: at(s), IP: "a", Unknown: true}
 }
 
 func TestSecondRegistrations(t *testing.T) {
-	slow := acked(0, 6, judge.Register)
-	second := posted(5.25, 6.5)
-	elsewhere := second
+	const paused, working = 0, 1
+	outages := Outages{{Span: span(9, 16), Node: paused}}
+	slow := acked(10, 16, judge.Register)
+	earlier := acked(0, 1, judge.Register)
+	heartbeat := unknown(15, working)
+	second := posted(15.25, 16.5)
+	known := heartbeat
+	known.Unknown = false
+	elsewhere := heartbeat
 	elsewhere.IP = "b"
+	waiting := second
+	waiting.Ended = time.Time{}
+	open := []judge.Span{span(15.25, 45.25)}
+
+	type calls = []judge.Call
+	type requests = []gate.Request
 	for name, c := range map[string]struct {
-		calls []judge.Call
-		added []gate.Registration
+		calls calls
+		wire  requests
 		want  []judge.Span
 	}{
-		"only the application's request": {calls: []judge.Call{slow}},
-		"answered after the call":        {[]judge.Call{slow}, []gate.Registration{second}, []judge.Span{span(5.25, 35.25)}},
-		"sent after the call":            {[]judge.Call{slow}, []gate.Registration{posted(6.25, 6.5)}, []judge.Span{span(6.25, 36.25)}},
-		"answered within the call":       {[]judge.Call{slow}, []gate.Registration{posted(5.25, 5.5)}, nil},
-		"sent long after the call":       {[]judge.Call{slow}, []gate.Registration{posted(7.25, 7.5)}, nil},
-		"after a quick call":             {[]judge.Call{acked(0, 4.75, judge.Register)}, []gate.Registration{second}, nil},
-		"of another instance":            {[]judge.Call{slow}, []gate.Registration{elsewhere}, nil},
-		"of another version":             {[]judge.Call{slow}, []gate.Registration{{Sent: register(5.25, "2"), Ended: at(6.5)}}, nil},
-		"until a call that began after its end": {
-			[]judge.Call{slow, acked(6.125, 6.25, judge.Deregister), acked(7, 7.5, judge.Edit), acked(8, 9, judge.Deregister)},
-			[]gate.Registration{second}, []judge.Span{span(5.25, 9)}},
-		"still waiting": {
-			[]judge.Call{slow, acked(8, 9, judge.Deregister)},
-			[]gate.Registration{{Sent: second.Sent}}, []judge.Span{span(5.25, 35.25)}},
+		"answered after the call":       {calls{slow}, requests{heartbeat, second}, open},
+		"sent after the call":           {calls{slow}, requests{heartbeat, posted(16.25, 16.5)}, []judge.Span{span(16.25, 46.25)}},
+		"sent again to another node":    {calls{slow}, requests{heartbeat, posted(15.25, 15.5), posted(15.5, 18)}, []judge.Span{span(15.5, 45.5)}},
+		"between two attempts":          {calls{refused(10, 14.75, judge.Register), acked(15.125, 15.5, judge.Register)}, requests{heartbeat, second}, open},
+		"of an instance that returns":   {calls{earlier, acked(2, 3, judge.Deregister), slow}, requests{heartbeat, second}, open},
+		"answered within the call":      {calls{slow}, requests{heartbeat, posted(15.25, 15.5)}, nil},
+		"after a normal heartbeat":      {calls{slow}, requests{known, second}, nil},
+		"after that of another":         {calls{slow}, requests{elsewhere, second}, nil},
+		"unknown at the paused node":    {calls{slow}, requests{unknown(15, paused), second}, nil},
+		"unknown after the call":        {calls{slow}, requests{unknown(16.125, working), posted(16.25, 16.5)}, nil},
+		"unknown during an update":      {calls{earlier, slow}, requests{heartbeat, second}, nil},
+		"unknown during an edit":        {calls{earlier, acked(10, 16, judge.Edit)}, requests{heartbeat, second}, nil},
+		"unknown in a deregistration":   {calls{earlier, acked(10, 16, judge.Deregister)}, requests{heartbeat, second}, nil},
+		"unknown again, after the call": {calls{slow}, requests{heartbeat, unknown(20, working), posted(20.25, 20.5)}, nil},
+		"still waiting":                 {calls{slow, acked(18, 19, judge.Deregister)}, requests{heartbeat, waiting}, open},
+		"until an acknowledged call that began after its end": {
+			calls{slow, acked(16.25, 16.75, judge.Deregister), acked(17, 17.25, judge.Edit), refused(17.5, 17.75, judge.Deregister), acked(18, 19, judge.Deregister)},
+			requests{heartbeat, second}, []judge.Span{span(15.25, 19)}},
 		"the application repeats its call": {
-			[]judge.Call{slow, acked(6.625, 7, judge.Register)},
-			[]gate.Registration{second, posted(6.75, 6.875)}, []judge.Span{span(5.25, 7)}},
+			calls{slow, acked(16.625, 17, judge.Register)},
+			requests{heartbeat, second, posted(16.75, 16.875)}, []judge.Span{span(15.25, 17)}},
 	} {
 		var want []judge.Excuse
 		for _, s := range c.want {
 			want = append(want, judge.Excuse{Span: s, Reason: judge.LateRedo, Version: "1"})
 		}
-		wire := append([]gate.Registration{posted(0.25, 4.5)}, c.added...)
-		got := SecondRegistrations(judge.Instance{IP: "a", Calls: c.calls}, wire)
+		got := outages.SecondRegistrations(judge.Instance{IP: "a", Calls: c.calls}, c.wire)
 		if !slices.Equal(got, want) {
 			t.Errorf("%s: got %v, want %v", name, got, want)
 		}

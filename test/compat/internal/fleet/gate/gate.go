@@ -24,8 +24,7 @@ type Gate struct {
 	listeners []net.Listener
 	running   sync.WaitGroup
 	silent    atomic.Bool
-
-	registrations registrations
+	requests  requestLog
 
 	mu      sync.Mutex
 	steered int
@@ -37,7 +36,7 @@ type Gate struct {
 // Open starts a gate at ip for the nodes with these HTTP addresses.
 func Open(ip netip.Addr, nodes []netip.AddrPort) (*Gate, error) {
 	g := &Gate{nodes: nodes, steered: Any, blocked: map[int]bool{}, open: map[*pipe]bool{}}
-	g.registrations.waiting = map[*pipe]int{}
+	g.requests.waiting = map[*pipe]int{}
 	for node, at := range nodes {
 		g.servers = append(g.servers, netip.AddrPortFrom(ip, at.Port()).String())
 		for _, offset := range []uint16{0, grpcOffset} {
@@ -120,7 +119,7 @@ func (g *Gate) carry(in net.Conn, node int, offset uint16) {
 		return
 	}
 	defer out.Close()
-	p := &pipe{node: node, client: in, server: out, silent: &g.silent, registrations: &g.registrations}
+	p := &pipe{node: node, client: in, server: out, silent: &g.silent, requests: &g.requests}
 	if offset == grpcOffset {
 		p.recorder = &recorder{link: Link{Node: node, Opened: time.Now()}}
 	}

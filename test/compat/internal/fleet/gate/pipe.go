@@ -13,7 +13,7 @@ type pipe struct {
 	client, server net.Conn
 	silent         *atomic.Bool
 	recorder       *recorder // nil for HTTP
-	registrations  *registrations
+	requests       *requestLog
 }
 
 // run returns when both directions have ended.
@@ -22,6 +22,7 @@ func (p *pipe) run() {
 	back.Go(func() { p.copy(Server, p.server, p.client) })
 	p.copy(Client, p.client, p.server)
 	back.Wait()
+	p.requests.end(p, nil) // a request may have arrived after the server's side closed
 }
 
 // copy records events before it forwards them, so that a reaction is never recorded before its cause.
@@ -41,9 +42,9 @@ func (p *pipe) copy(from Side, src, dst net.Conn) {
 				p.recorder.note(from, e, time.Now())
 			}
 		case from == Client:
-			p.registrations.request(p, buf[:n], time.Now())
+			p.requests.begin(p, buf[:n])
 		default:
-			p.registrations.end(p, time.Now())
+			p.requests.end(p, buf[:n])
 		}
 		if err != nil {
 			p.close(from)

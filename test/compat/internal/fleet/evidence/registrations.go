@@ -2,10 +2,14 @@ package evidence
 
 import (
 	"slices"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/test/compat/internal/fleet/gate"
 )
+
+// responseTime is how long a response may take from a busy node's state to the gate.
+const responseTime = 500 * time.Millisecond
 
 // SecondRegistrations excuses the registrations that Java 1.4 adds to a slow one. The SDK sends its first heartbeat 5 s
 // after a registration begins. If that call still waits, as at a paused node, another node responds that the instance is
@@ -14,36 +18,47 @@ import (
 // Each excuse lasts until a call of the application that began after the request's end is acknowledged.
 func (all Outages) SecondRegistrations(in judge.Instance, requests []gate.Request) (excuses []judge.Excuse) {
 	calls := slices.DeleteFunc(slices.Clone(in.Calls), func(c judge.Call) bool { return c.Op == judge.Edit })
-	unavoidable := false // the newest response that the instance is unknown
+	requests = slices.DeleteFunc(slices.Clone(requests), func(r gate.Request) bool { return r.IP != in.IP })
+	unavoidable := false // whether the newest heartbeat got a 20404 that no server could avoid
 	for _, r := range requests {
-		switch {
-		case r.IP != in.IP:
-		case r.Unknown:
-			unavoidable = all.precedesRegistration(r, calls)
-		case r.Register && unavoidable && !withinItsCall(r, calls):
+		if !r.Register {
+			unavoidable = r.Unknown && all.undisturbed(r) && precedesRegistration(r, calls, requests)
+		} else if unavoidable && r.Metadata[judge.VersionKey] != "" && !withinItsCall(r, calls) {
 			excuses = append(excuses, untilNextCall(r, calls))
 		}
 	}
 	return excuses
 }
 
-// precedesRegistration reports whether a heartbeat went to a working node while the application was registering an absent
-// instance. A node that was paused does not count: it has to handle the registrations in its sockets first.
-func (all Outages) precedesRegistration(heartbeat gate.Request, calls []judge.Call) bool {
-	if slices.ContainsFunc(all.Of(heartbeat.Node), func(o judge.Span) bool { return o.Contains(heartbeat.At) }) {
-		return false
-	}
+// undisturbed reports whether a request went to a node that was neither out nor just back. A node that was paused
+// has to handle the registrations in its sockets before it calls an instance unknown.
+func (all Outages) undisturbed(r gate.Request) bool {
+	return !slices.ContainsFunc(all.Of(r.Node), func(o judge.Span) bool {
+		return judge.Span{From: o.From, To: o.To.Add(aftermath)}.Contains(r.At)
+	})
+}
+
+// precedesRegistration reports whether a heartbeat was handled while the application was registering an absent
+// instance, and before any node had accepted that.
+func precedesRegistration(heartbeat gate.Request, calls []judge.Call, requests []gate.Request) bool {
 	registering := false
-	registered := false
+	var absentSince time.Time
 	for _, c := range calls {
 		if c.From.After(heartbeat.At) {
 			break
 		}
 		registering = c.Op == judge.Register
-		acknowledged := c.Acked && c.To.Before(heartbeat.At)
-		registered = registering && (registered || acknowledged)
+		if !registering {
+			absentSince = c.From
+		}
 	}
-	return registering && !registered
+	handled := heartbeat.At
+	if heartbeat.Ended.Sub(handled) > responseTime {
+		handled = heartbeat.Ended.Add(-responseTime)
+	}
+	return registering && !slices.ContainsFunc(requests, func(r gate.Request) bool {
+		return r.Register && r.OK && r.At.After(absentSince) && r.Ended.Before(handled)
+	})
 }
 
 // withinItsCall reports whether a registration began and ended during a call of the same version. It can then undo nothing.

@@ -1,5 +1,5 @@
 // Package gate is the network between one client and the nodes. It cuts connections on demand and
-// records what the client did on them, which is the evidence that does not come from a server.
+// records what passed over them, which is the evidence that does not come from a server's logs.
 package gate
 
 import (

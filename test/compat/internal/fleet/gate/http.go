@@ -14,6 +14,7 @@ import (
 const (
 	registrationStart = "POST /nacos/v1/ns/instance?"
 	heartbeatStart    = "PUT /nacos/v1/ns/instance/beat?"
+	okStart           = "HTTP/1.1 200 "
 	unknownInstance   = `"code":20404`
 )
 
@@ -26,8 +27,8 @@ type Request struct {
 	IP       string
 	Register bool
 	Metadata map[string]string `json:",omitempty"`
-	// Unknown is set if the response to a heartbeat said that there is no such instance.
-	Unknown bool `json:",omitempty"`
+	// OK is set if the response had status 200, and Unknown if it said that there is no such instance.
+	OK, Unknown bool `json:",omitempty"`
 }
 
 // requestLog has the requests of all HTTP connections of a gate. It is safe for concurrent use.
@@ -76,5 +77,6 @@ func (l *requestLog) end(p *pipe, chunk []byte) {
 	}
 	delete(l.waiting, p)
 	l.all[i].Ended = time.Now()
+	l.all[i].OK = bytes.HasPrefix(chunk, []byte(okStart))
 	l.all[i].Unknown = bytes.Contains(chunk, []byte(unknownInstance))
 }

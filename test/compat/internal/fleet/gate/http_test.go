@@ -12,6 +12,8 @@ const (
 	registration = "POST /nacos/v1/ns/instance?metadata=%7B%22version%22%3A%227%22%7D&ip=127.9.0.1 HTTP/1.1\r\nHost: a\r\n\r\n"
 	lookup       = "GET /nacos/v1/ns/instance/list?ip=127.9.0.1 HTTP/1.1\r\nHost: a\r\n\r\n"
 	accepted     = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"
+	unavailable  = "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\n\r\n"
+	renewed      = "HTTP/1.1 200 OK\r\nContent-Length: 14\r\n\r\n{\"code\":10200}"
 	notFound     = "HTTP/1.1 200 OK\r\nContent-Length: 14\r\n\r\n{\"code\":20404}"
 )
 
@@ -79,6 +81,27 @@ func TestRequests_AreRecordedWithTheirResponses(t *testing.T) {
 	got = g.Requests()
 	if len(got) != 2 || got[0].Ended.Before(got[0].At) || got[0].Unknown {
 		t.Errorf("after the response, and a lookup on the same connection: %+v", got)
+	}
+}
+
+func TestRequests_TellResponsesApart(t *testing.T) {
+	g := emptyGate(t)
+	c := connectHTTP(t, g, 0)
+	for i, want := range []struct {
+		request, response string
+		ok, unknown       bool
+	}{
+		{registration, accepted, true, false},
+		{registration, unavailable, false, false},
+		{heartbeat, renewed, true, false},
+		{heartbeat, notFound, true, true},
+	} {
+		relay(t, c.client, c.server, want.request)
+		relay(t, c.server, c.client, want.response)
+		got := g.Requests()[i]
+		if got.OK != want.ok || got.Unknown != want.unknown {
+			t.Errorf("after %q: %+v", want.response, got)
+		}
 	}
 }
 

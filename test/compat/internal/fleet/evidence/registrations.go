@@ -30,24 +30,26 @@ func (all Outages) SecondRegistrations(in judge.Instance, requests []gate.Reques
 	return excuses
 }
 
-// undisturbed reports whether a request went to a node that was neither out nor just back. A node that was paused
+// undisturbed reports whether the node of a request was neither out nor just back until it responded. A node that was paused
 // has to handle the registrations in its sockets before it calls an instance unknown.
 func (all Outages) undisturbed(r gate.Request) bool {
 	return !slices.ContainsFunc(all.Of(r.Node), func(o judge.Span) bool {
-		return judge.Span{From: o.From, To: o.To.Add(aftermath)}.Contains(r.At)
+		return !r.Ended.Before(o.From) && !r.At.After(o.To.Add(aftermath))
 	})
 }
 
 // precedesRegistration reports whether a heartbeat was handled while the application was registering an absent
-// instance, and before any node had accepted that.
+// instance, and before the gate or the application had seen that succeed.
 func precedesRegistration(heartbeat gate.Request, calls []judge.Call, requests []gate.Request) bool {
 	registering := false
+	acknowledged := false
 	var absentSince time.Time
 	for _, c := range calls {
 		if c.From.After(heartbeat.At) {
 			break
 		}
 		registering = c.Op == judge.Register
+		acknowledged = registering && (acknowledged || c.Acked && c.To.Before(heartbeat.At))
 		if !registering {
 			absentSince = c.From
 		}
@@ -56,7 +58,7 @@ func precedesRegistration(heartbeat gate.Request, calls []judge.Call, requests [
 	if heartbeat.Ended.Sub(handled) > responseTime {
 		handled = heartbeat.Ended.Add(-responseTime)
 	}
-	return registering && !slices.ContainsFunc(requests, func(r gate.Request) bool {
+	return registering && !acknowledged && !slices.ContainsFunc(requests, func(r gate.Request) bool {
 		return r.Register && r.OK && r.At.After(absentSince) && r.Ended.Before(handled)
 	})
 }

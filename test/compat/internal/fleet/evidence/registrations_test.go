@@ -49,6 +49,8 @@ func TestSecondRegistrations(t *testing.T) {
 	lateResponse.Ended = at(17)
 	racingResponse := heartbeat
 	racingResponse.Ended = at(16.125)
+	acrossThePause := unknown(8.875, paused)
+	acrossThePause.Ended = at(15.875)
 	failedPost := posted(10, 14.75)
 	failedPost.OK = false
 	unversioned := second
@@ -80,14 +82,16 @@ func TestSecondRegistrations(t *testing.T) {
 		"after the next heartbeat": {calls{slow}, requests{heartbeat, laterHeartbeat, posted(21, 22)}, nil},
 		"after that of another":    {calls{slow}, requests{elsewhere, second}, nil},
 
-		"unknown at the paused node":    {calls{slow}, requests{unknown(15, paused), second}, nil},
-		"unknown at the resumed node":   {calls{slow}, requests{unknown(15.875, paused), posted(15.875, 16.5)}, nil},
-		"unknown after the acceptance":  {calls{slow}, requests{posted(10, 11), heartbeat, second}, nil},
-		"unknown in a late response":    {calls{slow}, requests{own, lateResponse, posted(17.25, 17.5)}, nil},
-		"unknown during an update":      {calls{earlier, slow}, requests{posted(0, 1), heartbeat, second}, nil},
-		"unknown during an edit":        {calls{earlier, acked(10, 16, judge.Edit)}, requests{posted(0, 1), heartbeat, second}, nil},
-		"unknown in a deregistration":   {calls{earlier, acked(10, 16, judge.Deregister)}, requests{posted(0, 1), heartbeat, second}, nil},
-		"unknown again, after the call": {calls{slow}, requests{own, heartbeat, unknown(20, working), posted(20.25, 20.5)}, nil},
+		"unknown at the paused node":       {calls{slow}, requests{unknown(15, paused), second}, nil},
+		"unknown at the resumed node":      {calls{slow}, requests{unknown(15.875, paused), posted(15.875, 16.5)}, nil},
+		"unknown, sent before the pause":   {calls{acked(3, 16, judge.Register)}, requests{acrossThePause, posted(15.875, 16.5)}, nil},
+		"unknown after an unrecorded call": {calls{earlier}, requests{heartbeat, second}, nil},
+		"unknown after the acceptance":     {calls{slow}, requests{posted(10, 11), heartbeat, second}, nil},
+		"unknown in a late response":       {calls{slow}, requests{own, lateResponse, posted(17.25, 17.5)}, nil},
+		"unknown during an update":         {calls{earlier, slow}, requests{posted(0, 1), heartbeat, second}, nil},
+		"unknown during an edit":           {calls{earlier, acked(10, 16, judge.Edit)}, requests{posted(0, 1), heartbeat, second}, nil},
+		"unknown in a deregistration":      {calls{earlier, acked(10, 16, judge.Deregister)}, requests{posted(0, 1), heartbeat, second}, nil},
+		"unknown again, after the call":    {calls{slow}, requests{own, heartbeat, unknown(20, working), posted(20.25, 20.5)}, nil},
 
 		"until an acknowledged call that began after its end": {
 			calls{slow, acked(16.25, 16.75, judge.Deregister), acked(17, 17.25, judge.Edit), refused(17.5, 17.75, judge.Deregister), acked(18, 19, judge.Deregister)},

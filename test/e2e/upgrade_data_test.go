@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"encoding/json"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -44,6 +45,8 @@ var storedData = []struct {
 	{command.LevelMinimums, "", "services set db -n NS --min-instances 2", "export -n NS", "minInstances"},
 	{command.LevelStandingDrains, "", "drain -n NS -m zone=a --reason power --yes", "export -n NS", "zone=a"},
 	{command.LevelFallbacks, "", "namespaces set NS --fallback public --yes", "export -n NS", "fallbacks"},
+	{command.LevelDrafts, "proposed", "configs set b.txt -n NS -f - --draft --reason review", "configs drafts -n NS", "b.txt"},
+	{command.LevelKeyRotation, "", "accounts rotate-key --yes", "accounts", "admin"}, // no command shows the key, but each login needs it
 }
 
 // The earlier version writes one namespace into a snapshot and one into the log behind it, saves a backup and is killed.
@@ -83,7 +86,18 @@ func TestUpgrade_DataDirectoryAndBackupOpenWhole(t *testing.T) {
 	owner.awaitLevel(fresh, fsm.Level)
 	owner.must(binary, "", "backup restore old.rcbak --yes")
 	w.addr = owner.addr // with the password from the backup
-	w.checkStored("the backup", before)
+	w.checkStored("the backup", withoutDrafts(before))
+}
+
+// withoutDrafts returns the outputs that a restore leads to, since a backup holds no drafts.
+func withoutDrafts(outputs map[string]string) map[string]string {
+	restored := maps.Clone(outputs)
+	for line := range restored {
+		if strings.HasPrefix(line, "configs drafts ") {
+			restored[line] = "[]\n"
+		}
+	}
+	return restored
 }
 
 var firstPassword = regexp.MustCompile(`shown only this once: (\S+)\n`)

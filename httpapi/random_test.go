@@ -131,9 +131,7 @@ func fingerprint(n *server.Node) string {
 // Nothing that a client can send makes a node fail in a way of its own, or leaves a trace
 // when it was refused.
 func TestRandomRequests(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
-	r := rand.New(rand.NewPCG(seed, 0))
+	r := rand.New(rand.NewPCG(longform.Seed(t), 0))
 	c := cluster.Start(t, 1, func(o *server.Options) { o.EmptyServiceTTL = 0 })
 	m := c.Leader()
 	// Time alone must change nothing while this goes on.
@@ -187,9 +185,7 @@ func TestRandomRequests(t *testing.T) {
 
 // Whatever a caller sends whose role may write one namespace, nothing outside of it changes.
 func TestRandomRequests_OfARestrictedCaller(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
-	r := rand.New(rand.NewPCG(seed, 0))
+	r := rand.New(rand.NewPCG(longform.Seed(t), 0))
 	out := new(output)
 	c := cluster.Start(t, 1, func(o *server.Options) { o.EmptyServiceTTL, o.Auth, o.Stdout = 0, true, out })
 	m := c.Leader()

@@ -12,6 +12,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/push/ring"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/notify"
@@ -183,8 +184,7 @@ func TestWatches_AreBoundedAndEndWithClose(t *testing.T) {
 // Watchers that leave and come back at random during 10,000 entries end on the state,
 // and every step on the way follows from the one before.
 func TestWatch_ReconnectingWatchersRebuildTheState(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := longform.Seed(t)
 	l := newLog(t, func(o *WatchOptions) {
 		o.RingEvents, o.MaxPending = 300, 200
 		o.MinMerge, o.MaxMerge = time.Millisecond, 5*time.Millisecond

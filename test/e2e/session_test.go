@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 	"github.com/rollcall-io/rollcall/test/faults/figures"
 )
@@ -84,25 +85,28 @@ func TestAnyNodeKilled_NoAcknowledgedWriteIsLostAndSessionsNeverGoBack(t *testin
 	c := nodes.Start(t, binary, 3)
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
+	seed := longform.Seed(t)
 	sessions := make([]*session, 8)
 	var clients sync.WaitGroup
 	for i := range sessions {
 		s := &session{in: nodes.Instance{Service: fmt.Sprintf("session-%d", i), IP: "10.3.0.1", Port: 80}.Lasting()}
 		sessions[i] = s
 		clients.Go(func() {
+			random := rand.New(rand.NewPCG(seed, uint64(i+1)))
 			for ctx.Err() == nil && s.written < 9900 {
-				s.step(ctx, c.Nodes()[rand.IntN(3)])
-				s.read(ctx, c.Nodes()[rand.IntN(3)])
+				s.step(ctx, c.Nodes()[random.IntN(3)])
+				s.read(ctx, c.Nodes()[random.IntN(3)])
 				pass(3 * time.Millisecond)
 			}
 		})
 	}
 	writers := c.Write(either(3, 8), 5*time.Millisecond, c.Nodes)
+	random := rand.New(rand.NewPCG(seed, 0))
 	for range either(3, 20) {
 		pass(time.Second)
-		victim := c.Nodes()[rand.IntN(3)]
+		victim := c.Nodes()[random.IntN(3)]
 		victim.Kill()
-		pass(rand.N(time.Second))
+		pass(time.Duration(random.Int64N(int64(time.Second))))
 		victim.Start()
 		c.WaitReady(victim)
 		row.Rounds++

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 	"github.com/rollcall-io/rollcall/test/faults/figures"
 )
@@ -51,7 +52,7 @@ func unfinished(t *testing.T, n *nodes.Node) []string {
 
 // killInSnapshot kills a node soon after it has begun to write a snapshot and tells
 // whether it was still at it.
-func killInSnapshot(t *testing.T, n *nodes.Node) (inTheMiddle bool) {
+func killInSnapshot(t *testing.T, n *nodes.Node, random *rand.Rand) (inTheMiddle bool) {
 	t.Helper()
 	before := map[string]bool{}
 	for _, old := range unfinished(t, n) {
@@ -72,7 +73,7 @@ func killInSnapshot(t *testing.T, n *nodes.Node) (inTheMiddle bool) {
 			t.Fatalf("%s begins no snapshot", n.ID)
 		}
 	}
-	pass(rand.N(4 * time.Millisecond))
+	pass(time.Duration(random.Int64N(int64(4 * time.Millisecond))))
 	n.Kill()
 	return fresh()
 }
@@ -85,10 +86,11 @@ func TestKilledInASnapshot_StartsWithTheSameState(t *testing.T) {
 	c := nodes.Start(t, binary, 3, "--snapshot-interval", "300ms", "--snapshot-entries", "50", "--trailing-logs", "200")
 	acked := preload(t, c, either(4000, 20000))
 	writers := c.Write(4, 5*time.Millisecond, c.Nodes)
+	random := rand.New(rand.NewPCG(longform.Seed(t), 0))
 	middle := 0
 	for round := 0; round < either(3, 50) || middle == 0 && round < 50; round++ {
 		victim := c.Nodes()[round%3]
-		if killInSnapshot(t, victim) {
+		if killInSnapshot(t, victim, random) {
 			middle++
 		}
 		victim.Start()

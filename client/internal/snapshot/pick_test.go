@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/client/internal/naming"
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 )
 
 // weighted makes a snapshot of healthy instances with these weights.
@@ -80,10 +81,11 @@ func TestPickByKey_OnlyKeysOfTheLostInstanceMove(t *testing.T) {
 
 // The law: applying the difference to what was gives what is.
 func TestDiff_AppliedToBeforeGivesAfter(t *testing.T) {
+	r := rand.New(rand.NewPCG(longform.Seed(t), 0))
 	random := func() *Snapshot {
 		l := List{}
-		for range rand.IntN(12) {
-			l.Hosts = append(l.Hosts, Host{IP: fmt.Sprint("10.0.0.", rand.IntN(8)), Port: 80, Weight: float64(rand.IntN(3)), Healthy: rand.IntN(2) == 0})
+		for range r.IntN(12) {
+			l.Hosts = append(l.Hosts, Host{IP: fmt.Sprint("10.0.0.", r.IntN(8)), Port: 80, Weight: float64(r.IntN(3)), Healthy: r.IntN(2) == 0})
 		}
 		return New(naming.ServiceName{}, l.Instances(naming.ServiceName{}), &atomic.Uint64{})
 	}

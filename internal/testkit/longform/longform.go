@@ -1,5 +1,5 @@
 // Package longform chooses between the sizes that tests have in CI and the full ones, which
-// ROLLCALL_E2E=long asks for. It is for tests only.
+// ROLLCALL_E2E=long asks for, and likewise between a fixed seed and a new one. It is for tests only.
 package longform
 
 import "os"

@@ -28,6 +28,7 @@ import (
 type history struct {
 	t     *testing.T
 	began time.Time
+	seed  uint64
 
 	mu      sync.Mutex
 	ops     map[string][]porcupine.Operation
@@ -48,7 +49,7 @@ type told struct {
 
 func newHistory(t *testing.T) *history {
 	return &history{
-		t: t, began: time.Now(), ops: make(map[string][]porcupine.Operation), told: make(map[string][]told),
+		t: t, began: time.Now(), seed: longform.Seed(t), ops: make(map[string][]porcupine.Operation), told: make(map[string][]told),
 	}
 }
 
@@ -98,11 +99,12 @@ var (
 
 // client runs operations on one node until ctx ends.
 func (h *history) client(ctx context.Context, m *cluster.Member, id int, phase func() int) {
+	random := rand.New(rand.NewPCG(h.seed, uint64(id)))
 	tick := time.NewTicker(pace)
 	defer tick.Stop()
 	for ctx.Err() == nil {
-		key := fmt.Sprintf("svc-%d-%d", phase(), rand.N(instances))
-		switch n := rand.N(10); {
+		key := fmt.Sprintf("svc-%d-%d", phase(), random.IntN(instances))
+		switch n := random.IntN(10); {
 		case n < 4:
 			h.mu.Lock()
 			h.value++

@@ -76,18 +76,20 @@ func TestCluster_LocalReadsWithMinIndexNeverGoBack(t *testing.T) {
 		c := cluster.Start(t, 3, nil)
 		ctx, cancel := context.WithCancel(context.Background())
 		defer cancel()
+		seed := longform.Seed(t)
 		sessions := make([]*session, 9)
 		var clients sync.WaitGroup
 		for i := range sessions {
 			s := &session{service: fmt.Sprintf("session-%d", i)}
 			sessions[i] = s
 			clients.Go(func() {
+				random := rand.New(rand.NewPCG(seed, uint64(i+1)))
 				tick := time.NewTicker(longform.Either(40*time.Millisecond, 4*time.Millisecond))
 				defer tick.Stop()
 				for ctx.Err() == nil && s.written < 9900 {
-					s.write(c.Members()[rand.IntN(3)])
+					s.write(c.Members()[random.IntN(3)])
 					for range 2 {
-						s.read(c.Members()[rand.IntN(3)])
+						s.read(c.Members()[random.IntN(3)])
 					}
 					<-tick.C
 				}
@@ -97,15 +99,16 @@ func TestCluster_LocalReadsWithMinIndexNeverGoBack(t *testing.T) {
 		if cluster.LongForm() {
 			rounds = 100
 		}
+		random := rand.New(rand.NewPCG(seed, 0))
 		for round := range rounds {
-			m := c.Members()[rand.IntN(3)]
+			m := c.Members()[random.IntN(3)]
 			switch round % 3 {
 			case 0:
 				c.Isolate(m, cluster.Fault{Drop: true})
 			case 1:
 				c.Isolate(m, cluster.Fault{Delay: 20 * time.Millisecond, Jitter: 60 * time.Millisecond})
 			default:
-				c.Link(c.Members()[rand.IntN(3)], m, cluster.Fault{Drop: true})
+				c.Link(c.Members()[random.IntN(3)], m, cluster.Fault{Drop: true})
 			}
 			<-time.After(underFault)
 			c.Heal()

@@ -48,13 +48,16 @@ func TestAbandonedRequests_LeakNothing(t *testing.T) {
 			"POST " + prefix + "/instance HTTP/1.1\r\nHost: x\r\nContent-Type: application/x-www-form-urlencoded\r\nContent-Length: 500\r\n\r\nserviceName=",
 		}
 	}
+	seed := longform.Seed(t)
 	storm := func(each int) {
 		var wg sync.WaitGroup
 		for k := range 16 {
 			wg.Go(func() {
+				random := rand.New(rand.NewPCG(seed, uint64(k)))
 				for i := range each {
 					all := requests(i)
-					leave(c.Members()[(k+i)%3], all[rand.IntN(len(all))], rand.N(30*time.Millisecond))
+					stay := time.Duration(random.Int64N(int64(30 * time.Millisecond)))
+					leave(c.Members()[(k+i)%3], all[random.IntN(len(all))], stay)
 				}
 			})
 		}

@@ -1,5 +1,5 @@
-# The simulation, with a thousand seeds that no earlier night has played.
-name: Nightly simulation
+# The simulation, with a thousand seeds that no earlier night has played, and the fleet test with a new seed.
+name: Nightly
 
 on:
   schedule:
@@ -22,3 +22,25 @@ jobs:
           go-version: "1.26" # go.mod would select 1.26.0, without the later security fixes
           check-latest: true
       - run: make simulate SEEDS=1000 FLAGS="-first-seed $((GITHUB_RUN_NUMBER % 1000 * 1000 + 1))"
+
+  # In the container of ci.yml. The name of the last step in the output has the seed.
+  fleet:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    container:
+      image: golang:1.26-bookworm
+      options: --privileged --init --shm-size 2g
+    env:
+      DEBIAN_FRONTEND: noninteractive
+      ROLLCALL_E2E: long # draws the seed
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: Let root use the runner's checkout
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+          package-manager-cache: false
+      - run: .ci/run fleet

@@ -2,6 +2,7 @@ package push
 
 import (
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
@@ -180,4 +181,18 @@ func (p *Pusher) acknowledged(b []byte, from netip.AddrPort) {
 		}
 	}
 	p.metrics.ackUnknown.Inc()
+	p.repairOvertaken(from, stamp, now)
+}
+
+// repairOvertaken pushes the present list again if a client has acknowledged an earlier packet after the last one.
+// The network has then swapped them, and Java 1.x would keep the older list until its next poll. It needs mu.
+func (p *Pusher) repairOvertaken(client netip.AddrPort, id int64, now time.Time) {
+	for _, sub := range p.byAddr[client] {
+		settled := sub.waits.at.IsZero()
+		if i := slices.Index(sub.earlier[:], id); i >= 0 && id != 0 && settled {
+			sub.earlier[i] = 0
+			sub.again = true
+			p.schedule.Mark(sub.topic.Topic, now)
+		}
+	}
 }

@@ -54,6 +54,8 @@ type subscriber struct {
 	waits waiting
 	// packet is the last one that was made for it.
 	packet packetID
+	// earlier has the ids of the packets before that, newest first.
+	earlier [rememberedPackets]int64
 }
 
 // waiting is a packet on its way. The zero value is none.

@@ -2,6 +2,7 @@ package memnet
 
 import (
 	"bytes"
+	"os"
 	"runtime"
 	"runtime/debug"
 	"sync"
@@ -28,7 +29,12 @@ func init() {
 }
 
 // collectLess lasts for the process. Each start of a node allocates megabytes, of which little stays.
-var collectLess = sync.OnceFunc(func() { debug.SetGCPercent(400) })
+// A process that has chosen its own pace keeps it.
+var collectLess = sync.OnceFunc(func() {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(400)
+	}
+})
 
 // Test is synctest.Test with a new network for the bubble: whatever its goroutines open through package
 // sockets is in memory. Other bubbles and goroutines outside are not affected. Its clock begins in 2026.

@@ -147,6 +147,7 @@ func (c *conn) Write(b []byte) (int, error) {
 		case len(b) == 0:
 			return 0, nil
 		case s.unread.Len()+s.transit.bytes < window:
+			c.network.written(c.local, c.remote, b)
 			s.send(b)
 			return len(b), nil
 		}

@@ -29,6 +29,17 @@ type Network struct {
 
 	origin atomic.Pointer[netip.Addr]
 	dialed atomic.Uint32 // connections so far
+
+	observer atomic.Pointer[func(from, to netip.AddrPort, data []byte)]
+}
+
+// Observe has f called for each TCP and UDP write, whether or not it arrives. f must not use the network or keep data.
+func (n *Network) Observe(f func(from, to netip.AddrPort, data []byte)) { n.observer.Store(&f) }
+
+func (n *Network) written(from, to netip.AddrPort, data []byte) {
+	if f := n.observer.Load(); f != nil {
+		(*f)(from, to, data)
+	}
 }
 
 // FreeAddress returns a loopback address that the network has not handed out among the last 45,000.

@@ -72,6 +72,7 @@ func (c *udpConn) WriteToUDPAddrPort(b []byte, to netip.AddrPort) (int, error) {
 	if c.at.Addr().IsUnspecified() {
 		d.from = netip.AddrPortFrom(loopback, c.at.Port())
 	}
+	c.network.written(d.from, to, b)
 	switch l := c.network.route(d.from.Addr(), to.Addr()).get(); {
 	case l == Link{}:
 		c.network.receive(d, to)

@@ -53,8 +53,8 @@ test-long: ## Go tests at full size under the race detector; PACKAGES=./fsm
 	ROLLCALL_RACE=1 ROLLCALL_E2E=long ROLLCALL_TEST_PACKAGES=2 scripts/test.sh $(PACKAGES)
 
 simulate: SEEDS ?= 1000
-simulate: ## nodes and clients under seeded faults; SEEDS=200 FLAGS='-first-seed 1001 -sites 2'
-	scripts/test.sh ./cmd/rollcall/internal/simulation -count 1 -v -timeout 0 -run TestSimulation -seeds $(SEEDS) $(FLAGS)
+simulate: ## nodes and clients under seeded faults, with exact replay; SEEDS=200, or FLAGS='-seed 7 -shrink'
+	scripts/simulate.sh -seeds $(SEEDS) $(FLAGS)
 
 ordinary-day: ## 500 drains that wait for consumers which come and go; FLAGS='-first-seed 2'
 	GOMAXPROCS=1 scripts/test.sh ./cmd/rollcall/internal/simulation -count 1 -v -timeout 0 -run TestOrdinaryDay -waits 500 -consumers 200 -rollout-pause 3m $(FLAGS)

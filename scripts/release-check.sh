@@ -15,16 +15,14 @@ cd "$(dirname "$0")/.."
 
 # These only compute, or run in virtual time, so they take the CPU time that the next three lanes leave.
 computing=(
-  "simulate SEEDS=100 FLAGS='-sites 1'" # with fewer seeds, a fault that never occurs goes unnoticed
-  "simulate SEEDS=100 FLAGS='-sites 2'"
-  "simulate SEEDS=100 FLAGS='-first-seed $((1001 + RANDOM * 30))'" # a fresh range, which the summary names
+  "simulate FLAGS=-release" # 200 fixed seeds, 120 that follow from the version, and all that have ever failed
   "faults-planted FLAGS='-only mirror-never-expires'"
   "ordinary-day FLAGS='-waits 100'"
   "history-budget"
   "route-memory"
   "plan-model SEEDS=20"
   "syntax-check FLAGS='-slips 5000'"
-  "test-long PACKAGES='./registry ./health/lease ./internal/config ./internal/traffic/standing'" # property tests with new seeds
+  "test-long PACKAGES='./registry ./health/lease ./internal/config ./internal/traffic/standing ./httpapi ./push'" # property tests with new seeds
   "churn-test"
 )
 # These two lanes mostly wait. In this order the second has built the earlier releases before the first needs much CPU.

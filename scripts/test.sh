@@ -27,10 +27,12 @@ cores=$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
 at_once=${ROLLCALL_TEST_PACKAGES:-$((cores > 5 ? cores : 5))}
 export ROLLCALL_E2E=${ROLLCALL_E2E:-short} # without it, test/e2e runs nothing
 timeout=20m
+order=1 # of the tests in a package
 selection=--full
 [ $# -gt 0 ] || selection=--quick
 if [ "$ROLLCALL_E2E" = long ]; then
   timeout=2h
+  order=on
   selection=--all
 fi
 case ${1:-} in
@@ -38,7 +40,7 @@ case ${1:-} in
   -h | -help | --help) sed -n '2,16p' scripts/test.sh | cut -c3- && exit ;;
 esac
 
-flags=(-shuffle=on -vet=off -timeout "$timeout" -p "$at_once") # CI runs vet as a step of its own
+flags=(-shuffle="$order" -vet=off -timeout "$timeout" -p "$at_once") # CI runs vet as a step of its own
 [ "${ROLLCALL_KEEP_BINARIES:-1}" = 0 ] || flags+=(-toolexec "\"$PWD/scripts/link-once.sh\" \"$(go env GOCACHE)/rollcall-test-binaries\"")
 
 plain() { go test "${flags[@]}" "$@"; }

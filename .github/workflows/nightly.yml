@@ -22,6 +22,8 @@ jobs:
           go-version: "1.26" # go.mod would select 1.26.0, without the later security fixes
           check-latest: true
       - run: make simulate SEEDS=1000 FLAGS="-first-seed $((GITHUB_RUN_NUMBER % 1000 * 1000 + 1))"
+        env:
+          ROLLCALL_NO_SKIPS: "1" # a failure that cannot be replayed is of little use
 
   # In the container of ci.yml. The name of the last step in the output has the seed.
   fleet:

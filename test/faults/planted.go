@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -12,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/rollcall-io/rollcall/internal/testkit/replay"
 )
 
 // A planted fault is a unified diff with a head of lines
@@ -162,12 +163,16 @@ func (p plant) try(test string) (string, error) {
 		return "", err
 	}
 	defer os.RemoveAll(dir)
-	overlay, err := p.overlay(dir)
+	planted, err := p.overlay(dir)
 	if err != nil {
 		return "", err
 	}
 	if test == simulation {
-		return p.simulate(dir, overlay)
+		return p.simulate(dir, planted)
+	}
+	overlay, err := planted.Write(dir)
+	if err != nil {
+		return "", err
 	}
 	at := strings.LastIndex(test, ".")
 	pkg, name := test[:at], test[at+1:]
@@ -189,30 +194,30 @@ func goTest(overlay string, args ...string) ([]byte, error) {
 	return exec.Command("sh", append([]string{"-c", script, overlay}, args...)...).CombinedOutput()
 }
 
-// overlay writes the patched copies and the file that names them.
-func (p plant) overlay(dir string) (string, error) {
+// overlay writes the patched copies.
+func (p plant) overlay(dir string) (replay.Overlay, error) {
 	root, err := os.Getwd()
 	if err != nil {
-		return "", err
+		return replay.Overlay{}, err
 	}
 	list, err := exec.Command("git", "apply", "--numstat", p.patch).Output()
 	if err != nil {
-		return "", fmt.Errorf("read %s: %w", p.patch, err)
+		return replay.Overlay{}, fmt.Errorf("read %s: %w", p.patch, err)
 	}
 	replace := map[string]string{}
 	for line := range strings.Lines(string(list)) {
 		words := strings.Fields(line)
 		if len(words) != 3 {
-			return "", fmt.Errorf("odd line %q", line)
+			return replay.Overlay{}, fmt.Errorf("odd line %q", line)
 		}
 		file := words[2]
 		text, err := os.ReadFile(filepath.Join(root, file))
 		if err != nil {
-			return "", err
+			return replay.Overlay{}, err
 		}
 		to := filepath.Join(dir, file)
 		if err := errors.Join(os.MkdirAll(filepath.Dir(to), 0o755), os.WriteFile(to, text, 0o644)); err != nil {
-			return "", err
+			return replay.Overlay{}, err
 		}
 		replace[filepath.Join(root, file)] = to
 	}
@@ -220,12 +225,7 @@ func (p plant) overlay(dir string) (string, error) {
 	cmd.Dir = dir // outside of any repository git applies to the files as they are
 	cmd.Env = append(os.Environ(), "GIT_CEILING_DIRECTORIES="+filepath.Dir(dir))
 	if out, err := cmd.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("the code has changed, bring %s up to date: %w: %s", filepath.Base(p.patch), err, out)
+		return replay.Overlay{}, fmt.Errorf("the code has changed, bring %s up to date: %w: %s", filepath.Base(p.patch), err, out)
 	}
-	text, err := json.Marshal(map[string]any{"Replace": replace})
-	if err != nil {
-		return "", err
-	}
-	path := filepath.Join(dir, "overlay.json")
-	return path, os.WriteFile(path, text, 0o644)
+	return replay.Overlay{Replace: replace}, nil
 }

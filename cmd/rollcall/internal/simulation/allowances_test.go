@@ -86,7 +86,7 @@ func (w *world) judgeAllowances() {
 	w.countLateRecoveries()
 	for _, a := range allowances {
 		if times := w.story.occurred[a.name]; times > a.inOne {
-			w.t.Errorf("the %s %q applied %d times, and may %d times in a seed", a.kind(), a.name, times, a.inOne)
+			w.story.check(overCap, false, "the %s %q applied %d times, and may %d times in a seed", a.kind(), a.name, times, a.inOne)
 		}
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hashicorp/go-hclog"
+
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
@@ -115,9 +117,7 @@ func (a *app) Repeated(service string, all []sdkmodel.Instance, began time.Time)
 }
 
 func (a *app) Failed(step sdkmodel.Step, err error) {
-	if *nodeLogs != "" {
-		a.story.tell("%s: step %d failed: %v", a.name, step, err)
-	}
+	a.story.log(hclog.Error, "%s: step %d failed: %v", a.name, step, err)
 }
 
 // seated is a client that stays with one node.

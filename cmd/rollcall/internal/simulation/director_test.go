@@ -1,9 +1,12 @@
 package simulation
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 )
 
 // appointment is the start or the repair of a fault.
@@ -24,89 +27,160 @@ type director struct {
 	*calendar
 	rand    *rand.Rand
 	planned int // faults
+	// Its steps, which are faults and operations, are named by stepPrefix and their number.
+	stepPrefix string
+	steps      int
 }
 
-const longFault = "a fault lasts for two minutes"
+// Rare situations that the director brings about on purpose.
+const (
+	longFault            = "a fault lasts for two minutes"
+	struckDeregistration = "a fault strikes during a deregistration"
+	waitAtRestart        = "a wait begins as a node restarts"
+	waitAtReset          = "a wait begins as a client's connections are reset"
+)
+
+// leastPause separates a round from one that has ended later than planned.
+const leastPause = 500 * time.Millisecond
 
 // direct plays rounds until end.
 func (d *director) direct(end time.Time) {
-	for d.wait(between(d.rand, time.Second, 12*time.Second)); time.Until(end) > 5*time.Second; d.wait(between(d.rand, 500*time.Millisecond, 15*time.Second)) {
-		d.round(end)
+	start := time.Now().Add(between(d.rand, time.Second, 12*time.Second))
+	for d.awaitRound(start, end) {
+		start = d.round(start, end).Add(between(d.rand, leastPause, 15*time.Second))
 	}
 }
 
-// round plays up to three overlapping faults and at most one operation.
-func (d *director) round(end time.Time) {
+// awaitRound waits for the planned start of a round, and reports whether there is still time for it.
+func (d *director) awaitRound(start, end time.Time) bool {
+	d.wait(max(leastPause, time.Until(judge.Earlier(start, end))))
+	return time.Until(end) > settle
+}
+
+// round plays up to three overlapping faults and at most one operation, and returns when it was planned to end.
+// Its choices depend on its planned start, not on the clock, and each step draws from a source of its own.
+// So the other steps stay what they were when -steps drops one.
+func (d *director) round(start, end time.Time) (plannedEnd time.Time) {
 	var op *operation
 	count := pick(d.rand, 1, 1, 1, 2, 2, 3)
-	if len(d.setup.operations) > 0 && d.rand.IntN(2) == 0 && time.Until(end) > 25*time.Second {
+	if len(d.setup.operations) > 0 && d.rand.IntN(2) == 0 && end.Sub(start) > 25*time.Second {
 		op, count = &d.setup.operations[d.rand.IntN(len(d.setup.operations))], count-1
 		if op.needsCalm {
 			count = 0
 		}
 	}
-	at := time.Now().Add(publishLead * d.setup.latency)
+	var length time.Duration
+	lead := publishLead * d.setup.latency
+	offset := lead
 	for range count {
-		d.plan(pick(d.rand, d.setup.faults...), at, end)
-		at = at.Add(between(d.rand, 0, pick(d.rand, 100*time.Millisecond, 3*time.Second, 10*time.Second)))
+		lasts := d.plan(pick(d.rand, d.setup.faults...), time.Now().Add(offset), end)
+		length = max(length, offset+lasts)
+		offset += between(d.rand, 0, pick(d.rand, 100*time.Millisecond, 3*time.Second, 10*time.Second))
 	}
 	if op != nil {
-		d.wait(publishLead*d.setup.latency + between(d.rand, 0, pick(d.rand, 20*time.Millisecond, 2*time.Second)))
+		offset = lead + between(d.rand, 0, pick(d.rand, 20*time.Millisecond, 2*time.Second))
+		length = max(length, offset+op.takes)
+		d.wait(offset)
 		d.operate(*op)
 	}
-	for len(d.agenda) > 0 {
-		d.wait(time.Until(d.agenda[0].at))
-	}
+	d.repairAll()
+	return start.Add(length)
+}
+
+func (d *director) nextStep() string {
+	d.steps++
+	return fmt.Sprint(d.stepPrefix, d.steps)
 }
 
 // plan has a fault begin at a time, in the middle of a burst of writes, and be repaired by end unless it is the long one.
-func (d *director) plan(f fault, at, end time.Time) {
-	lasts := between(d.rand, 200*time.Millisecond, pick(d.rand, 3*time.Second, 15*time.Second, 45*time.Second))
+// It returns the fault's length before end cuts it short.
+func (d *director) plan(f fault, at, end time.Time) (length time.Duration) {
+	step := d.nextStep()
+	r := branch(d.rand)
+	length = between(r, 200*time.Millisecond, pick(r, 3*time.Second, 15*time.Second, 45*time.Second))
 	changes := 1
+	isLong := d.setup.longFault && d.planned == 0
 	switch {
-	case d.setup.longFault && d.planned == 0:
-		f, lasts, end = pick(d.rand, f, faults[0]), active, at.Add(active) // the first kills a node
+	case isLong:
+		f, length, end = pick(r, f, faults[0]), active, at.Add(active) // the first kills a node
 		changes = waitsAtOnce
-		d.story.count(longFault)
 	case f.least > 0:
-		lasts = between(d.rand, f.least, f.least*3/2)
+		length = between(r, f.least, f.least*3/2)
 	}
 	d.planned++
-	if lasts = min(lasts, end.Sub(at)); lasts <= 0 {
-		return
+	lasts := min(length, end.Sub(at))
+	if lasts <= 0 || !d.story.plays(step) {
+		return length
 	}
-	r := branch(d.rand) // what the fault chooses does not shift the rest of the seed
+	if isLong {
+		d.story.count(longFault)
+	}
 	d.publishBefore(r, at)
-	d.appoint(at, func() { d.writers.burst(r) })
-	d.appoint(at.Add(between(d.rand, 0, 6*d.setup.latency)), func() {
-		target := d.aim(r, f)
-		d.story.tell("%s (%s) for %v", f.name, target.describe(f), lasts.Round(time.Millisecond))
-		d.story.count(f.name)
-		seated := d.fleet.seatedAt(target.victim.index)
-		repair := f.inject(d.world, target)
-		if !f.hitsClient && r.IntN(2) == 0 { // at once, or when the node has noticed its fault
-			d.appoint(time.Now().Add(pick(r, 0, min(lasts, 5*time.Second))), func() { urge(seated, killedAtFault) })
-		}
-		if r.IntN(2) == 0 { // a call that its node may still send to the old leader
-			urge(d.fleet.seatedAt(pick(r, target.victim, target.other).index), pick(r, paused, paused, updated))
-		}
-		for range changes {
-			d.quiet.change(branch(r), target.other.index)
-		}
-		if d.failover != nil {
-			own := branch(r)
-			d.running.Go(func() { d.failover.step(own, target.other.index) })
-		}
-		d.writers.burst(r) // a leader that has lost its majority still appends these
-		d.publishDuring(r, target, lasts)
-		d.appoint(time.Now().Add(lasts), func() {
-			d.story.tell("end of: %s", f.name)
-			repair()
-			if f.refusesAppends {
-				d.writeOnceSettled(r)
-			}
-		})
+	d.appoint(at, func() {
+		d.writers.burst(r)
+		d.startDeregistrations(r)
 	})
+	d.appoint(at.Add(between(r, 0, 6*d.setup.latency)), func() { d.strike(r, f, step, lasts, changes) })
+	return length
+}
+
+// startDeregistrations has a provider, a script or both deregister now. A fault follows within the time that this takes to commit.
+func (d *director) startDeregistrations(r *rand.Rand) {
+	if r.IntN(2) == 0 {
+		apps := d.fleet.everyApp()
+		r.Shuffle(len(apps), func(i, j int) { apps[i], apps[j] = apps[j], apps[i] })
+		urge(slices.DeleteFunc(apps, func(a *app) bool { return a.doomed.Load() }), paused)
+	}
+	if r.IntN(3) == 0 {
+		d.quiet.deregisterNow(branch(r), pick(r, d.nodes.members()...).index)
+	}
+}
+
+// strike injects a fault, starts changes that meet it, and appoints its repair.
+func (d *director) strike(r *rand.Rand, f fault, step string, lasts time.Duration, changes int) {
+	target := d.aim(r, f)
+	d.story.tell("step %s: %s (%s) for %v", step, f.name, target.describe(f), lasts.Round(time.Millisecond))
+	d.story.count(f.name)
+	if d.fleet.deregistering.Load() > 0 {
+		d.story.count(struckDeregistration)
+	}
+	seated := d.fleet.seatedAt(target.victim.index)
+	if f.resetsClient { // the wait then looks while the client reconnects
+		d.startWait(r, waitAtReset)
+	}
+	repair := f.inject(d.world, target)
+	if !f.hitsClient && r.IntN(2) == 0 { // at once, or when the node has noticed its fault
+		d.appoint(time.Now().Add(pick(r, 0, min(lasts, 5*time.Second))), func() { urge(seated, killedAtFault) })
+	}
+	if r.IntN(2) == 0 { // a call that its node may still send to the old leader
+		urge(d.fleet.seatedAt(pick(r, target.victim, target.other).index), pick(r, paused, paused, updated))
+	}
+	for range changes {
+		d.quiet.change(branch(r), target.other.index)
+	}
+	if d.failover != nil {
+		own := branch(r)
+		d.running.Go(func() { d.failover.step(own, target.other.index) })
+	}
+	d.writers.burst(r) // a leader that has lost its majority still appends these
+	d.publishDuring(r, target, lasts)
+	d.appoint(time.Now().Add(lasts), func() {
+		d.story.tell("end of: %s", f.name)
+		repair()
+		if f.restarts {
+			d.startWait(r, waitAtRestart)
+		}
+		if f.refusesAppends {
+			d.writeOnceSettled(r)
+		}
+	})
+}
+
+// startWait changes an instance and waits for its consumers, through any member. It counts the event if a wait begins.
+func (d *director) startWait(r *rand.Rand, event string) {
+	if d.quiet.changeAndWait(branch(r), pick(r, d.nodes.members()...).index) {
+		d.story.count(event)
+	}
 }
 
 // writeOnceSettled has each node take a write as soon as it must. A write waits for seconds, so a later one would

@@ -26,6 +26,8 @@ type fault struct {
 	hitsLeader bool
 	// hitsHeartbeats chooses a client of Java 1.4.
 	hitsHeartbeats bool
+	// resetsClient is set if a gRPC client learns at once that its connection is gone.
+	resetsClient bool
 	// silent is set if the node's clients get no sign of it.
 	silent bool
 	// least, unless 0, is how long it lasts at least. It then lasts at most half as long again.
@@ -132,7 +134,7 @@ var faults = []fault{
 	{name: "partition a client from its node", hitsClient: true, inject: toClient(dropping, both, false)},
 	{name: "drop what a client sends", hitsClient: true, inject: toClient(dropping, outgoing, true)},
 	{name: "drop what a client's node sends to it", hitsClient: true, inject: toClient(dropping, incoming, false)},
-	{name: "reset a client's connections", hitsClient: true, inject: toClient(resetting, both, false)},
+	{name: "reset a client's connections", hitsClient: true, resetsClient: true, inject: toClient(resetting, both, false)},
 	{name: "stop a client's heartbeats until after an election", betweenNodes: true, hitsClient: true, hitsHeartbeats: true, least: 18 * time.Second,
 		inject: func(w *world, t target) func() { return inOrder(w.handOver, toClient(resetting, both, true)(w, t)) }},
 	{name: "delay a client by 100 to 200 ms", hitsClient: true, inject: toClient(distant, both, true)},

@@ -64,10 +64,8 @@ func (ns *nodes) configure(o *server.Options) {
 	}
 	id, disk := o.NodeID, &ns.disks[index-ns.first]
 	o.HTTPAddr, o.PushAddr, o.AdjustRaft = httpAddr(index), nodeHost(index).String()+":0", disk.attach
-	o.Stdout, o.Logger = io.Discard, hclog.NewNullLogger()
-	if *nodeLogs != "" {
-		o.Logger = hclog.New(&hclog.LoggerOptions{Name: id, Level: hclog.LevelFromString(*nodeLogs), Output: ns.story, TimeFormat: "04:05.000"})
-	}
+	o.Stdout = io.Discard
+	o.Logger = hclog.New(&hclog.LoggerOptions{Name: id, Level: hclog.Debug, Output: ns.story, TimeFormat: "04:05.000"})
 	o.Fatal = func(code int) { ns.story.check(judge.Reopens, false, "%s exits with %d", id, code) }
 }
 

@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
@@ -111,13 +112,15 @@ type operator struct {
 	waiting  chan struct{}
 	lastWait time.Time
 	linked   bool // waits cross to another site
+	// deregistering counts the deregistrations that are under way.
+	deregistering atomic.Int32
 }
 
 // insist repeats a call until it is acknowledged or the run ends, and records each attempt.
 func (op *operator) insist(e effects, call func() error) {
 	for {
 		began := time.Now()
-		err := call()
+		err := op.attempt(e, call)
 		if e.record(began, err); err == nil {
 			return
 		}
@@ -126,6 +129,16 @@ func (op *operator) insist(e effects, call func() error) {
 			return
 		}
 	}
+}
+
+func (op *operator) attempt(e effects, call func() error) error {
+	for _, change := range e {
+		if change.Op == judge.Deregister {
+			op.deregistering.Add(1)
+			defer op.deregistering.Add(-1)
+		}
+	}
+	return call()
 }
 
 // through has the nodes from a given one on.

@@ -18,6 +18,8 @@ type operation struct {
 	name string
 	// do reports whether the cluster allowed the operation at this point.
 	do func(d *director) bool
+	// takes is about how long it lasts without faults. The next round is planned for after that.
+	takes time.Duration
 
 	leastSize       int
 	adds, needsCalm bool
@@ -27,20 +29,26 @@ type operation struct {
 const restoring = "back up and restore"
 
 var operations = []operation{
-	{name: "transfer the leadership", leastSize: 3, keepsNodes: true, do: (*director).transfer},
-	{name: restartingInTurn, do: (*director).restartInTurn},
-	{name: "add a member", leastSize: 3, adds: true, do: (*director).addMember},
-	{name: "remove a member", leastSize: 3, adds: true, do: (*director).shrink},
-	{name: "replace a disk", leastSize: 3, do: (*director).replaceDisk},
-	{name: "replace a machine", leastSize: 3, adds: true, do: (*director).replaceMachine},
-	{name: "rebalance the clients", leastSize: 3, keepsNodes: true, do: (*director).rebalance},
-	{name: restoring, keepsNodes: true, do: (*director).restore},
-	{name: "recover from a lost majority", leastSize: 3, needsCalm: true, do: (*director).recoverSurvivor},
+	{name: "transfer the leadership", leastSize: 3, keepsNodes: true, do: (*director).transfer, takes: time.Second},
+	{name: restartingInTurn, do: (*director).restartInTurn, takes: 12 * time.Second},
+	{name: "add a member", leastSize: 3, adds: true, do: (*director).addMember, takes: 3 * time.Second},
+	{name: "remove a member", leastSize: 3, adds: true, do: (*director).shrink, takes: 10 * time.Second},
+	{name: "replace a disk", leastSize: 3, do: (*director).replaceDisk, takes: 10 * time.Second},
+	{name: "replace a machine", leastSize: 3, adds: true, do: (*director).replaceMachine, takes: 15 * time.Second},
+	{name: "rebalance the clients", leastSize: 3, keepsNodes: true, do: (*director).rebalance, takes: 5 * time.Second},
+	{name: restoring, keepsNodes: true, do: (*director).restore, takes: 10 * time.Second},
+	{name: "recover from a lost majority", leastSize: 3, needsCalm: true, do: (*director).recoverSurvivor, takes: 25 * time.Second},
 }
 
 func (d *director) operate(op operation) {
-	d.story.tell("%s", op.name)
-	if op.do(d) {
+	step := d.nextStep()
+	own := *d
+	own.rand = branch(d.rand)
+	if !d.story.plays(step) {
+		return
+	}
+	d.story.tell("step %s: %s", step, op.name)
+	if op.do(&own) {
 		d.story.count(op.name)
 	}
 	d.story.tell("end of: %s", op.name)
@@ -117,6 +125,7 @@ func (d *director) restartInTurn() bool {
 		release := d.takeDown(d.nodes.stop, n)
 		d.wait(between(d.rand, 0, 3*time.Second))
 		release()
+		d.startWait(d.rand, waitAtRestart)
 		d.awaitVoters(n)
 	}
 	if held {

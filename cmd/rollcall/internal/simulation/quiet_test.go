@@ -132,22 +132,73 @@ func (q *quiet) register(f *fixture, node int) {
 
 // change changes the next idle fixture within a second, through a given node.
 func (q *quiet) change(r *rand.Rand, node int) {
-	for range q.changing {
-		if f := q.changing[int(q.next.Add(1))%len(q.changing)]; f.turn.TryLock() {
-			q.running.Go(func() {
-				time.Sleep(between(r, 0, pick(r, 10*time.Millisecond, time.Second)))
-				if q.alter(r, f, node); f.timedFrom.IsZero() {
-					f.turn.Unlock()
-				}
-			})
-			return
-		}
+	q.withIdle(func(*fixture) bool { return true }, func(f *fixture) {
+		time.Sleep(between(r, 0, pick(r, 10*time.Millisecond, time.Second)))
+		q.alter(r, f, node)
+	})
+}
+
+// changeAndWait drains a listed fixture or sets its weight, now and with a wait. It reports whether it could.
+func (q *quiet) changeAndWait(r *rand.Rand, node int) bool {
+	if len(q.waiting) == cap(q.waiting) {
+		return false
 	}
+	return q.withIdle((*fixture).listed, func(f *fixture) { pick(r, q.drain, q.override)(r, f, node) })
+}
+
+// deregisterNow deregisters a listed fixture, if one is idle.
+func (q *quiet) deregisterNow(r *rand.Rand, node int) {
+	fits := func(f *fixture) bool { return f.listed() && q.mayLeave(f) }
+	q.withIdle(fits, func(f *fixture) { q.deregister(r, f, node) })
+}
+
+// withIdle starts some work on the next idle fixture that fits, and reports whether there was one.
+func (q *quiet) withIdle(fits func(*fixture) bool, work func(*fixture)) bool {
+	for range q.changing {
+		f := q.changing[int(q.next.Add(1))%len(q.changing)]
+		if !f.turn.TryLock() {
+			continue
+		}
+		if !fits(f) {
+			f.turn.Unlock()
+			continue
+		}
+		q.running.Go(func() {
+			work(f)
+			if f.timedFrom.IsZero() {
+				f.turn.Unlock()
+			}
+		})
+		return true
+	}
+	return false
+}
+
+func (f *fixture) listed() bool { return !f.absent && !f.drained && !f.held }
+
+// mayLeave is false where a restore would give a service without instances those of its backup.
+func (q *quiet) mayLeave(f *fixture) bool {
+	return !q.restores || f.service.name != quietServices[len(quietServices)-1]
+}
+
+func (q *quiet) deregister(r *rand.Rand, f *fixture, node int) {
+	f.absent = true
+	q.send(f.offer, node, judge.Change{Op: judge.Deregister}, http.MethodDelete, fmt.Sprint("&ephemeral=", !f.persistent))
+	q.waitAsHook(r, f.offer, node)
+}
+
+func (q *quiet) override(r *rand.Rand, f *fixture, node int) {
+	q.story.count(overridden)
+	weight := float64(10 + len(f.calls))
+	q.carryOutAndWait(r, f.offer, node, order{judge.Change{Op: judge.Edit, Weight: weight}, "set", []string{"--weight", fmt.Sprint(weight)}})
+}
+
+func (q *quiet) drain(r *rand.Rand, f *fixture, node int) {
+	f.drained = true
+	q.carryOutAndWait(r, f.offer, node, drain)
 }
 
 func (q *quiet) alter(r *rand.Rand, f *fixture, node int) {
-	// A restore gives a service without instances those of its backup.
-	mayLeave := !q.restores || f.service.name != quietServices[len(quietServices)-1]
 	switch choice := r.IntN(12); {
 	case f.held:
 		f.held = false
@@ -161,14 +212,10 @@ func (q *quiet) alter(r *rand.Rand, f *fixture, node int) {
 			time.Sleep(between(r, 0, 300*time.Millisecond))
 			q.register(f, node)
 		}
-	case choice < 4 && mayLeave:
-		f.absent = true
-		q.send(f.offer, node, judge.Change{Op: judge.Deregister}, http.MethodDelete, fmt.Sprint("&ephemeral=", !f.persistent))
-		q.waitAsHook(r, f.offer, node)
+	case choice < 4 && q.mayLeave(f):
+		q.deregister(r, f, node)
 	case choice < 6:
-		q.story.count(overridden)
-		weight := float64(10 + len(f.calls))
-		q.carryOutAndWait(r, f.offer, node, order{judge.Change{Op: judge.Edit, Weight: weight}, "set", []string{"--weight", fmt.Sprint(weight)}})
+		q.override(r, f, node)
 	case choice < 7:
 		q.story.count(timedDrain)
 		f.timedFrom, f.timedEnd = time.Now(), undrain.change
@@ -176,8 +223,7 @@ func (q *quiet) alter(r *rand.Rand, f *fixture, node int) {
 	case choice > 8 && q.holds:
 		q.hold(r, f, node)
 	default:
-		f.drained = true
-		q.carryOutAndWait(r, f.offer, node, drain)
+		q.drain(r, f, node)
 	}
 }
 

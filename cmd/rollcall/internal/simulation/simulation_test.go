@@ -1,31 +1,31 @@
 package simulation
 
 import (
-	"context"
-	"encoding/json"
 	"flag"
 	"fmt"
+	"hash/crc32"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"runtime"
-	"strconv"
+	"slices"
+	"strings"
 	"sync"
 	"testing"
-	"time"
 
-	"github.com/gin-gonic/gin"
-
-	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/replay"
 )
 
 var (
 	seedCount = flag.Uint64("seeds", 0, "how many consecutive seeds to play instead of the fixed ones")
 	firstSeed = flag.Uint64("first-seed", 1, "the first of -seeds, and the seed of the ordinary day")
 	siteCount = flag.Int("sites", 0, "play only seeds with 1 site or with 2; by default -seeds adds one with two sites for every five")
-	oneSeed   = flag.Uint64("seed", 0, "play only this seed, in this process")
-	nodeLogs  = flag.String("node-logs", "", "add the nodes' logs from this level on, such as info, and the clients' errors to the story of a seed")
-	result    = flag.String("result", "", "the file in which -seed leaves its figures")
+	release   = flag.Bool("release", false, "play the seeds of the release check")
+	oneSeed   = flag.Uint64("seed", 0, "play only this seed, and print its story")
+	runOrder  = flag.Uint64("order", 0, "another number gives the same faults and calls with other timeouts and another order of goroutines")
+	onlySteps = flag.String("steps", "", "with -seed, play only these of the faults and operations that the story numbers, such as 2,5; or none")
+	shrinks   = flag.Bool("shrink", false, "with -seed, find the fewest steps with which it still fails")
+	nodeLogs  = flag.String("node-logs", "", "add the nodes' logs from this level on, such as info or debug, and the clients' errors to the story of a seed")
+	writes    = flag.String("writes", "", "with -seed, list every write on the network in this file, which needs an absolute path")
+	result    = flag.String("result", "", "set for the process that plays a seed: the file in which it leaves its figures")
 )
 
 // The seeds above twoSites have two linked clusters.
@@ -34,106 +34,156 @@ const twoSites = 1_000_000
 // fixedSeeds and fixedSiteSeeds are those of every test run.
 var fixedSeeds, fixedSiteSeeds = []uint64{1, 2, 3, 4, 5, 6, 42}, []uint64{twoSites + 1, twoSites + 2}
 
-// hung is the real time after which a seed is taken for a deadlock.
-const hung = 5 * time.Minute
-
 // TestSimulation plays each seed in a process of its own, so that a panic, a leak or a deadlock names its seed.
 func TestSimulation(t *testing.T) {
-	if *oneSeed != 0 {
-		playSeed(t, *oneSeed)
+	asked := run{seed: *oneSeed, order: *runOrder, steps: *onlySteps}
+	if *result != "" {
+		playHere(t, asked)
 		return
 	}
-	single, linked := fixedSeeds, fixedSiteSeeds
-	if *seedCount > 0 {
-		single, linked = nil, nil
+	if err := checkFlags(); err != nil {
+		t.Fatal(err)
 	}
-	for i := range *seedCount {
-		single, linked = append(single, *firstSeed+i), append(linked, twoSites+*firstSeed+i)
+	if !replay.Exact() {
+		t.Log("This binary has the stock runtime, so a seed does not replay exactly. `make simulate` builds one that does.")
 	}
 	switch {
-	case *siteCount < 0 || *siteCount > 2 || *firstSeed+*seedCount > twoSites+1:
-		t.Fatalf("-sites must be 1 or 2, and -seeds must end by %d", twoSites)
-	case *siteCount == 1:
-		linked = nil
-	case *siteCount == 2:
-		single = nil
-	case *seedCount > 0:
-		linked = linked[:len(linked)/5]
+	case *shrinks:
+		shrinkSeed(t, asked)
+	case *oneSeed != 0:
+		playOne(t, asked)
+	default:
+		playMany(t)
 	}
-	playAll(t, single, &tally{})
-	playAll(t, linked, &tally{linked: true})
 }
 
-func playAll(t *testing.T, all []uint64, total *tally) {
-	if len(all) == 0 {
-		return
+func checkFlags() error {
+	needsSeed := *shrinks || *onlySteps != "" || *writes != ""
+	switch {
+	case needsSeed && *oneSeed == 0:
+		return fmt.Errorf("-shrink, -steps and -writes need -seed")
+	case *siteCount < 0 || *siteCount > 2:
+		return fmt.Errorf("-sites must be 1 or 2, not %d", *siteCount)
+	case *firstSeed == 0 || *firstSeed+*seedCount > twoSites+1:
+		return fmt.Errorf("-seeds must lie between 1 and %d; -sites 2 adds %d to each", twoSites, twoSites)
+	case *nodeLogs != "" && !slices.Contains(logLevels, *nodeLogs):
+		return fmt.Errorf("-node-logs must be one of %q, not %q", logLevels, *nodeLogs)
 	}
-	seeds := make(chan uint64)
+	return nil
+}
+
+// playOne fails for any failure, also for an expected one.
+func playOne(t *testing.T, r run) {
+	p := r.play(t)
+	fmt.Printf("%s%v\n", p.output, p)
+	for _, step := range r.unknownSteps(p.Steps) {
+		t.Errorf("seed %d has no step %q; it has %s", r.seed, step, strings.Join(p.Steps, ","))
+	}
+	if p.failed() {
+		t.Error(p.advice())
+	}
+}
+
+func playMany(t *testing.T) {
+	known, err := parseKnownFailures(knownFailuresText)
+	if err != nil {
+		t.Fatal(err)
+	}
+	seeds := chosenSeeds(t)
+	all := playAll(t, seeds, known)
+	single, linked := &tally{}, &tally{linked: true}
+	for _, p := range all {
+		if p.seed > twoSites {
+			linked.seeds = append(linked.seeds, p)
+		} else {
+			single.seeds = append(single.seeds, p)
+		}
+	}
+	unexpected := t.Failed()
+	for _, total := range []*tally{single, linked} {
+		if len(total.seeds) == 0 {
+			continue
+		}
+		fmt.Println(total)
+		for _, gap := range total.gaps() {
+			if !unexpected { // a seed that was given up lacks figures
+				t.Error(gap)
+			}
+		}
+	}
+	if err := checkShareOfFailures(all); err != nil {
+		t.Error(err)
+	}
+	if *release {
+		playAll(t, known.seedsBesides(seeds), known)
+	}
+}
+
+// chosenSeeds are those that the flags ask for.
+func chosenSeeds(t *testing.T) []uint64 {
+	single, linked := fixedSeeds, fixedSiteSeeds
+	switch {
+	case *release:
+		version, err := os.ReadFile("../../VERSION")
+		if err != nil {
+			t.Fatal(err)
+		}
+		single, linked = releaseSeeds(strings.TrimSpace(string(version)))
+	case *seedCount > 0 && *siteCount == 2:
+		linked = consecutive(twoSites+*firstSeed, *seedCount)
+	case *seedCount > 0:
+		single = consecutive(*firstSeed, *seedCount)
+		linked = consecutive(twoSites+*firstSeed, *seedCount/5)
+	}
+	switch *siteCount {
+	case 1:
+		return single
+	case 2:
+		return linked
+	}
+	return slices.Concat(single, linked)
+}
+
+// releaseSeeds are the first manySeeds of each kind, and a fresh range. That range follows from the version,
+// so that a failed check cannot be passed by drawing again.
+func releaseSeeds(version string) (single, linked []uint64) {
+	const ranges = twoSites/manySeeds - 1000
+	fresh := 1 + manySeeds*(1000+uint64(crc32.ChecksumIEEE([]byte(version)))%ranges)
+	single = slices.Concat(consecutive(1, manySeeds), consecutive(fresh, manySeeds))
+	linked = slices.Concat(consecutive(twoSites+1, manySeeds), consecutive(twoSites+fresh, manySeeds/5))
+	return single, linked
+}
+
+func consecutive(first, count uint64) (seeds []uint64) {
+	for i := range count {
+		seeds = append(seeds, first+i)
+	}
+	return seeds
+}
+
+// playAll plays one seed on each core at a time, and prints a line for each. A failure that is not known fails the test.
+func playAll(t *testing.T, seeds []uint64, known knownFailures) []played {
+	all := make([]played, len(seeds))
+	next := make(chan int)
 	var workers sync.WaitGroup
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() {
-			for seed := range seeds {
-				t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) { total.add(spawn(t, seed)) })
+			for i := range next {
+				p := run{seed: seeds[i], order: *runOrder}.play(t)
+				remark, expected := known.explain(p)
+				fmt.Printf("%v%s\n", p, remark)
+				if p.failed() && !expected {
+					t.Errorf("%s\n%s", p.output, p.advice())
+				}
+				p.output = nil
+				all[i] = p
 			}
 		})
 	}
-	for _, seed := range all {
-		seeds <- seed
+	for i := range seeds {
+		next <- i
 	}
-	close(seeds)
+	close(next)
 	workers.Wait()
-	t.Log("\n" + total.String())
-	if !t.Failed() {
-		for _, gap := range total.gaps() {
-			t.Error(gap)
-		}
-	}
-}
-
-func spawn(t *testing.T, seed uint64) (f figures) {
-	ctx, cancel := context.WithTimeout(t.Context(), hung+time.Minute)
-	defer cancel()
-	file := filepath.Join(t.TempDir(), "result")
-	cmd := exec.CommandContext(ctx, os.Args[0], "-test.run=^TestSimulation$", "-test.timeout="+hung.String(),
-		"-seed="+strconv.FormatUint(seed, 10), "-node-logs="+*nodeLogs, "-result="+file)
-	cmd.Env = append(os.Environ(), "GOGC=400", "GOMAXPROCS=1") // a second thread would mostly look for work
-	out, err := cmd.CombinedOutput()
-	if err != nil {
-		t.Errorf("%v\n%s\nA seed fixes the faults and the calls, but neither Raft's timeouts nor the order of goroutines, so it does not replay exactly. "+
-			"To try until it fails again:\n  scripts/test.sh ./cmd/rollcall/internal/simulation -run TestSimulation -seed %d -count 20 -failfast -node-logs info", err, out, seed)
-	}
-	if text, err := os.ReadFile(file); err != nil || json.Unmarshal(text, &f) != nil {
-		t.Errorf("the seed left no figures: %v", err)
-	}
-	if cmd.ProcessState != nil {
-		f.cpu = cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
-	}
-	f.seed, f.failed = seed, t.Failed()
-	return f
-}
-
-func playSeed(t *testing.T, seed uint64) {
-	gin.SetMode(gin.ReleaseMode)
-	s := &story{occurred: map[string]int{}}
-	defer func() {
-		for _, v := range s.report.Violations {
-			t.Errorf("seed %d breaks the rule %q: %s", seed, v.Rule, v.Text)
-		}
-		if t.Failed() || testing.Verbose() {
-			t.Logf("the story of seed %d:\n%v", seed, s)
-		}
-		if *result != "" {
-			text, _ := json.Marshal(figures{Occurred: s.occurred, Judged: s.report.Judged, Waived: s.report.Waived})
-			if err := os.WriteFile(*result, text, 0o600); err != nil {
-				t.Error(err)
-			}
-		}
-	}()
-	memnet.Test(t, func(t *testing.T) {
-		if seed > twoSites {
-			playSites(t, seed, s)
-		} else {
-			play(t, seed, s)
-		}
-	})
+	return all
 }

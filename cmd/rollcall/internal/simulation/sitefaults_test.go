@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -120,7 +121,7 @@ func linkedRepertoire() repertoire {
 		rules: slices.DeleteFunc(slices.Clone(judge.Rules), func(r judge.Rule) bool { return r == judge.Durable || r == judge.Harmless }),
 		events: []string{partitioned, lostForAWhile, lostWithData, withinTTL, beyondTTL, beyondLoan, drained, heldByRule, overridden, rolledOut, processKilled, hostDied,
 			sharedBorrowed, mirrorEmptied, waitSucceeded, waitCrossed, waitLeftLink, movedByRestart, movedByLoss,
-			levelRaised, versionSpared, laneChanged, restarted, portClosed, waitInCalm, waitMetFault, waitMetPartition}}
+			levelRaised, versionSpared, laneChanged, restarted, portClosed, waitInCalm, waitMetFault, waitMetPartition, struckDeregistration, waitAtRestart}}
 	for _, f := range linkFaults {
 		c.faults = append(c.faults, fault{name: f.name})
 	}
@@ -138,17 +139,23 @@ func (p plot) direct(r *rand.Rand, east, west *site, end time.Time) {
 	faulting.Go(func() {
 		if p.crisis == partitioned {
 			time.Sleep(p.lead)
-			west.harmLink(own, pick(own, partitions...), p.lasts)
+			west.harmLink(own, pick(own, partitions...), "the crisis", p.lasts)
 		}
-		for clock.Sleep(east.fleet.changes, between(own, 5*time.Second, 50*time.Second)) {
-			lasts := between(own, 200*time.Millisecond, pick(own, 5*time.Second, 35*time.Second))
-			pick(own, east, west).harmLink(own, pick(own, linkFaults...), min(lasts, time.Until(end)))
+		for number := 1; clock.Sleep(east.fleet.changes, between(own, 5*time.Second, 50*time.Second)); number++ {
+			step := fmt.Sprint("link", number)
+			lasts := min(between(own, 200*time.Millisecond, pick(own, 5*time.Second, 35*time.Second)), time.Until(end))
+			choices := branch(own)
+			if !east.story.plays(step) {
+				time.Sleep(lasts)
+				continue
+			}
+			pick(choices, east, west).harmLink(choices, pick(choices, linkFaults...), "step "+step, lasts)
 		}
 	})
 	if p.crisis != partitioned {
-		east.playRounds(r, at)
+		east.playRounds(branch(r), at)
 		east.director.plan(pick(r, p.setup.faults...), time.Now().Add(between(r, 0, p.lasts+settle)), end)
-		west.lose(r, p.lasts, p.crisis == lostWithData)
+		west.lose(branch(r), p.lasts, p.crisis == lostWithData)
 	}
 	east.playRounds(r, end)
 }
@@ -166,17 +173,17 @@ func (s *site) playCalm(r *rand.Rand) {
 
 // playRounds has each round in one site, and in half of them a fault in the other.
 func (s *site) playRounds(r *rand.Rand, end time.Time) {
-	for {
-		s.director.repairAll()
-		time.Sleep(min(between(r, time.Second, 15*time.Second), time.Until(end)))
-		if time.Until(end) < settle {
-			return
-		}
+	s.director.repairAll()
+	start := time.Now().Add(between(r, time.Second, 15*time.Second))
+	for s.director.awaitRound(start, end) {
 		hit := pick(r, s, s.other)
+		var otherLength time.Duration
 		if r.IntN(2) == 0 {
-			hit.other.director.plan(pick(r, s.setup.faults...), time.Now().Add(between(r, 0, settle)), end)
+			offset := between(r, 0, settle)
+			otherLength = offset + hit.other.director.plan(pick(r, s.setup.faults...), time.Now().Add(offset), end)
 		}
-		hit.director.round(end)
+		plannedEnd := latest(hit.director.round(start, end), start.Add(otherLength))
+		start = plannedEnd.Add(between(r, time.Second, 15*time.Second))
 	}
 }
 
@@ -249,8 +256,8 @@ func betweenSites(l memnet.Link, d direction) func(*site, *rand.Rand) func() {
 }
 
 // harmLink returns after the repair. Only one goroutine may call it, for both sites.
-func (s *site) harmLink(r *rand.Rand, f linkFault, lasts time.Duration) {
-	s.story.tell("%s (%s) for %v", f.name, s.name, lasts.Round(time.Millisecond))
+func (s *site) harmLink(r *rand.Rand, f linkFault, title string, lasts time.Duration) {
+	s.story.tell("%s: %s (%s) for %v", title, f.name, s.name, lasts.Round(time.Millisecond))
 	s.story.count(f.name)
 	span, repair := after(time.Now(), lasts), f.inject(s, r)
 	for _, hit := range []*site{s, s.other} {

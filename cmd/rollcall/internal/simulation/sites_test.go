@@ -120,7 +120,7 @@ func startSites(t *testing.T, r *rand.Rand, p plot, story *story) (east, west *s
 		// Configurations do not cross, so the writers and the publisher have nothing to write.
 		s.world = &world{t: t, site: s, setup: own, story: story, network: network, readers: rs, nodes: newNodes(own, story, network, rs),
 			writers: &writers{}, publisher: &publisher{}}
-		s.director = &director{world: s.world, calendar: shared, rand: branch(r)}
+		s.director = &director{world: s.world, calendar: shared, rand: branch(r), stepPrefix: s.name}
 	}
 	east.nodes.adoptAll(cluster.Start(t, siteSize, east.configure))
 	east.createAccounts()

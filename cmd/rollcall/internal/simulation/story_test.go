@@ -6,21 +6,52 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hashicorp/go-hclog"
+
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 )
 
 // story is what happened in a run. It is safe for concurrent use.
 type story struct {
+	run run
+
 	mu       sync.Mutex
-	lines    strings.Builder
+	lines    []line
+	steps    []string       // those that were played
 	occurred map[string]int // by the name of a fault, operation or event
 	report   judge.Report   // of the rules that are checked as the run goes
 }
 
-func (s *story) tell(format string, args ...any) {
+// line is one of the story itself, or with a level one of a log.
+type line struct {
+	level hclog.Level
+	text  string
+}
+
+// logLevels are the values of -node-logs. Logs are always recorded at the first, since logging can change a run.
+var logLevels = []string{"debug", "info", "warn", "error"}
+
+func (s *story) tell(format string, args ...any) { s.log(hclog.Off, format, args...) }
+
+func (s *story) log(level hclog.Level, format string, args ...any) {
+	s.add(line{level, judge.Clock(time.Now()) + " " + fmt.Sprintf(format, args...) + "\n"})
+}
+
+func (s *story) add(l line) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	fmt.Fprintf(&s.lines, "%s %s\n", judge.Clock(time.Now()), fmt.Sprintf(format, args...))
+	s.lines = append(s.lines, l)
+}
+
+// plays reports whether the run keeps a step, and notes it if so.
+func (s *story) plays(step string) bool {
+	if !s.run.keeps(step) {
+		return false
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.steps = append(s.steps, step)
+	return true
 }
 
 func (s *story) count(name string) {
@@ -51,15 +82,27 @@ func (s *story) check(rule judge.Rule, held bool, format string, args ...any) {
 	s.report.Check(rule, held, judge.Clock(time.Now())+" "+format, args...)
 }
 
-// Write takes the nodes' logs.
-func (s *story) Write(line []byte) (int, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.lines.Write(line)
+// LevelWrite and Write take the nodes' logs.
+func (s *story) LevelWrite(level hclog.Level, text []byte) (int, error) {
+	s.add(line{level, string(text)})
+	return len(text), nil
 }
 
-func (s *story) String() string {
+func (s *story) Write(text []byte) (int, error) { return s.LevelWrite(hclog.Info, text) }
+
+// text is the story with the logs from a level on, or with none for "".
+func (s *story) text(logLevel string) string {
+	least := hclog.Off
+	if logLevel != "" {
+		least = hclog.LevelFromString(logLevel)
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.lines.String()
+	var text strings.Builder
+	for _, l := range s.lines {
+		if l.level >= least {
+			text.WriteString(l.text)
+		}
+	}
+	return text.String()
 }

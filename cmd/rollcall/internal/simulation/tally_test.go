@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"text/tabwriter"
 	"time"
 
@@ -17,28 +16,10 @@ const manySeeds = 100
 // leastJudged is the percentage of events that must have had a deadline in so many seeds, with one site and with two.
 const leastJudged = 80
 
-// figures are what one seed reports.
-type figures struct {
-	Occurred       map[string]int
-	Judged, Waived map[judge.Rule]int
-
-	seed   uint64
-	failed bool
-	cpu    time.Duration
-}
-
-// tally sums up seeds. add is safe for concurrent use.
+// tally sums up seeds.
 type tally struct {
 	linked bool // the seeds have two sites
-
-	mu    sync.Mutex
-	seeds []figures
-}
-
-func (t *tally) add(f figures) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.seeds = append(t.seeds, f)
+	seeds  []played
 }
 
 // row is how often something came up, and in how many seeds.
@@ -64,14 +45,14 @@ type repertoire struct {
 func singleRepertoire() repertoire {
 	return repertoire{traffic: append(traffics, withFallback), faults: faults, operations: operations, rules: judge.Rules, deadlines: deadlines,
 		events: slices.Concat(appEvents, quietEvents, configEvents, []string{levelRaised, versionSpared, laneChanged, longFault, shareRefused, unknownApplied, unknownAbsent, waitSucceeded, waitMeetsOldList,
-			raceJudged, raceOfTwins, raceOvertakes})}
+			raceJudged, raceOfTwins, raceOvertakes, struckDeregistration, waitAtRestart, waitAtReset})}
 }
 
 func (t *tally) rows() (rows []row) {
 	add := func(kind, name string, of func(figures) (times, waived int)) {
 		r := row{kind: kind, name: name}
 		for _, f := range t.seeds {
-			times, waived := of(f)
+			times, waived := of(f.figures)
 			r.times, r.seeds, r.waived = r.times+times, r.seeds+min(times, 1), r.waived+waived
 		}
 		rows = append(rows, r)
@@ -127,9 +108,6 @@ func (t *tally) gaps() (gaps []string) {
 }
 
 func (t *tally) String() string {
-	if len(t.seeds) == 0 {
-		return "no seed was played"
-	}
 	var text strings.Builder
 	w := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "\t\ttimes\tin seeds\tjudged")
@@ -146,7 +124,7 @@ func (t *tally) String() string {
 	var cpu []time.Duration
 	var failed []uint64
 	for _, f := range t.seeds {
-		if cpu = append(cpu, f.cpu); f.failed {
+		if cpu = append(cpu, f.cpu); f.failed() {
 			failed = append(failed, f.seed)
 		}
 	}

@@ -84,7 +84,7 @@ func play(t *testing.T, seed uint64, story *story) {
 	w.judge()
 }
 
-// repairAll lets the nodes and clients of a run that was given up end.
+// repairAll keeps all appointments. It also lets the nodes and clients of a run that was given up end.
 func (d *director) repairAll() {
 	for len(d.agenda) > 0 {
 		d.keepNext()

@@ -103,8 +103,12 @@ func (n *network) link(from, to netip.Addr) memnet.Link {
 	return l
 }
 
+// idleLimit is below the 10 s after which a node closes a connection that has sent nothing. Go's transport dials spare
+// connections, and a write on one could otherwise cross that close.
+const idleLimit = 8 * time.Second
+
 // httpFrom is an HTTP client on a host. The caller closes its idle connections.
 func httpFrom(host netip.Addr, timeout time.Duration) *http.Client {
 	dialer := &sockets.Dialer{LocalAddr: net.TCPAddrFromAddrPort(netip.AddrPortFrom(host, 0))}
-	return &http.Client{Timeout: timeout, Transport: &http.Transport{DialContext: dialer.DialContext, DisableCompression: true}}
+	return &http.Client{Timeout: timeout, Transport: &http.Transport{DialContext: dialer.DialContext, DisableCompression: true, IdleConnTimeout: idleLimit}}
 }

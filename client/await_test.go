@@ -117,6 +117,7 @@ func TestAwaitConsumers_SeesWhatThisClientHolds(t *testing.T) {
 			if err := consumer.Close(t.Context()); err != nil {
 				t.Fatal(err)
 			}
+			time.Sleep(time.Second) // a closed connection counts for as long as its client may need to reconnect
 			change(21)
 		})
 	}

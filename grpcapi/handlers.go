@@ -103,6 +103,7 @@ func (c *call) spec(key registry.ServiceKey, in *message.Instance, ephemeral boo
 func (c *call) publish(change publish.Change) error {
 	change.Client = c.conn.Memory().Client()
 	c.noteRegistration(c.conn, change)
+	c.conn.State().Deregistered.Store(len(change.Specs) == 0)
 	replaces := backlog.Key{Connection: c.conn.ID(), Service: change.Service}
 	return c.register(change.Service, change.Specs, func() error {
 		return c.backlog.Do(c.ctx, replaces, len(change.Specs) > 0, func() error {

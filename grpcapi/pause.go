@@ -38,7 +38,9 @@ func (s *Server) decideEnd(c *conn.Conn, why conn.Reason) (listsStay bool) {
 		comesBack = s.replaced.add(c.State().Takeover.Load().Key, time.Now(), replacedOnceIn)
 	}
 	c.State().InstancesStay.Store(comesBack)
-	return comesBack || why != conn.ClientGone || c.Abandoned()
+	hungUp := why == conn.ClientGone && !c.Abandoned()
+	c.State().Exited.Store(hungUp && c.State().Deregistered.Load() && !s.sessions.Publishes(c.ID()))
+	return comesBack || !hungUp
 }
 
 // wasCutOff reports whether this node has just been out of touch while a connection was open.

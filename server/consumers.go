@@ -29,6 +29,7 @@ func (n *Node) newReach() *reach.Reach {
 		Standing: n.state.Inspector(), Fallbacks: n.state.Inspector(), Mirrors: n.state.Inspector(),
 		Timeline: n.inspector(), Now: n.opts.wallClock, Leads: func() bool { leader, _, _ := n.raft.Leader(); return leader == n.raft.ID() },
 	}
+	o.IsProxy = n.opts.isProxy()
 	o.Claims = func() []mistakes.Claim { return n.claims(mistakes.Claims{}) }
 	if n.grpc != nil {
 		o.Port = n.grpc.Roster()

@@ -60,6 +60,7 @@ func (n *Node) Start(ctx context.Context) error {
 	n.group.Go(func() error { return n.pusher.Run(n.base) })
 	n.group.Go(func() error { return n.watches.Run(n.base) })
 	n.group.Go(func() error { return n.reach.Run(n.base) })
+	n.group.Go(func() error { return n.reach.Review(n.base) })
 	n.group.Go(func() error { return n.reach.CountProblems(n.base) })
 	n.group.Go(func() error { return n.balancer.Run(n.base) })
 	n.group.Go(func() error { return n.links.Run(n.base) })

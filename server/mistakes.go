@@ -22,10 +22,14 @@ func (n *Node) mistakesTopic() gather.Topic[mistakes.Question, mistakes.Report] 
 }
 
 func (n *Node) claims(q mistakes.Claims) []mistakes.Claim {
-	proxies, _ := auth.ParseProxies(n.opts.TrustedProxies) // the node would not have started
+	return n.mistakes.Claims(q, n.opts.isProxy())
+}
+
+// isProxy returns the test of whether a host is a trusted proxy.
+func (o Options) isProxy() func(host string) bool {
+	proxies, _ := auth.ParseProxies(o.TrustedProxies) // the node would not have started
 	// Only a trusted proxy is believed when it names another client.
-	isProxy := func(host string) bool { return proxies.Client(host, []string{"0.0.0.1"}) != host }
-	return n.mistakes.Claims(q, isProxy)
+	return func(host string) bool { return proxies.Client(host, []string{"0.0.0.1"}) != host }
 }
 
 // windows are those of the sessions behind the instances of a service, which may be nil.

@@ -137,6 +137,7 @@ func (c *Conn) remember() {
 		for _, v := range sub.views {
 			consumer := c.describe(info, v)
 			consumer.Why, consumer.Left = consumers.Disconnected, left.UnixNano()
+			consumer.Exited = c.state.Exited.Load()
 			c.table.opts.Consumers.Left(consumer, nil)
 		}
 	}
@@ -153,6 +154,8 @@ func (c *Conn) rememberClosed() {
 		}
 	}
 	client := consumers.Consumer{Identity: c.consumer(info, registry.ServiceKey{}, ""), Opened: c.opened.UnixNano(), Heard: c.active.Load(), Dial: info.dial}
+	client.Reset = c.socket.WasReset()
+	client.Exited = c.state.Exited.Load()
 	c.table.opts.Consumers.Closed(client, held)
 }
 

@@ -124,6 +124,7 @@ type Socket struct {
 	// secure is set by the handshake when the client chose TLS.
 	secure    atomic.Bool
 	abandoned atomic.Bool
+	reset     atomic.Bool
 	dropped   *atomic.Uint64
 	tagged    context.Context // see watched
 }
@@ -148,6 +149,9 @@ func (s *Socket) Secure() bool { return s.secure.Load() }
 
 // Abandoned tells that gRPC has closed the connection, and the client had not.
 func (s *Socket) Abandoned() bool { return s.abandoned.Load() }
+
+// WasReset tells that the connection has ended with a reset, and not with a FIN.
+func (s *Socket) WasReset() bool { return s.reset.Load() }
 
 // RemoteAddr is a *Peer.
 func (s *Socket) RemoteAddr() net.Addr { return &Peer{s.Conn.RemoteAddr(), s} }

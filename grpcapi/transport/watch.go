@@ -40,12 +40,27 @@ func (w *watched) Read(b []byte) (int, error) {
 	if err != nil && (errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET)) {
 		w.hungUp.Store(true)
 	}
+	w.noteReset(err)
 	if w.read <= prefaceSize {
 		if w.read += n; w.read > prefaceSize {
 			w.begin()
 		}
 	}
 	return n, err
+}
+
+// Write is net.Conn.Write.
+func (w *watched) Write(b []byte) (int, error) {
+	n, err := w.Conn.Write(b)
+	w.noteReset(err)
+	return n, err
+}
+
+// noteReset sees the errors of both directions, because Linux reports a reset only to the first call after it.
+func (w *watched) noteReset(err error) {
+	if err != nil && errors.Is(err, syscall.ECONNRESET) {
+		w.socket.reset.Store(true)
+	}
 }
 
 func (w *watched) begin() {

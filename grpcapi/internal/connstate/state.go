@@ -18,6 +18,10 @@ type State struct {
 	Takeover atomic.Pointer[Takeover]
 	// InstancesStay is set at the connection's end if its client is expected to register through another.
 	InstancesStay atomic.Bool
+	// Deregistered says that the client has asked to deregister an instance, and has not registered one since.
+	Deregistered atomic.Bool
+	// Exited is set at the connection's end if its client has deregistered its last instance, and then hung up.
+	Exited atomic.Bool
 	// Arrival dates its lists.
 	Arrival stamps.Arrival
 	// Rehearsal stays empty unless accounts are only prepared.

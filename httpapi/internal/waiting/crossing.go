@@ -116,6 +116,7 @@ func (x *crossing) add(out *apiv1.Rollout, c *crossed) {
 	out.Total += c.Total
 	out.Current += c.Current
 	out.LeftOutTotal += c.LeftOutTotal
+	out.RemembersVanished = out.RemembersVanished || c.RemembersVanished
 	out.Warnings = append(out.Warnings, c.prefixed(c.Warnings)...)
 	for _, id := range c.Lost {
 		out.Lost = append(out.Lost, id+" behind link "+c.link)

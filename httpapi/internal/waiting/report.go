@@ -23,9 +23,10 @@ func (r report) addTo(out *apiv1.Rollout) {
 	out.Revision = r.Revision
 	out.Current = r.Current
 	out.Total = r.Current + len(r.Consumers)
-	out.LeftOutTotal = len(r.LeftOut)
+	out.LeftOutTotal = len(r.LeftOut) + r.Unlisted
+	out.RemembersVanished = r.RemembersVanished
 	if !r.Failed() {
-		out.Warnings = slices.Concat(r.aboutServices(out.Total+out.LeftOutTotal), r.aboutTargets(), r.unseen())
+		out.Warnings = slices.Concat(out.Warnings, r.aboutServices(out.Total+out.LeftOutTotal), r.aboutTargets(), r.unseen(), r.aboutMembers())
 	}
 	describe := func(c consumers.Consumer, as waits.Exclusion) apiv1.Subscriber {
 		s := view.Consumer(c, r.State.Service(c.Service), false)

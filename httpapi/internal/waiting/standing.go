@@ -50,6 +50,8 @@ func (d *StandingDrain) aim(w *Wait) string {
 		}
 		if matched || unknown {
 			r.Services = append(r.Services, svc.Key)
+		} else if !d.Ended && len(svc.Served().Instances()) == 0 {
+			w.coversEmpty = true
 		}
 	}
 	for _, grouped := range d.AtSource {

@@ -81,6 +81,8 @@ type Wait struct {
 	selected bool
 	// crossed says that the wait has come from another cluster, which checks the names and addresses.
 	crossed bool
+	// coversEmpty says that a standing drain covers an empty service, of whose last instances nothing is known.
+	coversEmpty bool
 }
 
 // Change is what a wait is for: *Services, *StandingDrain or *Fallback.
@@ -153,6 +155,9 @@ func (w *Wait) RunInMirror(change Change, source *apiv1.LinkWait) (apiv1.Rollout
 
 // awaitHere adds this cluster's consumers to a result, and returns the parts for them and for the members.
 func (w *Wait) awaitHere(out *apiv1.Rollout, ifNone string) (waits.Proof, error) {
+	if w.coversEmpty {
+		out.Warnings = append(out.Warnings, wasEmpty)
+	}
 	if len(w.Request.Services) == 0 {
 		return waits.Proof{Consumers: waits.Excused(ifNone)}, nil
 	}

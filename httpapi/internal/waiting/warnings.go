@@ -17,6 +17,9 @@ const (
 		"namingPushEmptyProtection, may acknowledge such a list but keep calling the instances that they had."
 	mayKeepOldList = "Nothing serves in the service, or in one of its clusters. Java with namingPushEmptyProtection and " +
 		"rollcall's client with ProtectEmpty then keep calling the instances that they had, which a node cannot see."
+	wasEmpty = "A service that the standing drain covers has no instance. Consumers that ignore an empty list, as the Go, Python, Node.js " +
+		"and Rust SDKs do, may still call the instances that it had, and were not waited for."
+	dubboDelays = "Dubbo's consumers may apply a new list up to 5 s after their SDK has it (delay-notification), which a node cannot see."
 )
 
 func (r report) aboutServices(consumers int) (warnings []string) {
@@ -104,9 +107,35 @@ func (r report) unseen() (warnings []string) {
 		warnings = append(warnings, fmt.Sprintf("Go and Python clients that do not subscribe: %d. "+
 			"Without NotLoadCacheAtStart or load_cache_at_start(False), one may use the list from its disk cache.", r.Idle))
 	}
+	if r.Unacknowledged > 0 && r.Request.Removes() {
+		warnings = append(warnings, fmt.Sprintf("Pollers and watches that count without an acknowledgement: %d. "+
+			"One whose last response was lost still has its old list.", r.Unacknowledged))
+	}
+	if r.Current > 0 && r.Request.Removes() && slices.ContainsFunc(r.Request.Services, isDubboInterface) {
+		warnings = append(warnings, dubboDelays)
+	}
 	// Programs that were written for 1.1.0 show warnings, but do not know leftOut.
 	if !r.Request.Removes() && slices.ContainsFunc(r.LeftOut, func(c waits.LeftOut) bool { return c.As == waits.Exited || c.As == waits.SingleRead }) {
 		warnings = append(warnings, "Pollers that have exited, or single reads by curl or a browser, were left out.")
+	}
+	return warnings
+}
+
+func isDubboInterface(k registry.ServiceKey) bool { return strings.HasPrefix(k.Name(), "providers:") }
+
+// aboutMembers names the members that cannot tell of all their consumers.
+func (r report) aboutMembers() (warnings []string) {
+	if slices.ContainsFunc(r.Members, waits.Part.IsLost) {
+		warnings = append(warnings, "If a node that does not respond still runs, its consumers may keep their old list, "+
+			"and a Java 1.x client can get an old list from it until its next poll.")
+	}
+	if len(r.Crashed) > 0 {
+		warnings = append(warnings, "Consumers that have not subscribed again may still have an old list, and cannot be named. "+
+			"These members have crashed or were removed within the last hour: "+strings.Join(r.Crashed, ", ")+".")
+	}
+	if len(r.Crowded) > 0 {
+		warnings = append(warnings, "More consumers may have vanished than are named. "+
+			"These members have had no room for all of the last hour: "+strings.Join(r.Crowded, ", ")+".")
 	}
 	if len(r.Forgetful) > 0 {
 		warnings = append(warnings, "Clients that are reconnecting may be missing, and pollers that are shared, refused or gone may not be recognized. "+

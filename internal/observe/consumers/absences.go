@@ -41,6 +41,9 @@ func NewAbsences(reports []Consumer, e Evidence, now time.Time) *Absences {
 		a.connections[s.Process], a.open[s.Connection] = append(a.connections[s.Process], s), true
 	}
 	for _, c := range e.Closed {
+		if c.Protocol != GRPC {
+			continue
+		}
 		if _, known := a.open[c.Connection]; !known {
 			p := c.Process()
 			a.connections[p] = append(a.connections[p], Sign{Process: p, App: c.App, Connection: c.Connection, At: c.Opened})
@@ -153,9 +156,9 @@ func (a *Absences) successorsOf(c *Consumer) *successors {
 	return next
 }
 
-// MayReconnect reports whether a connection was closed so lately that its client may not have opened the next one yet.
+// MayReconnect reports whether a gRPC connection was closed so lately that its client may not have opened the next one yet.
 func (c *Consumer) MayReconnect(now time.Time) bool {
-	return c.Closed && age(max(c.Left, c.Due), now) < sdk.Of(c.Agent).Reconnect
+	return c.Protocol == GRPC && c.Closed && age(max(c.Left, c.Due), now) < sdk.Of(c.Agent).Reconnect
 }
 
 // Present merges reports into the consumers that still run, as far as the evidence tells.

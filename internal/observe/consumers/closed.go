@@ -45,6 +45,20 @@ func (m *Memory) Closed(client Consumer, subscriptions []Subscription) {
 	client.Why, client.Closed, client.Left = Disconnected, true, time.Now().UnixNano()
 	slices.SortFunc(subscriptions, func(a, b Subscription) int { return a.Service.Compare(b.Service) })
 	m.closings.add(&closing{client: client, subscriptions: subscriptions, seen: client.Left})
+	if client.Reset && !client.Exited {
+		for _, s := range subscriptions {
+			m.keepSpare(s.of(client), client.Left)
+		}
+	}
+}
+
+// of is the subscription as a consumer.
+func (s Subscription) of(client Consumer) Consumer {
+	client.Service = s.Service
+	client.Clusters = s.Clusters
+	client.Holds.List = s.Holds
+	client.Sent = s.Sent
+	return client
 }
 
 func (cs *closings) add(one *closing) {
@@ -82,7 +96,7 @@ func (cs *closings) size() int64 {
 	return cs.bytes
 }
 
-// EachClosed is Each for the subscriptions that Closed has recorded, the newest first.
+// EachClosed is Each for the subscriptions that Closed has recorded, the newest first, and then for the closed watches.
 func (m *Memory) EachClosed(q *Query, visit func(Consumer)) (complete bool) {
 	cs, oldest := &m.closings, m.oldest()
 	cs.mu.Lock()
@@ -93,6 +107,7 @@ func (m *Memory) EachClosed(q *Query, visit func(Consumer)) (complete bool) {
 			one.report(q, visit)
 		}
 	}
+	m.watches.eachLeft(q, func(w *Watcher) bool { return w.Closed && !w.forgotten(oldest) }, (*memo).consumer, visit)
 	return complete
 }
 
@@ -107,9 +122,7 @@ func (one *closing) report(q *Query, visit func(Consumer)) {
 			return
 		}
 		if q.Wants(s.Service) {
-			c := one.client
-			c.Service, c.Clusters, c.Holds.List, c.Sent = s.Service, s.Clusters, s.Holds, s.Sent
-			visit(c)
+			visit(s.of(one.client))
 		}
 	}
 }

@@ -123,7 +123,13 @@ type Consumer struct {
 	Native bool `json:",omitempty"`
 	// Closed says that its connection ended at the client's side, which is mostly an exit.
 	Closed bool `json:",omitempty"`
-	// Stopped marks a poller that is reported only for Query.Stopped.
+	// Reset adds that it ended with a reset, which a proxy may have sent.
+	Reset bool `json:",omitempty"`
+	// Exited says that its client deregistered its last instance, and then ended the connection.
+	Exited bool `json:",omitempty"`
+	// Proxied says that it comes from a trusted proxy. The node that merges the reports sets it.
+	Proxied bool `json:"-"`
+	// Stopped marks a vanished poller among the other consumers, as members of 1.3.0 and earlier report and read it.
 	Stopped bool `json:",omitempty"`
 	// PollsEnded says that a poller's last request at this node announced its subscription.
 	PollsEnded bool `json:",omitempty"`
@@ -131,7 +137,7 @@ type Consumer struct {
 	Replaced, OnlyDenied bool `json:"-"`
 	// Dial is zero except for the gRPC connections of rollcall's client.
 	Dial Dial `json:",omitzero"`
-	// Sent is the revision of the newest list that a gRPC client was sent.
+	// Sent is the revision of the newest list that a gRPC client was sent, or that a vanished consumer can have been sent.
 	Sent uint64 `json:",omitempty"`
 	// Heard is its last sign of life. Members of 1.1.0 report neither that nor Requests.
 	Heard    int64    `json:",omitempty"`
@@ -143,6 +149,10 @@ type Consumer struct {
 	Left   int64 `json:",omitempty"`
 	// Due is when it will have noticed that its node is back from a planned restart. Its silence before that says nothing.
 	Due int64 `json:",omitempty"`
+	// First is when this node began to know a poller. Members of 1.3.0 and earlier do not report it.
+	First int64 `json:",omitempty"`
+	// Sought is the time up to which reviews have searched for its successor: nothing that began until then stands for it.
+	Sought int64 `json:",omitempty"`
 	// Polled is the time of a poller's read before the last, and Pushed the last UDP push that it acknowledged.
 	Polled int64    `json:",omitempty"`
 	Pushed Sighting `json:",omitzero"`
@@ -159,6 +169,12 @@ func (c *Consumer) Current(want List, now time.Time) bool {
 // Connected reports whether the consumer has a connection to the node that reports it, and to no other.
 func (c *Consumer) Connected() bool { return !c.polls() && c.Left == 0 }
 
+// Acknowledges reports whether the client has confirmed its list. A response over HTTP, or an event, may have been lost.
+func (c *Consumer) Acknowledges() bool {
+	pushed := c.Pushed.At != 0 && c.Pushed.List == c.Holds.List
+	return c.Protocol == GRPC || pushed
+}
+
 // Subject is what a subscription asks for.
 type Subject struct {
 	Service  registry.ServiceKey
@@ -172,7 +188,7 @@ type Query struct {
 	notify.SubscriberQuery
 	// LackingSince, unless 0, selects the connected consumers that may have lacked a change since before then.
 	LackingSince int64 `json:",omitempty"`
-	// Stopped adds the pollers that would be forgotten by now, if their SDK had not given up after a refusal.
+	// Stopped is how members of 1.3.0 and earlier are asked, and ask, for vanished pollers.
 	Stopped bool `json:",omitempty"`
 }
 

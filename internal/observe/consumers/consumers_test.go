@@ -41,9 +41,13 @@ func TestMemory_BoundsAMillionReadersAndSaysSo(t *testing.T) {
 			t.Errorf("%d readers in %d bytes, complete: %t", n, used, complete)
 		}
 		time.Sleep(time.Minute)
+		if n, complete := count(shop); !complete || n != 0 {
+			t.Errorf("after their time %d readers, complete: %t", n, complete)
+		}
+		time.Sleep(NamedFor)
 		m.Sweep()
-		if n, complete := count(shop); !complete || n != 0 || m.Bytes() != 0 {
-			t.Errorf("after their time %d readers in %d bytes, complete: %t", n, m.Bytes(), complete)
+		if m.Bytes() != 0 {
+			t.Errorf("%d bytes stay", m.Bytes())
 		}
 	})
 }
@@ -115,7 +119,7 @@ func TestClosed_GivesWayToNewerOnesAndLeavesRoomForPollers(t *testing.T) {
 		if !m.Each(q, func(Consumer) {}) {
 			t.Error("a poller found no room")
 		}
-		time.Sleep(time.Minute)
+		time.Sleep(time.Minute + NamedFor)
 		m.Sweep()
 		if m.Bytes() != 0 {
 			t.Errorf("%d bytes stay", m.Bytes())

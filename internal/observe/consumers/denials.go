@@ -2,17 +2,12 @@ package consumers
 
 import (
 	"net/netip"
-	"time"
 
-	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // denialBytes bounds the denials. They have a memory of their own, since anybody can cause them.
 const denialBytes = 1 << 20
-
-// keepStopped is how much longer a poller stays known whose SDK has given up after a refusal, so that waits can name it.
-const keepStopped = time.Hour
 
 // denied is the same for all connections of a client.
 func (id Identity) denied() Identity {
@@ -30,9 +25,6 @@ func (m *Memory) Deny(id Identity) {
 	}
 	if e, s := m.lock(&id, false); e != nil {
 		e.asked(m.keep)
-		if e.Holds.At != 0 && sdk.Of(e.Agent).StopsAfterError {
-			e.seen += int64(keepStopped)
-		}
 		s.mu.Unlock()
 	}
 	id = id.denied()

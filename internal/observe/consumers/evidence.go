@@ -36,6 +36,8 @@ type Evidence struct {
 	Forgotten int64 `json:",omitempty"`
 	// Lapsed are the requests of the pollers that nodes have just forgotten.
 	Lapsed []Polls `json:",omitempty"`
+	// Vanished are the consumers that waits only name; see Memory.EachVanished.
+	Vanished []Consumer `json:",omitempty"`
 }
 
 // Add takes over the evidence of a node.
@@ -43,6 +45,7 @@ func (e *Evidence) Add(node string, more Evidence) {
 	e.Forgotten, e.Lapsed = max(e.Forgotten, more.Forgotten), append(e.Lapsed, more.Lapsed...)
 	e.Closed, e.Denied = append(e.Closed, At(node, more.Closed)...), append(e.Denied, At(node, more.Denied)...)
 	e.Connections, e.Deregistrations = append(e.Connections, more.Connections...), append(e.Deregistrations, more.Deregistrations...)
+	e.Vanished = append(e.Vanished, At(node, more.Vanished)...)
 }
 
 // At sets the node of consumers, and returns them.
@@ -59,7 +62,7 @@ func (c *Consumer) EvidenceSince(now time.Time) int64 {
 	switch {
 	case c.mayHaveExited(now):
 		return c.Requests[0]
-	case c.Closed:
+	case c.Closed && c.Protocol == GRPC:
 		return max(c.Left-int64(overlap), c.Heard)
 	case c.Protocol == GRPC && c.Heard != 0 && (c.Left != 0 || c.Silent(now)):
 		return min(c.Heard, cmp.Or(c.Left, c.Heard))

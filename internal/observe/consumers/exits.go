@@ -59,3 +59,9 @@ func (c *Consumer) mayHaveExited(now time.Time) bool { return c.polls() && c.mis
 func (c *Consumer) endedWith(deregistration Sign) bool {
 	return deregistration.fits(c) && deregistration.At >= c.Requests[0] && time.Duration(deregistration.At-c.Heard) <= c.Interval()+burst
 }
+
+// closedWith reports whether a deregistration belongs to the exit that closed a watch. One from long afterwards is that of
+// another process on the same host.
+func (c *Consumer) closedWith(deregistration Sign) bool {
+	return c.Closed && deregistration.fits(c) && time.Duration(deregistration.At-c.Left) <= usualPoll
+}

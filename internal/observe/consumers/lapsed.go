@@ -1,9 +1,6 @@
 package consumers
 
-import (
-	"hash/maphash"
-	"strings"
-)
+import "strings"
 
 // lapse is how long a node keeps the requests of an SDK's poller that it has forgotten. The node that served the next
 // poll knows the poller for that much longer, and would take the missing requests for a long pause.
@@ -18,15 +15,15 @@ type Polls struct {
 // pollsEvenly reports whether the consumer is an SDK's poller.
 func (id *Identity) pollsEvenly() bool { return id.polls() && strings.HasPrefix(id.Agent, "Nacos-") }
 
-func (e *entry) lapsed(oldest int64) bool {
-	return e.forgotten(oldest) && !e.forgotten(oldest-lapse) && e.pollsEvenly()
+func (r *memo) lapsed(oldest int64) bool {
+	return r.forgotten(oldest) && !r.forgotten(oldest-lapse) && r.pollsEvenly()
 }
 
 // Lapsed returns the requests of up to limit pollers of the query's Services that this node has just forgotten.
 func (m *Memory) Lapsed(q *Query, limit int) (polls []Polls) {
 	oldest := m.oldest()
 	for _, k := range q.Services {
-		s := &m.shards[maphash.Comparable(seed, k)%shards]
+		s := m.shardOf(k)
 		s.mu.Lock()
 		for _, e := range s.services[k] {
 			if len(polls) < limit && e.lapsed(oldest) {

@@ -29,6 +29,9 @@ func TestMerge_ADeadPollerStaysSilentUntilAllNodesForgetIt(t *testing.T) {
 				t.Fatalf("after %d s: %+v", dead, merged)
 			}
 		}
+		time.Sleep(NamedFor)
+		nodes[0].Sweep()
+		nodes[1].Sweep()
 		if left := nodes[0].Bytes() + nodes[1].Bytes(); left != 0 {
 			t.Errorf("%d bytes stay", left)
 		}

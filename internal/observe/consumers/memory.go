@@ -16,7 +16,7 @@ const (
 	// DefaultBytes is the usual bound of a Memory.
 	DefaultBytes = 64 << 20
 	// entryBytes and serviceBytes are the cost of a consumer and of a service, without their texts.
-	entryBytes, serviceBytes = 496, 384
+	entryBytes, serviceBytes = 528, 384
 	// maxText and maxClusters bound the texts that clients choose.
 	maxText, maxClusters = 128, 1 << 10
 
@@ -28,6 +28,9 @@ const (
 type Memory struct {
 	keep     time.Duration
 	maxBytes int64
+	// names says that it keeps the consumers that have vanished.
+	names bool
+	room  room
 
 	bytes   atomic.Int64
 	shards  [shards]shard
@@ -45,11 +48,8 @@ type shard struct {
 }
 
 type entry struct {
-	Consumer
-	seen       int64
+	memo
 	turnedAway int64
-	link       *Link
-	loaded     bool // from the last run
 }
 
 // Link keeps entries for as long as a connection lasts. Its zero value is that of an open connection.
@@ -64,24 +64,13 @@ func (l *Link) End(stays bool) {
 	}
 }
 
-func (e *entry) forgotten(oldest int64) bool {
-	if e.link == nil {
-		return e.seen <= oldest
-	}
-	ended := e.link.ended.Load()
-	return ended != 0 && ended <= oldest
-}
-
-// stopped reports whether a poller has not asked for as long as consumers are kept.
-func (e *entry) stopped(oldest int64) bool { return e.polls() && e.quietSince() <= oldest }
-
 var seed = maphash.MakeSeed()
 
-// NewMemory makes a Memory that forgets a consumer after keep, and takes no new ones beyond maxBytes. Closed connections
-// take up to a quarter of that in addition.
+// NewMemory makes a Memory in which a consumer counts for keep, and which takes no new ones beyond maxBytes. Vanished
+// consumers share that room. Closed connections take up to a quarter of it in addition.
 func NewMemory(keep time.Duration, maxBytes int64) *Memory {
 	return &Memory{
-		keep: keep, maxBytes: maxBytes, closings: closings{maxBytes: maxBytes / 4},
+		keep: keep, maxBytes: maxBytes, names: true, closings: closings{maxBytes: maxBytes / 4},
 		denials: &Memory{keep: keep, maxBytes: denialBytes}, deregistrations: &Memory{keep: keep, maxBytes: deregistrationBytes},
 	}
 }
@@ -197,7 +186,7 @@ func (s *shard) prolong(oldest, now int64) {
 	const slowRedo = 8 * time.Second // the shortest time between two calls
 	for _, entries := range s.services {
 		for _, e := range entries {
-			if e.Protocol == GRPC && e.Why == Disconnected && !e.forgotten(oldest) && now-e.Left < 2*(now-oldest) && sdk.Of(e.Agent).Redo > slowRedo {
+			if e.Protocol == GRPC && e.Why == Disconnected && !e.spare(oldest) && now-e.Left < 2*(now-oldest) && sdk.Of(e.Agent).Redo > slowRedo {
 				e.seen = now
 			}
 		}
@@ -218,6 +207,9 @@ func (m *Memory) lock(id *Identity, present bool) (*entry, *shard) {
 	if m == nil {
 		return nil, nil
 	}
+	if present {
+		m.makeRoom()
+	}
 	slot, key := maphash.Comparable(seed, id.Service), id.hash()
 	s := &m.shards[slot%shards]
 	s.mu.Lock()
@@ -232,6 +224,9 @@ func (m *Memory) lock(id *Identity, present bool) (*entry, *shard) {
 		return nil, nil
 	}
 	if present {
+		if e.forgotten(m.oldest() - lapse) { // it was kept only to be named
+			e.memo = memo{Consumer: Consumer{Identity: e.Identity}}
+		}
 		e.asked(m.keep)
 	}
 	return e, s
@@ -242,7 +237,10 @@ func (e *entry) asked(keep time.Duration) {
 	e.seen = time.Now().UnixNano()
 	if time.Duration(e.seen-e.quietSince()) > keep {
 		e.Requests = Requests{}
+		e.First = e.seen
 	}
+	e.renew()
+	e.Sent = 0
 	e.Heard, e.PollsEnded = e.seen, false
 	e.Requests.add(e.seen)
 }
@@ -261,10 +259,11 @@ func (id *Identity) hash() uint64 {
 
 // add needs the shard's lock. It returns nil if there is no room.
 func (m *Memory) add(s *shard, id *Identity, key uint64) *entry {
-	if m.bytes.Load() >= m.maxBytes {
+	if m.full() {
 		return nil
 	}
-	e := &entry{Consumer: Consumer{Identity: id.clone()}}
+	e := new(entry)
+	e.Identity = id.clone()
 	entries := s.services[id.Service]
 	if entries == nil {
 		if s.services == nil {
@@ -308,8 +307,7 @@ func (m *Memory) Each(q *Query, visit func(Consumer)) (complete bool) {
 	}
 	scan := func(entries map[uint64]*entry) {
 		for _, e := range entries {
-			e.Stopped = e.stopped(oldest)
-			if !e.forgotten(oldest) && (q.Stopped || !e.Stopped) && (q.Connection == "" || q.Connection == e.Connection) {
+			if !e.spare(oldest) && (q.Connection == "" || q.Connection == e.Connection) {
 				visit(e.Consumer)
 			}
 		}
@@ -347,13 +345,13 @@ func (m *Memory) oldest() int64 { return time.Now().Add(-m.keep).UnixNano() }
 // Bytes is the memory that the consumers take.
 func (m *Memory) Bytes() int64 { return m.bytes.Load() + m.closings.size() }
 
-// Sweep frees the memory of the consumers that are forgotten.
+// Sweep frees the memory of the consumers that are forgotten, and not to be named.
 func (m *Memory) Sweep() {
 	oldest := m.oldest()
-	m.bytes.Add(-m.watches.sweep(oldest))
-	for i := range m.shards {
-		m.bytes.Add(-m.shards[i].sweep(oldest))
-	}
+	m.drop(func(r *memo) bool {
+		named := m.names && r.unexplained(oldest)
+		return r.forgotten(oldest) && !r.lapsed(oldest) && !named
+	})
 	if m.denials != nil {
 		m.denials.Sweep()
 		m.deregistrations.Sweep()
@@ -361,13 +359,21 @@ func (m *Memory) Sweep() {
 	}
 }
 
-func (s *shard) sweep(oldest int64) (freed int64) {
+// drop removes the consumers without an open connection that a function selects.
+func (m *Memory) drop(selected func(*memo) bool) {
+	m.bytes.Add(-m.watches.drop(selected))
+	for i := range m.shards {
+		m.bytes.Add(-m.shards[i].drop(selected))
+	}
+}
+
+func (s *shard) drop(selected func(*memo) bool) (freed int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for k, entries := range s.services {
 		before := len(entries)
 		for key, e := range entries {
-			if e.forgotten(oldest) && !e.lapsed(oldest) {
+			if selected(&e.memo) {
 				freed += e.size()
 				delete(entries, key)
 			}

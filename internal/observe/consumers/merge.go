@@ -17,8 +17,7 @@ func Merge(reports []Consumer, e Evidence) (merged []Consumer) {
 		case c.polls():
 			pollers[id] = append(pollers[id], c)
 		case anyLeft:
-			id.Addr, id.Connection = netip.AddrPortFrom(id.Addr.Addr(), 0), ""
-			clients[id] = append(clients[id], c)
+			clients[c.kin()] = append(clients[c.kin()], c)
 		default:
 			merged = append(merged, c)
 		}
@@ -32,9 +31,21 @@ func Merge(reports []Consumer, e Evidence) (merged []Consumer) {
 	}
 	merged = slices.DeleteFunc(merged, func(c Consumer) bool { return c.polls() && pollsEnded(pollers[c.Identity]) })
 	for _, alike := range clients {
-		merged = append(merged, markReplaced(alike)...)
+		merged = append(merged, markReplaced(alike, expectedFirst)...)
 	}
 	return withDenials(merged, e.Denied)
+}
+
+// kin is the same for the consumers that can stand for each other. A client that reports its address may come through any
+// trusted proxy. Elsewhere that address is not enough: containers on different hosts often report the same.
+func (c *Consumer) kin() Identity {
+	id := c.Identity
+	id.Connection = ""
+	id.Addr = netip.AddrPortFrom(id.Addr.Addr(), 0)
+	if c.Proxied && id.ClientIP != "" {
+		id.Addr = netip.AddrPort{}
+	}
+	return id
 }
 
 // lastRead is a poller with the list that it took last. Java 1.x and Node.js discard the response to a poll if a
@@ -53,6 +64,7 @@ func lastRead(reports []Consumer, lapsed []int64, forgotten int64) Consumer {
 		}
 		c.Heard, c.Native = max(c.Heard, other.Heard), c.Native || other.Native
 		c.Stopped = c.Stopped && other.Stopped
+		c.First = min(c.First, other.First)
 	}
 	c.Requests = joinRequests(reports, lapsed, forgotten)
 	if c.Requests[0] == 0 {
@@ -93,8 +105,9 @@ func (o opening) beside(c *Consumer) bool {
 func (o opening) precedes(c *Consumer) bool { return o.session != 0 && o.session == c.Dial.Session }
 
 // markReplaced marks the consumers that have left and come back. Nothing links the connections of a Nacos SDK, so each
-// one that began afterwards, with the same addresses, application and SDK, stands for one of them.
-func markReplaced(alike []Consumer) []Consumer {
+// one that began afterwards, with the same addresses, application and SDK, stands for one of them. Those with a lower turn
+// choose first.
+func markReplaced(alike []Consumer, turn func(*Consumer) int) []Consumer {
 	connected := map[string]bool{}
 	for _, c := range alike {
 		connected[c.Connection] = connected[c.Connection] || c.Left == 0
@@ -102,23 +115,42 @@ func markReplaced(alike []Consumer) []Consumer {
 	alike = slices.DeleteFunc(alike, func(c Consumer) bool { return c.Left != 0 && c.Connection != "" && connected[c.Connection] })
 	opened := markSucceeded(alike)
 	slices.SortFunc(opened, func(a, b opening) int { return a.compare(b.at) })
-	slices.SortFunc(alike, func(a, b Consumer) int { return cmp.Compare(a.Left, b.Left) })
-	for _, closed := range []bool{false, true} { // those that are expected back come first
-		for i, c := range alike {
-			left := c.Left
-			if c.Protocol == GRPC && c.Why == Disconnected && c.Heard != 0 { // SDKs open the new connection first
-				left = min(left, max(left-int64(overlap), c.Heard+1))
-			}
-			next, _ := slices.BinarySearchFunc(opened, max(left, c.Opened+1), opening.compare)
-			for next < len(opened) && (opened[next].beside(&c) || opened[next].precedes(&c)) {
-				next++
-			}
-			if c.Left != 0 && !c.Replaced && c.Closed == closed && next < len(opened) {
-				opened, alike[i].Replaced = slices.Delete(opened, next, next+1), true
-			}
+	slices.SortFunc(alike, func(a, b Consumer) int {
+		return cmp.Or(cmp.Compare(turn(&a), turn(&b)), cmp.Compare(a.Left, b.Left))
+	})
+	for i := range alike {
+		c := &alike[i]
+		if c.Left == 0 || c.Replaced {
+			continue
+		}
+		next, _ := slices.BinarySearchFunc(opened, c.SuccessorFrom(), opening.compare)
+		for next < len(opened) && (opened[next].beside(c) || opened[next].precedes(c)) {
+			next++
+		}
+		if next < len(opened) {
+			opened = slices.Delete(opened, next, next+1)
+			c.Replaced = true
 		}
 	}
 	return alike
+}
+
+// expectedFirst lets the consumers that are expected back choose before those that seem to have exited.
+func expectedFirst(c *Consumer) int {
+	if c.Closed {
+		return 1
+	}
+	return 0
+}
+
+// SuccessorFrom is the earliest time at which a connection that stands for this ended one can have begun. SDKs open the new
+// connection first, and behind a silent link a node learns much later that the old one has ended.
+func (c *Consumer) SuccessorFrom() int64 {
+	from := c.Left
+	if c.Protocol == GRPC && c.Why == Disconnected && c.Heard != 0 {
+		from = min(from, c.Heard+1)
+	}
+	return max(from, c.Opened+1, c.Sought+1)
 }
 
 // markSucceeded marks the connections that have ended and have a later one in their session, and returns the openings of

@@ -55,7 +55,7 @@ func (ws *watches) resume(d downtime) {
 	for _, w := range ws.left {
 		if w.loaded {
 			w.seen = d.until
-			w.consumer.Due = d.due(&w.consumer)
+			w.Due = d.due(&w.Consumer)
 		}
 	}
 }

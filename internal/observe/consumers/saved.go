@@ -18,9 +18,11 @@ type record struct {
 	Seen          int64          `json:",omitempty"`
 	Watch         notify.Watch   `json:",omitzero"`
 	Subscriptions []Subscription `json:",omitempty"`
+	Accounted     bool           `json:",omitempty"`
 }
 
-// The kinds of record. The last has only Seen, which is closings.dropped.
+// The kinds of record. kindClosedDropped has only Seen, which is closings.dropped, and kindGaveWay has room.gaveWay there.
+// kindSpare and kindSpareWatch are consumers that are only to be named.
 const (
 	kindConsumer       = "consumer"
 	kindDenial         = "denial"
@@ -28,6 +30,9 @@ const (
 	kindWatch          = "watch"
 	kindClosed         = "closed"
 	kindClosedDropped  = "closed_dropped"
+	kindSpare          = "spare"
+	kindSpareWatch     = "spare_watch"
+	kindGaveWay        = "gave_way"
 )
 
 // tables are the parts that consist of entries, by their kind of record.
@@ -35,7 +40,7 @@ func (m *Memory) tables() map[string]*Memory {
 	return map[string]*Memory{kindConsumer: m, kindDenial: m.denials, kindDeregistration: m.deregistrations}
 }
 
-// Save writes all that is not forgotten, for a node whose client ports have closed. It fails if a consumer may be missing.
+// Save writes all that waits count on or name, for a node whose client ports have closed. It fails if a consumer may be missing.
 func (m *Memory) Save(out *json.Encoder) error {
 	oldest := m.oldest()
 	if !m.whole(oldest) {
@@ -54,6 +59,14 @@ func (m *Memory) Save(out *json.Encoder) error {
 	}
 	write(m.watches.records(oldest))
 	write(m.closings.records(oldest))
+	// Last, so that they take no room from the others, and so that 1.3.0 has read those when it fails on their kind.
+	for i := range m.shards {
+		write(m.shards[i].spareRecords(oldest))
+	}
+	write(m.watches.spareRecords(oldest))
+	if gaveWay := m.room.gaveWay.Load(); gaveWay > oldest-int64(NamedFor) {
+		write([]record{{Kind: kindGaveWay, Seen: gaveWay}})
+	}
 	return err
 }
 
@@ -74,10 +87,33 @@ func (s *shard) records(kind string, oldest int64) (records []record) {
 	defer s.mu.Unlock()
 	for _, entries := range s.services {
 		for _, e := range entries {
-			if !e.forgotten(oldest) {
-				e.Stopped = e.stopped(oldest)
-				records = append(records, record{Kind: kind, Consumer: e.Consumer, Seen: e.seen})
+			if !e.spare(oldest) {
+				records = append(records, record{Kind: kind, Consumer: e.Consumer, Seen: e.seen, Accounted: e.accounted})
 			}
+		}
+	}
+	return records
+}
+
+func (s *shard) spareRecords(oldest int64) (records []record) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, entries := range s.services {
+		for _, e := range entries {
+			if e.spare(oldest) && e.unexplained(oldest) {
+				records = append(records, record{Kind: kindSpare, Consumer: e.Consumer, Seen: e.ended()})
+			}
+		}
+	}
+	return records
+}
+
+func (ws *watches) spareRecords(oldest int64) (records []record) {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	for _, w := range ws.left {
+		if w.spare(oldest) && w.unexplained(oldest) {
+			records = append(records, record{Kind: kindSpareWatch, Consumer: w.Consumer, Watch: w.key.watch, Seen: w.seen})
 		}
 	}
 	return records
@@ -87,8 +123,8 @@ func (ws *watches) records(oldest int64) (records []record) {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
 	for _, w := range ws.left {
-		if w.seen > oldest {
-			records = append(records, record{Kind: kindWatch, Consumer: w.consumer, Watch: w.key.watch})
+		if !w.spare(oldest) {
+			records = append(records, record{Kind: kindWatch, Consumer: w.Consumer, Watch: w.key.watch, Accounted: w.accounted})
 		}
 	}
 	return records
@@ -123,6 +159,15 @@ func (m *Memory) Load(in *json.Decoder) error {
 			return errIncomplete
 		case err != nil:
 			return err
+		case r.Consumer.Stopped: // 1.3.0 has kept a refused poller for an hour in this way
+			r.Consumer.Stopped = false
+			m.keepSpare(r.Consumer, r.Seen-int64(NamedFor))
+		case r.Kind == kindSpare:
+			m.keepSpare(r.Consumer, r.Seen)
+		case r.Kind == kindSpareWatch:
+			m.loadWatch(&r, r.Seen)
+		case r.Kind == kindGaveWay:
+			m.room.note(r.Seen)
 		case tables[r.Kind] != nil:
 			tables[r.Kind].loadEntry(&r, now)
 		case r.Kind == kindWatch:
@@ -147,19 +192,18 @@ func (m *Memory) loadEntry(r *record, now int64) {
 		return
 	}
 	e.Consumer = r.Consumer
-	e.seen = r.Seen
-	e.loaded = !e.Stopped
-	if e.loaded {
-		e.seen = max(e.seen, now)
-		e.Due = now
-	}
+	e.seen = now
+	e.Due = now
+	e.accounted = r.Accounted
+	e.loaded = true
 }
 
-func (m *Memory) loadWatch(r *record, now int64) {
+func (m *Memory) loadWatch(r *record, seen int64) {
 	w := m.Watch(r.Consumer.Identity, r.Watch, nil)
 	m.watches.mu.Lock()
 	defer m.watches.mu.Unlock()
-	w.consumer = r.Consumer
-	w.loaded = true
-	w.remember(now)
+	w.Consumer = r.Consumer
+	w.accounted = r.Accounted
+	w.loaded = r.Kind == kindWatch
+	w.remember(seen)
 }

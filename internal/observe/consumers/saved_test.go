@@ -17,7 +17,7 @@ const (
 	python1Agent = "Nacos-Python-Client:v1.0.0"
 )
 
-var ofShop = &Query{Services: []registry.ServiceKey{shop}, Stopped: true}
+var ofShop = &Query{Services: []registry.ServiceKey{shop}}
 
 func restarted(t *testing.T, m *Memory, downtime time.Duration) *Memory {
 	t.Helper()
@@ -115,7 +115,7 @@ func TestRestart_KeepsRefusalsAndDeregistrations(t *testing.T) {
 		m.Deny(poller(2))
 		m.deregistrations.Read(poller(3), List{})
 		m = restarted(t, m, 2*keptFor)
-		if c := onlyOne(t, m.Each); !c.Stopped || len(m.Denied(ofShop)) != 1 || len(m.Deregistrations(1)) != 1 {
+		if c := onlyOne(t, m.EachVanished); c.Holds.Revision != 1 || len(m.Denied(ofShop)) != 1 || len(m.Deregistrations(1)) != 1 {
 			t.Error(c, m.Denied(ofShop), m.Deregistrations(1))
 		}
 	})

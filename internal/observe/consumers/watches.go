@@ -20,10 +20,8 @@ type Watcher struct {
 	memory *Memory
 	key    watchKey
 	// The lock of the Memory's watches guards the rest.
-	consumer Consumer
-	stream   Stream // nil once it has left
-	seen     int64  // from when on it is kept after that
-	loaded   bool   // from the last run
+	memo
+	stream Stream // nil once it has left
 }
 
 // watchKey is the same for the long polls of one client.
@@ -51,7 +49,7 @@ func (m *Memory) Watch(id Identity, watch notify.Watch, stream Stream) *Watcher 
 		id.Service.Grouped += "*"
 	}
 	w := &Watcher{memory: m, key: watchKey{watch, id.hash()}, stream: stream}
-	w.consumer = Consumer{Identity: id, Why: Postponed, Opened: time.Now().UnixNano()}
+	w.Consumer = Consumer{Identity: id, Why: Postponed, Opened: time.Now().UnixNano()}
 	ws := &m.watches
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
@@ -63,47 +61,54 @@ func (m *Memory) Watch(id Identity, watch notify.Watch, stream Stream) *Watcher 
 	return w
 }
 
-// Close ends a watch that its client has given up. After Leave it does nothing.
-func (w *Watcher) Close() {
-	if w == nil {
-		return
-	}
-	ws := &w.memory.watches
-	ws.mu.Lock()
-	defer ws.mu.Unlock()
-	delete(ws.open, w)
-}
+// Close ends a watch that its client has given up. That client may have exited, or be about to open the next one.
+// After Leave it does nothing.
+func (w *Watcher) Close() { w.end(Disconnected, true) }
 
 // Leave ends a watch whose client is expected back.
-func (w *Watcher) Leave(why Reason) {
+func (w *Watcher) Leave(why Reason) { w.end(why, false) }
+
+func (w *Watcher) end(why Reason, closed bool) {
 	if w == nil {
 		return
 	}
+	w.memory.makeRoom()
 	ws := &w.memory.watches
-	c := &w.consumer
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
-	c.Holds, c.Lacks = w.stream.Holds()
-	c.Why, c.Left, w.stream = why, time.Now().UnixNano(), nil
-	c.Heard = c.Left
-	w.remember(c.Left)
+	if w.stream == nil {
+		return
+	}
+	w.Holds, w.Lacks = w.stream.Holds()
+	w.stream = nil
+	w.Why = why
+	w.Closed = closed
+	w.Left = time.Now().UnixNano()
+	w.Heard = w.Left
+	w.Sent = w.Holds.Revision
+	w.remember(w.Left)
 }
 
 // remember moves an open watch to those that have left. It needs the lock of the watches.
-func (w *Watcher) remember(now int64) {
+func (w *Watcher) remember(seen int64) {
 	m := w.memory
 	ws := &m.watches
 	delete(ws.open, w)
-	w.seen = now
-	if m.bytes.Add(-ws.forget(w.key)) >= m.maxBytes {
-		ws.dropped = now
-		return
+	w.seen = seen
+	m.bytes.Add(-ws.forget(w.key))
+	noSpareRoom := m.full() || m.room.paused()
+	switch {
+	case noSpareRoom && w.spare(m.oldest()):
+		m.room.note(seen)
+	case m.full():
+		ws.dropped = seen
+	default:
+		ws.left[w.key] = w
+		m.bytes.Add(w.size())
 	}
-	ws.left[w.key] = w
-	m.bytes.Add(w.size())
 }
 
-func (w *Watcher) size() int64 { return w.consumer.size() + serviceSize(w.consumer.Service) }
+func (w *Watcher) size() int64 { return w.Identity.size() + serviceSize(w.Service) }
 
 // forget needs mu.
 func (ws *watches) forget(key watchKey) (freed int64) {
@@ -122,20 +127,34 @@ func (ws *watches) each(q *Query, oldest int64, visit func(Consumer)) (complete 
 		return true
 	}
 	for w := range ws.open {
-		w.report(q, visit)
+		w.report(q, (*memo).consumer, visit)
 	}
 	for _, w := range ws.left {
-		if w.seen > oldest && q.LackingSince == 0 {
-			w.report(q, visit)
+		if !w.spare(oldest) && q.LackingSince == 0 {
+			w.report(q, (*memo).consumer, visit)
 		}
 	}
 	return ws.dropped <= oldest
 }
 
+// eachLeft visits the selected ones of the watches that have ended.
+func (ws *watches) eachLeft(q *Query, selected func(*Watcher) bool, describe func(*memo) Consumer, visit func(Consumer)) {
+	if q.Connection != "" {
+		return
+	}
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	for _, w := range ws.left {
+		if selected(w) {
+			w.report(q, describe, visit)
+		}
+	}
+}
+
 // report visits a watch of many services once for each that a query names, or else under its own pattern.
-func (w *Watcher) report(q *Query, visit func(Consumer)) {
+func (w *Watcher) report(q *Query, describe func(*memo) Consumer, visit func(Consumer)) {
 	as := func(k registry.ServiceKey) {
-		c := w.consumer
+		c := describe(&w.memo)
 		if c.Service = k; w.stream != nil {
 			c.Holds, c.Lacks = w.stream.Holds()
 		}
@@ -144,23 +163,23 @@ func (w *Watcher) report(q *Query, visit func(Consumer)) {
 		}
 	}
 	if len(q.Services) == 0 || !w.key.watch.Prefix {
-		if q.Wants(w.consumer.Service) {
-			as(w.consumer.Service)
+		if q.Wants(w.Service) {
+			as(w.Service)
 		}
 		return
 	}
 	for _, k := range q.Services {
-		if w.key.watch.Matches(k) {
+		if k == w.Service || w.key.watch.Matches(k) { // a review asks for the pattern
 			as(k)
 		}
 	}
 }
 
-func (ws *watches) sweep(oldest int64) (freed int64) {
+func (ws *watches) drop(selected func(*memo) bool) (freed int64) {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
 	for key, w := range ws.left {
-		if w.seen <= oldest {
+		if selected(&w.memo) {
 			freed += ws.forget(key)
 		}
 	}

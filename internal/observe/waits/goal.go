@@ -22,7 +22,13 @@ type Bar struct {
 
 // ClearedBy reports whether a consumer has reached the goal, whatever other nodes know.
 func (b Bar) ClearedBy(c *consumers.Consumer) bool {
-	return !b.Served && (c.Connected() || c.Closed) && c.Confirms(b.Want) && !(b.Emptied && c.KeepsOldList())
+	return (c.Connected() || c.Closed) && b.HeldBy(c)
+}
+
+// HeldBy reports whether the list that one node knows a consumer to hold is good enough.
+func (b Bar) HeldBy(c *consumers.Consumer) bool {
+	mayIgnore := b.Emptied && c.KeepsOldList()
+	return !b.Served && c.Confirms(b.Want) && !mayIgnore
 }
 
 // Goal is what a wait asks of the consumers of one service, in one state of it. It is not safe for concurrent use.

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
-	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -47,13 +46,41 @@ func (j *Judge) Look(reports []consumers.Consumer, evidence consumers.Evidence, 
 			j.add(&r, g, c, absences, now)
 		}
 	}
+	for _, c := range consumers.StillVanished(reports, evidence, now) {
+		if g := j.Goals[c.Service]; g != nil {
+			j.addVanished(&r, g, c, now)
+		}
+	}
 	return r
+}
+
+// addVanished names a consumer that the wait no longer counts on, if it may lack the change.
+func (j *Judge) addVanished(r *Result, g *Goal, c consumers.Consumer, now time.Time) {
+	why := g.lacks(&c, now)
+	if why == "" || j.cameAfterSwitch(&c) {
+		return
+	}
+	r.needsEvidence(c.SuccessorFrom())
+	c.Why = why
+	r.LeftOut = append(r.LeftOut, LeftOut{c, Vanished})
+}
+
+// cameAfterSwitch reports whether a consumer has connected since its service stopped borrowing from the wait's. It does
+// not count, so that restarting it ends the failures at its former source.
+func (j *Judge) cameAfterSwitch(c *consumers.Consumer) bool {
+	switched, former := j.Request.Former[c.Service]
+	return former && c.Opened > time.UnixMilli(switched).UnixNano()
+}
+
+func (r *Result) needsEvidence(since int64) {
+	if since != 0 {
+		r.Since = min(since, cmp.Or(r.Since, since))
+	}
 }
 
 func (j *Judge) add(r *Result, g *Goal, c consumers.Consumer, absences *consumers.Absences, now time.Time) {
 	c.Unconfirmed = c.Unconfirmed && !j.isNewcomer(&c, now)
-	switched, former := j.Request.Former[c.Service]
-	if former && c.Opened > time.UnixMilli(switched).UnixNano() { // so that restarting it ends the failures at its former source
+	if j.cameAfterSwitch(&c) {
 		return
 	}
 	why := g.lacks(&c, now)
@@ -61,17 +88,13 @@ func (j *Judge) add(r *Result, g *Goal, c consumers.Consumer, absences *consumer
 		r.countCurrent(&c)
 		return
 	}
-	if since := c.EvidenceSince(now); since != 0 {
-		r.Since = min(since, cmp.Or(r.Since, since))
-	}
+	r.needsEvidence(c.EvidenceSince(now))
 	back := absences.Return(&c)
 	if back == consumers.Returning && c.Why != consumers.Denied {
 		c.Why, why = consumers.Resubscribing, consumers.Resubscribing
 	}
 	var as Exclusion
-	// A reset looks like an exit. Only a wait that removes nothing and has no time for a reconnect takes it for one at once.
-	patient := g.removes || j.Request.Switched || j.Request.Timeout > sdk.Of(c.Agent).Reconnect
-	inTransit := back == consumers.Returning || patient && c.MayReconnect(now)
+	inTransit := back == consumers.Returning || c.MayReconnect(now)
 	if !inTransit {
 		as = j.absent(&c, back, absences, now)
 	}
@@ -83,7 +106,7 @@ func (j *Judge) add(r *Result, g *Goal, c consumers.Consumer, absences *consumer
 	r.Consumers = append(r.Consumers, c)
 	if why == consumers.OldList && g.stuck(&c) {
 		r.Stuck++
-		if former {
+		if _, former := j.Request.Former[c.Service]; former {
 			r.stuckFormer++
 		}
 	}
@@ -94,6 +117,9 @@ func (r *Result) countCurrent(c *consumers.Consumer) {
 		return
 	}
 	r.Current++
+	if !c.Acknowledges() {
+		r.Unacknowledged++
+	}
 	if c.MayBeShared() {
 		r.Shared = append(r.Shared, *c)
 	}

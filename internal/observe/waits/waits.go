@@ -76,6 +76,7 @@ const (
 	Replaced     Exclusion = "replaced"
 	Unsubscribed Exclusion = "not_resubscribed"
 	NeverServed  Exclusion = "never_served"
+	Vanished     Exclusion = "vanished"
 )
 
 // The exclusions that a caller asks for.
@@ -102,6 +103,12 @@ type Result struct {
 	// Members has a part for each member, and for each doubt about one.
 	Members []Part
 	LeftOut []LeftOut
+	// Unlisted counts the vanished consumers that may lack the change, and for which the members' responses had no room.
+	Unlisted int
+	// RemembersVanished says that a member remembers a vanished consumer, which need not lack the change.
+	RemembersVanished bool
+	// Unacknowledged counts the current consumers of which a node knows only that it has sent them the list.
+	Unacknowledged int
 	// Shared are the pollers that count as current, and may stand for several processes.
 	Shared []consumers.Consumer
 	// Served are the named instances that consumers get now.
@@ -120,6 +127,9 @@ type Result struct {
 	Bridged bool
 	// Forgetful are the members that could not keep or report all evidence.
 	Forgetful []string
+	// Crashed are the members that have lost what they knew of consumers within consumers.NamedFor, and Crowded those
+	// that have had no room for a vanished one.
+	Crashed, Crowded []string
 	// Since, unless 0, is the time from which on the result needs evidence; see consumers.Consumer.EvidenceSince.
 	Since int64
 }
@@ -132,6 +142,11 @@ func (r *Result) Add(o *Result) {
 	r.Known = append(r.Known, o.Known...)
 	r.Members = append(r.Members, o.Members...)
 	r.Forgetful = union(r.Forgetful, o.Forgetful)
+	r.Crashed = union(r.Crashed, o.Crashed)
+	r.Crowded = union(r.Crowded, o.Crowded)
+	r.Unlisted += o.Unlisted
+	r.Unacknowledged += o.Unacknowledged
+	r.RemembersVanished = r.RemembersVanished || o.RemembersVanished
 	r.Current, r.Stuck, r.stuckFormer = r.Current+o.Current, r.Stuck+o.Stuck, r.stuckFormer+o.stuckFormer
 	r.Revision = max(r.Revision, o.Revision)
 	r.Bridged = r.Bridged || o.Bridged

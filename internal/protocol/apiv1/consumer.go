@@ -36,7 +36,7 @@ type Subscriber struct {
 	Overdue   bool     `json:"overdue,omitempty" doc:"It is unusual for such a consumer to be behind for so long, or for this reason."`
 	Stale     []string `json:"stale,omitempty" doc:"Up to ten instances that serve in its list, but no longer in fact."`
 	Missing   []string `json:"missing,omitempty" doc:"Up to ten instances that serve, but not in its list."`
-	LeftOutAs string   `json:"leftOutAs,omitempty" enum:"exited,single_read,closed,replaced,not_resubscribed,never_served,silent,app,agent,network" doc:"Why a wait has left it out."`
+	LeftOutAs string   `json:"leftOutAs,omitempty" enum:"exited,single_read,closed,replaced,not_resubscribed,never_served,vanished,silent,app,agent,network" doc:"Why a wait has left it out."`
 }
 
 // Subscribers is a page of consumers.

@@ -38,6 +38,8 @@ type Rollout struct {
 	Lost         []string     `json:"lost,omitempty" doc:"Members that have been silent for so long that they were left out."`
 	Warnings     []string     `json:"warnings,omitempty" doc:"What the wait cannot see."`
 	Links        []string     `json:"links,omitempty" doc:"The links whose other cluster has not confirmed the change."`
+
+	RemembersVanished bool `json:"remembersVanished,omitempty" doc:"A consumer has vanished within the last hour. It is among those left out only if it may lack the change."`
 }
 
 var leftOutTexts = map[string]string{
@@ -47,6 +49,7 @@ var leftOutTexts = map[string]string{
 	"replaced":         "an earlier connection; a client with the same address and SDK has subscribed since",
 	"not_resubscribed": "seems to be connected again but has not subscribed, and may use a cached list",
 	"never_served":     "refused for lack of a permission, and not known to have a list",
+	"vanished":         "vanished within the last hour, and may still use its old list",
 	"silent":           "silent for three intervals",
 }
 

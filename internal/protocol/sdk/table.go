@@ -23,7 +23,7 @@ var table = []*Traits{
 	{agent: "Nacos-Java-Client", language: "java", GRPC: java, Reconnect: time.Second},
 	{agent: "Nacos-Go-Client", language: "go", GRPC: golang, KeepsOldList: true, StartsFromDisk: true, OmitsNamespace: true, Reconnect: time.Second},
 	{agent: "Nacos-Python-Client:v0", language: "python", GRPC: python, Poll: 7 * time.Second},
-	{agent: "Nacos-Python-Client:v1", language: "python", GRPC: python, StopsAfterError: true, Poll: 7 * time.Second},
+	{agent: "Nacos-Python-Client:v1", language: "python", GRPC: python, Poll: 7 * time.Second},
 	// Python 2 notices a broken connection only at its next health check.
 	{agent: "Nacos-Python-Client:v2", language: "python", GRPC: python, KeepsOldList: true, StartsFromDisk: true, Reconnect: 11 * time.Second},
 	{agent: "Nacos-Python-Client", language: "python", GRPC: python, KeepsOldList: true, StartsFromDisk: true, Reconnect: 3 * time.Second},

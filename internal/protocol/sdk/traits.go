@@ -17,8 +17,6 @@ type Traits struct {
 	StartsFromDisk bool
 	// OmitsNamespace says that the connection of such a process does not tell which namespace it uses.
 	OmitsNamespace bool
-	// StopsAfterError says that it never polls again after a refusal, and goes on with its list.
-	StopsAfterError bool
 	// Poll is the interval of a client without pushes, 0 if the library has none.
 	Poll time.Duration
 	// Reconnect is how long it may need to replace a broken connection.

@@ -26,6 +26,8 @@ type absent struct {
 	// Remembers says that it reports the consumers of its last run, so that its own restart is no cause for doubt. It still names
 	// that in Restarted for members of 1.2.0, which do not know Consumer.Due and would take the downtime for the consumers' silence.
 	Remembers bool `json:",omitempty"`
+	// Crashed are the members that have lately lost what they knew of consumers, by a crash, a new disk or their removal.
+	Crashed []string `json:",omitempty"`
 }
 
 // forgetful is Restarted without the reporting node itself, if that remembers its consumers.
@@ -46,13 +48,16 @@ type absences struct {
 
 	mu               sync.Mutex
 	heard, restarted map[string]time.Time
+	crashed          map[string]time.Time
 	incarnations     map[string]string
 	looked, served   bool
 	began            time.Time // to serve; the last look until then
 }
 
 func newAbsences(o Options) *absences {
-	return &absences{opts: o, heard: map[string]time.Time{}, restarted: map[string]time.Time{}, incarnations: map[string]string{}}
+	return &absences{
+		opts: o, heard: map[string]time.Time{}, restarted: map[string]time.Time{}, crashed: map[string]time.Time{}, incarnations: map[string]string{},
+	}
 }
 
 // look brings the times up to date and returns them.
@@ -86,9 +91,29 @@ func (a *absences) look() absent {
 		a.began = now
 	}
 	a.looked, a.served = true, a.served || serves
+	a.noteCrashes(members, now)
 	maps.DeleteFunc(a.restarted, func(_ string, at time.Time) bool { return now.Sub(at) >= a.opts.ComeBack })
 	maps.DeleteFunc(a.heard, func(id string, at time.Time) bool { return now.Sub(at) >= a.opts.ComeBack && !isMember(members, id) })
-	return absent{Silent: ages(a.heard, now), Restarted: ages(a.restarted, now), Serving: now.Sub(a.began), Remembers: remembers}
+	return absent{
+		Silent: ages(a.heard, now), Restarted: ages(a.restarted, now), Serving: now.Sub(a.began), Remembers: remembers,
+		Crashed: slices.Sorted(maps.Keys(a.crashed)),
+	}
+}
+
+// noteCrashes keeps the members whose consumers nobody can name, for as long as those would be named. It needs mu.
+func (a *absences) noteCrashes(members []report.Member, now time.Time) {
+	for id, at := range a.restarted {
+		planned := id == a.opts.Node.ID() && a.earlier != nil
+		if !planned {
+			a.crashed[id] = at
+		}
+	}
+	for id, at := range a.heard {
+		if now.Sub(at) >= a.opts.ComeBack && !isMember(members, id) {
+			a.crashed[id] = now.Add(-a.opts.ComeBack)
+		}
+	}
+	maps.DeleteFunc(a.crashed, func(_ string, at time.Time) bool { return now.Sub(at) >= a.opts.ComeBack+consumers.NamedFor })
 }
 
 func isMember(members []report.Member, id string) bool {

@@ -21,6 +21,9 @@ const maxEvidence = 5000
 // maxLapsed bounds the forgotten pollers in it. One that is left out can only make a wait longer.
 const maxLapsed = 500
 
+// maxVanished bounds the vanished consumers in a response to a wait, which counts the others.
+const maxVanished = 1000
+
 // watchDelivery is the time that a watch's client gets to act on an event. A watch acknowledges nothing, and rollcall's
 // client then still has to fetch the list.
 const watchDelivery = 100 * time.Millisecond
@@ -39,6 +42,10 @@ type question struct {
 	// Since, unless 0, asks for the connections and deregistrations from that time on. The consumers on those
 	// connections are always listed, since they may stand for others that have left.
 	Since int64 `json:",omitempty"`
+	// Vanished asks for the vanished consumers as evidence, and not as Query.Stopped does.
+	Vanished bool `json:",omitempty"`
+	// Hosts, unless empty, selects the consumers of these hosts. It is sorted. Members of 1.3.0 report all.
+	Hosts []string `json:",omitempty"`
 	// Stopping is set by AnnounceStop.
 	Stopping bool `json:",omitempty"`
 }
@@ -46,7 +53,14 @@ type question struct {
 type response struct {
 	Consumers []consumers.Consumer `json:",omitempty"`
 	Counted   int                  `json:",omitempty"`
+	// Unacknowledged are the watches among those that were counted.
+	Unacknowledged int `json:",omitempty"`
 	consumers.Evidence
+	// Unlisted counts the consumers for which Vanished had no room. AnyVanished also covers those that clear their bar.
+	Unlisted    int  `json:",omitempty"`
+	AnyVanished bool `json:",omitempty"`
+	// Crowded says that the node has lately had to forget a vanished consumer early.
+	Crowded bool `json:",omitempty"`
 	// Idle counts the namespace's clients that subscribe to none of the Services, and whose SDK may use lists from its disk.
 	Idle int `json:",omitempty"`
 	// Bridged says that the bridge to Nacos has lately read the namespace of one of the Services.
@@ -68,8 +82,25 @@ type response struct {
 
 // counts reports whether a consumer need not be listed.
 func (q *question) counts(c *consumers.Consumer) bool {
+	bar, found := q.barOf(c)
+	return found && bar.ClearedBy(c) && !q.mayReplace(c)
+}
+
+func (q *question) barOf(c *consumers.Consumer) (bar waits.Bar, found bool) {
 	i, found := slices.BinarySearchFunc(q.Services, c.Service, registry.ServiceKey.Compare)
-	return found && i < len(q.Bars) && q.Bars[i].ClearedBy(c) && !q.mayReplace(c)
+	if !found || i >= len(q.Bars) {
+		return bar, false
+	}
+	return q.Bars[i], true
+}
+
+// passesOver reports whether the question is about other hosts than a consumer's.
+func (q *question) passesOver(c *consumers.Consumer) bool {
+	if len(q.Hosts) == 0 {
+		return false
+	}
+	_, found := slices.BinarySearch(q.Hosts, c.Process().Host)
+	return !found
 }
 
 // mayReplace reports whether a consumer's connection is new enough to stand for one that has left.
@@ -119,8 +150,12 @@ func (r *Reach) local(q question) response {
 			subscribed[c.Connection] = true
 		}
 		switch {
+		case q.passesOver(&c):
 		case q.counts(&c):
 			out.Counted++
+			if !c.Acknowledges() {
+				out.Unacknowledged++
+			}
 		case len(out.Consumers) == maxListed || bytes > maxBytes:
 			out.Cut = true
 		default:
@@ -136,7 +171,36 @@ func (r *Reach) local(q question) response {
 	if len(q.Bars) > 0 || q.Since != 0 {
 		r.addEvidence(&out, &q, subscribed)
 	}
+	if q.Vanished || q.Stopped {
+		r.addVanished(&out, &q)
+	}
 	return out
+}
+
+// addVanished lists the vanished consumers that may lack a change, or that may stand for one that does.
+func (r *Reach) addVanished(out *response, q *question) {
+	limit := maxVanished
+	if len(q.Hosts) > 0 {
+		limit = maxEvidence
+	}
+	bytes := 0
+	out.Crowded = !r.opts.Memory.EachVanished(&q.Query, func(c consumers.Consumer) {
+		out.AnyVanished = true
+		bar, found := q.barOf(&c)
+		holds := found && bar.HeldBy(&c)
+		switch {
+		case q.passesOver(&c), holds && !q.mayReplace(&c):
+		case len(out.Vanished) < limit && bytes <= maxBytes/4:
+			out.Vanished = append(out.Vanished, c)
+			bytes += textBytes(&c)
+		case !holds:
+			out.Unlisted++
+		}
+	})
+	if !q.Vanished {
+		out.Consumers = append(out.Consumers, consumers.AsStopped(out.Vanished)...)
+		out.Vanished = nil
+	}
 }
 
 func textBytes(c *consumers.Consumer) int {
@@ -148,7 +212,7 @@ func (r *Reach) addEvidence(out *response, q *question, subscribed map[string]bo
 	cut, bytes := false, 0
 	kept := r.opts.Memory.EachClosed(&q.Query, func(c consumers.Consumer) {
 		switch {
-		case q.counts(&c):
+		case q.passesOver(&c), q.counts(&c):
 		case len(out.Closed) == maxEvidence || bytes > maxBytes/4:
 			cut = true
 		default:
@@ -156,7 +220,7 @@ func (r *Reach) addEvidence(out *response, q *question, subscribed map[string]bo
 			bytes += textBytes(&c)
 		}
 	})
-	if r.opts.Port != nil {
+	if r.opts.Port != nil && len(q.Hosts) == 0 {
 		r.opts.Port.Naming(func(opened consumers.Sign, namespace string) {
 			traits := sdk.Of(opened.Agent)
 			_, asked := slices.BinarySearchFunc(q.Services, namespace, func(k registry.ServiceKey, id string) int { return strings.Compare(k.Namespace, id) })
@@ -198,7 +262,7 @@ func (r *Reach) Census(ctx context.Context, q consumers.Query) consumers.Census 
 	asked := time.Now()
 	responses := r.ask(ctx, question{Query: q, Since: asked.Add(-r.opts.ComeBack).UnixNano()})
 	census := r.doubts(responses)
-	reports, evidence := join(responses)
+	reports, evidence := r.join(responses)
 	census.Consumers = consumers.Present(reports, evidence, asked)
 	return census
 }
@@ -212,10 +276,16 @@ func (r *Reach) doubts(responses map[string]response) consumers.Census {
 	return doubts(responses, r.opts.Node.Members(), r.opts.State.Members(), r.opts.ComeBack)
 }
 
-func join(responses map[string]response) (reports []consumers.Consumer, evidence consumers.Evidence) {
+func (r *Reach) join(responses map[string]response) (reports []consumers.Consumer, evidence consumers.Evidence) {
 	for node, response := range responses {
 		reports = append(reports, consumers.At(node, response.Consumers)...)
 		evidence.Add(node, response.Evidence)
+	}
+	for _, list := range [][]consumers.Consumer{reports, evidence.Closed, evidence.Vanished} {
+		for i := range list {
+			c := &list[i]
+			c.Proxied = c.ClientIP != "" && r.opts.IsProxy(c.Addr.Addr().String())
+		}
 	}
 	return reports, evidence
 }

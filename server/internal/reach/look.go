@@ -54,7 +54,8 @@ func (w *wait) look(ctx context.Context) (result waits.Result, err error) {
 	const rounds = 2
 	for range rounds {
 		// Times count up to the question, so that a slow member makes nobody else's consumers look silent.
-		q, asked := question{Query: consumers.Query{Services: w.judge.Request.Services, Stopped: true}, Bars: w.bars(), Since: w.since}, time.Now()
+		q := question{Query: consumers.Query{Services: w.judge.Request.Services, Stopped: true}, Vanished: true, Bars: w.bars(), Since: w.since}
+		asked := time.Now()
 		responses := w.ask(ctx, q)
 		result = w.result(q, responses, asked)
 		w.since = result.Since
@@ -98,7 +99,7 @@ func delivering(responses map[string]response) bool {
 func (q *question) covers(since int64) bool { return since == 0 || q.Since != 0 && q.Since <= since }
 
 func (w *wait) result(q question, responses map[string]response, asked time.Time) waits.Result {
-	reports, evidence := join(responses)
+	reports, evidence := w.join(responses)
 	result := w.judge.Look(reports, evidence, asked)
 	result.Revision = w.judge.Request.Revision
 	result.Members = w.memberParts(q, responses)
@@ -106,6 +107,13 @@ func (w *wait) result(q question, responses map[string]response, asked time.Time
 		result.Current += response.Counted
 		result.Bridged = result.Bridged || response.Bridged
 		result.Idle += response.Idle
+		result.Unacknowledged += response.Unacknowledged
+		result.Unlisted += response.Unlisted
+		result.RemembersVanished = result.RemembersVanished || response.AnyVanished
+		result.Crashed = append(result.Crashed, response.Crashed...) // Result.Add sorts them and drops repeats
+		if response.Crowded {
+			result.Crowded = append(result.Crowded, id)
+		}
 		if !response.AllEvidence {
 			result.Forgetful = append(result.Forgetful, id)
 		}

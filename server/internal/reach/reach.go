@@ -1,5 +1,5 @@
 // Package reach finds out how far changes have reached: it asks all members what their consumers hold, and says when
-// that picture is incomplete. Its goroutines are those of Reach.Run and Reach.CountProblems.
+// that picture is incomplete. Its goroutines are those of Reach.Run, Reach.Review and Reach.CountProblems.
 package reach
 
 import (
@@ -88,6 +88,8 @@ type Options struct {
 	Restarted   bool
 	// CutOff reports whether this node turns away the pollers that it knows, which it then keeps.
 	CutOff func() bool
+	// IsProxy reports whether a host is a trusted proxy.
+	IsProxy func(host string) bool
 	// ComeBack is how long clients may need to find another node.
 	ComeBack time.Duration
 }

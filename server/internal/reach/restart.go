@@ -22,6 +22,8 @@ type lastRun struct {
 	// Heard and Restarted are other members, as in absent.
 	Heard, Restarted []string
 	Incarnations     map[string]string
+	// Crashed has when members lost their consumers. These times do not start anew.
+	Crashed map[string]time.Time `json:",omitempty"`
 }
 
 // announceTimeout bounds the delay of a stop by a silent member.
@@ -94,6 +96,7 @@ func (a *absences) end(stopped time.Time) (lastRun, error) {
 		Heard:        slices.Sorted(maps.Keys(a.heard)),
 		Restarted:    slices.Sorted(maps.Keys(others)),
 		Incarnations: maps.Clone(a.incarnations),
+		Crashed:      maps.Clone(a.crashed),
 	}, nil
 }
 
@@ -102,6 +105,7 @@ func (a *absences) begin(run *lastRun) {
 	defer a.mu.Unlock()
 	a.earlier = run
 	maps.Copy(a.incarnations, run.Incarnations)
+	maps.Copy(a.crashed, run.Crashed)
 }
 
 // resuming reports whether the consumers of the last run are loaded, and their time has yet to begin.

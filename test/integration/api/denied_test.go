@@ -45,7 +45,7 @@ func TestWait_KeepsAPollerThatHasLostItsPermission(t *testing.T) {
 		poll("bob", 403)
 		admin("GET", "/subscribers", "", `{"total":2}`)
 		admin("PUT", "/drain"+instance, "", "")
-		admin("GET", wait+"&ignore=silent", "", `{"done":false,"behind":[{"reason":"denied"},{"reason":"denied"}],"leftOut":[{"app":"bob"},{"leftOutAs":"never_served"},{"leftOutAs":"silent"}]}`)
+		admin("GET", wait+"&ignore=silent", "", `{"done":false,"behind":[{"reason":"denied"},{"reason":"denied"}],"leftOut":[{"app":"bob"},{"leftOutAs":"never_served"},{"leftOutAs":"vanished"}]}`)
 		admin("PUT", permission, "", "")
 		poll("alice", 200)
 		admin("GET", wait, "", `{"done":true,"current":2,"leftOutTotal":3}`)

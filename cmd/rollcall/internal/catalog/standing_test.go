@@ -132,3 +132,20 @@ func TestStandingDrain_NeedsItsFeatureLevel(t *testing.T) {
 		s.Must("overrides")
 	})
 }
+
+func TestStandingDrain_WaitWarnsOfAServiceThatWasEmptyBefore(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		const warning = "A service that the standing drain covers has no instance."
+		s, _ := clitest.Live(t, Commands, nil)
+		s.Must("register pay 10.0.0.1:80 -m zone=a" + lasting)
+		s.Must("register pay 10.0.0.2:80" + lasting)
+		if r := s.Exec("drain -m zone=a --yes --wait"); r.Code != 0 || strings.Contains(r.Stderr, warning) {
+			t.Errorf("without an empty service: %+v", r)
+		}
+		s.Must("register tax 10.0.0.3:80" + lasting)
+		s.Must("deregister tax 10.0.0.3:80")
+		if r := s.Exec("drain -m zone=a --yes --wait"); r.Code != 0 || !strings.Contains(r.Stderr, warning) {
+			t.Errorf("with one: %+v", r)
+		}
+	})
+}

@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -114,6 +115,31 @@ func TestWait_GivesAConsumerTheWholeTimeoutToReconnect(t *testing.T) {
 		subscribe()
 		if r := job.Wait(); r.Code != 0 || !strings.Contains(r.Stderr, "1 of 1 consumer up to date") {
 			t.Errorf("%+v", r)
+		}
+	})
+}
+
+func TestWait_PrintsSomeVanishedConsumersAndCountsTheRest(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, Commands, nil)
+		s.Must("register pay 10.0.0.1:80" + lasting)
+		s.Must("register pay 10.0.0.2:80" + lasting)
+		for i := range 2500 {
+			c.Leader().Must(t, "GET", "/nacos/v1/ns/instance/list", fmt.Sprintf("serviceName=pay&app=job-%04d", i))
+		}
+		s.Must("register tax 10.0.0.1:80" + lasting)
+		c.Leader().Must(t, "GET", "/nacos/v1/ns/instance/list", "serviceName=tax")
+		time.Sleep(3 * time.Minute)
+		r := s.Exec("drain pay 10.0.0.1 --wait")
+		for _, want := range []string{"Left out (vanished within the last hour, and may still use its old list): ", " more", "2500 left out."} {
+			if r.Code != 0 || !strings.Contains(r.Stderr, want) || strings.Count(r.Stderr, "job-") != 20 {
+				t.Errorf("%+v, want %q", r, want)
+			}
+		}
+
+		s.Must("register tax 10.0.0.3:80" + lasting)
+		if r := s.Exec("drain tax 10.0.0.3 --wait"); r.Code != 0 || !strings.Contains(r.Stderr, "No consumer to wait for") {
+			t.Errorf("an instance that it never had: %+v", r)
 		}
 	})
 }

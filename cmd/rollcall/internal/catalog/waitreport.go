@@ -151,6 +151,7 @@ func reportConsumers(s *cli.Session, rollouts []apiv1.Rollout, timeout time.Dura
 	for _, why := range incomplete {
 		problems = append(problems, output.Escape(why))
 	}
+	nobody := total == 0 && leftOut == ""
 	switch {
 	case current == total && len(problems) > 0:
 		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made. If a node has restarted or was lost, --wait-timeout 2m waits through that.", strings.Join(problems, "\n  "))
@@ -159,7 +160,9 @@ func reportConsumers(s *cli.Session, rollouts []apiv1.Rollout, timeout time.Dura
 			strings.Join(problems, "\n  "))
 	case slices.ContainsFunc(rollouts, func(r apiv1.Rollout) bool { return !r.Done }):
 		return cli.Exitf(cli.ExitDiffers, "after %s the node has not confirmed the change\nThe change is made. Repeat the command to wait again.", timeout)
-	case total == 0 && leftOut == "":
+	case nobody && slices.ContainsFunc(rollouts, func(r apiv1.Rollout) bool { return r.RemembersVanished }):
+		s.Note("No consumer to wait for: those that have vanished do not lack the change.")
+	case nobody:
 		s.Note("No consumer is known.")
 	default:
 		s.Note("%d of %s up to date%s.", current, output.Count(total, "consumer"), leftOut)

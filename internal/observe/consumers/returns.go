@@ -1,0 +1,134 @@
+package consumers
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// The turns in which the consumers of a kin choose their successors, when it is about the vanished ones.
+const (
+	turnCounted = iota
+	turnVanished
+	// turnReviewed comes after those of other nodes. If two nodes gave one successor to their own consumer, both would be forgotten.
+	turnReviewed
+	turnExited
+)
+
+// reportKey tells one node's report of a consumer from all others.
+type reportKey struct {
+	Identity
+	node   string
+	opened int64
+}
+
+func (c *Consumer) key() reportKey {
+	if c.polls() { // its Opened is that of asConnections, or 0
+		return reportKey{Identity: c.Identity, node: c.Node}
+	}
+	return reportKey{c.Identity, c.Node, c.Opened}
+}
+
+// search finds out which absent consumers have come back.
+type search struct {
+	turns map[reportKey]int
+	// kins has the consumers that can stand for each other, for each kin that has a wanted one.
+	kins map[Identity][]Consumer
+}
+
+// newSearch takes the first report of each consumer, in the order of the arguments.
+func newSearch(reviewed, reports []Consumer, e Evidence) *search {
+	s := &search{turns: map[reportKey]int{}, kins: map[Identity][]Consumer{}}
+	for _, c := range slices.Concat(reviewed, e.Vanished) {
+		s.kins[c.kin()] = nil
+	}
+	for _, c := range reviewed {
+		s.add(c, turnReviewed)
+	}
+	for _, c := range reports {
+		s.add(c, turnCounted)
+	}
+	for _, c := range e.Closed {
+		if c.Reset || c.Protocol == Watch {
+			s.add(c, turnCounted)
+		} else {
+			s.add(c, turnExited)
+		}
+	}
+	for _, c := range e.Vanished {
+		s.add(c, turnVanished)
+	}
+	return s
+}
+
+func (s *search) add(c Consumer, turn int) {
+	kin, wanted := s.kins[c.kin()]
+	if _, known := s.turns[c.key()]; wanted && !known {
+		s.turns[c.key()] = turn
+		s.kins[c.kin()] = append(kin, c)
+	}
+}
+
+func (s *search) turn(c *Consumer) int { return s.turns[c.key()] }
+
+// missing returns those with a turn that nothing stands for.
+func (s *search) missing(turn int, now time.Time) (missing []Consumer) {
+	for id, kin := range s.kins {
+		if id.polls() {
+			kin = asConnections(kin, now)
+		}
+		for _, c := range markReplaced(kin, s.turn) {
+			if s.turn(&c) == turn && !c.Replaced {
+				missing = append(missing, c)
+			}
+		}
+	}
+	return missing
+}
+
+// asConnections merges the reports of each poller into that of the node which it asked last. It gives them the Opened and
+// Left of a connection, so that a new process on the same host stands for one that has stopped.
+func asConnections(reports []Consumer, now time.Time) (pollers []Consumer) {
+	byIdentity := map[Identity][]Consumer{}
+	for _, c := range reports {
+		byIdentity[c.Identity] = append(byIdentity[c.Identity], c)
+	}
+	for _, same := range byIdentity {
+		if pollsEnded(same) {
+			continue
+		}
+		last := slices.MaxFunc(same, func(a, b Consumer) int { return cmp.Compare(a.lastSeen(), b.lastSeen()) })
+		c := lastRead(same, nil, 0)
+		c.Node = last.Node
+		c.Sought = last.Sought
+		c.Sent = last.Sent
+		c.Left = last.Left
+		c.Opened = c.First
+		if c.Silent(now) {
+			c.Left = last.lastSeen()
+		}
+		pollers = append(pollers, c)
+	}
+	return pollers
+}
+
+// StillVanished returns the evidence's vanished consumers, without those that have come back or were replaced. reports must
+// have all consumers that have begun since their SuccessorFrom.
+func StillVanished(reports []Consumer, e Evidence, now time.Time) []Consumer {
+	if len(e.Vanished) == 0 {
+		return nil
+	}
+	return newSearch(nil, reports, e).missing(turnVanished, now)
+}
+
+// AsStopped returns the pollers among vanished consumers, as members of 1.3.0 read them.
+func AsStopped(vanished []Consumer) (stopped []Consumer) {
+	for _, c := range vanished {
+		if c.polls() {
+			c.Stopped = true
+			c.Left = 0
+			stopped = append(stopped, c)
+		}
+	}
+	return stopped
+}

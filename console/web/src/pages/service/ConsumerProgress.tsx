@@ -27,6 +27,7 @@ const exemptions: Record<NonNullable<Subscriber['leftOutAs']>, Message> = {
   replaced: 'replaced by a client at the same address',
   not_resubscribed: 'reconnected, but has not subscribed again',
   never_served: 'refused, and not known to have a list',
+  vanished: 'has vanished, and may still use its old list',
   silent: 'has fallen silent',
   app: 'left out by application',
   agent: 'left out by agent',
@@ -100,13 +101,14 @@ export function ConsumerProgress({ services }: { services: Awaited[] }) {
   const state = failures.length > 0 ? 'failed' : rollouts && done ? 'done' : 'waiting';
   const tone = ({ failed: 'bad', done: 'good', waiting: 'warn' } as const)[state];
   const several = services.length > 1 || !services[0]?.service;
+  const remembered = leftOutTotal > 0 || rollouts?.some(({ remembersVanished }) => remembersVanished);
   return (
     <Stack gap={6} role="group" aria-label={t('Progress')}>
       <Group gap="xs">
         <Status tone={tone}>{t(state)}</Status>
         {rollouts && (total > 0 || state !== 'failed') && (
           <Box c="var(--mantine-color-text)">
-            {total > 0 ? label : t(leftOutTotal > 0 ? 'No consumer to wait for' : 'No known consumers')}
+            {total > 0 ? label : t(remembered ? 'No consumer to wait for' : 'No known consumers')}
           </Box>
         )}
       </Group>

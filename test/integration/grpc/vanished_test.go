@@ -203,7 +203,7 @@ func TestVanished_IsNamedForAnHourThroughPlannedRestarts(t *testing.T) {
 		subscriber, poller, watcher := clientHost(1), clientHost(2), clientHost(3)
 		s.start(sdkmodel.Java, subscriber)
 		s.start(sdkmodel.Java1, poller)
-		s.watch(watcher, s.via).Close()
+		s.watch(watcher, s.via, "service=shop").Close()
 		time.Sleep(5 * time.Second)
 		s.link(subscriber, reset)
 		s.link(poller, dropped)
@@ -221,12 +221,12 @@ func TestVanished_IsNamedForAnHourThroughPlannedRestarts(t *testing.T) {
 }
 
 // watch opens a stream from a host, and reads its first event.
-func (s *shop) watch(host netip.Addr, m *cluster.Member) io.Closer {
+func (s *shop) watch(host netip.Addr, m *cluster.Member, query string) io.Closer {
 	s.t.Helper()
 	conn, err := memnet.Current().DialFrom(s.t.Context(), host, m.Node.HTTPAddr())
 	s.check(err)
 	s.t.Cleanup(func() { conn.Close() })
-	_, err = io.WriteString(conn, "GET /api/v1/watch?service=shop HTTP/1.1\r\nHost: node\r\nUser-Agent: gateway\r\n\r\n")
+	_, err = io.WriteString(conn, "GET /api/v1/watch?"+query+" HTTP/1.1\r\nHost: node\r\nUser-Agent: gateway\r\n\r\n")
 	s.check(err)
 	for lines := bufio.NewScanner(conn); lines.Scan(); {
 		if strings.HasPrefix(lines.Text(), "data:") {
@@ -238,21 +238,27 @@ func (s *shop) watch(host netip.Addr, m *cluster.Member) io.Closer {
 }
 
 func TestVanished_AWatchThatIsCutOffBetweenTwoStreamsIsNamed(t *testing.T) {
-	inShopWithHosts(t, func(t *testing.T, s *shop) {
-		host := clientHost(1)
-		s.watch(host, s.Members()[0]).Close()
-		time.Sleep(100 * time.Millisecond)
-		s.link(host, dropped)
-		s.toggle()
-		s.wait("5s", toggled, "done 0/0 -closed")
-		time.Sleep(2 * comeBack)
-		s.succeeds(0, host)
-		s.link(host, healed)
-		s.watch(host, s.Members()[1])
-		if r := s.succeeds(0); !warns(r, "without an acknowledgement: 1.") {
-			t.Error(r.Warnings)
-		}
-	})
+	for _, query := range []string{"service=shop", "services=sh*"} {
+		t.Run(query, func(t *testing.T) {
+			inShopWithHosts(t, func(t *testing.T, s *shop) {
+				host := clientHost(1)
+				s.watch(host, s.Members()[0], query).Close()
+				time.Sleep(100 * time.Millisecond)
+				s.link(host, dropped)
+				s.toggle()
+				s.wait("5s", toggled, "done 0/0 -closed")
+				time.Sleep(2 * comeBack)
+				s.succeeds(0, host)
+				s.link(host, healed)
+				s.watch(host, s.Members()[1], query)
+				if r := s.succeeds(0); !warns(r, "without an acknowledgement: 1.") {
+					t.Error(r.Warnings)
+				}
+				time.Sleep(2 * comeBack)
+				s.succeeds(0)
+			})
+		})
+	}
 }
 
 func TestVanished_NamesNobodyWhoExitedOrWasReplaced(t *testing.T) {
@@ -364,11 +370,11 @@ func TestVanished_ACrashedNodeIsNamedForAnHour(t *testing.T) {
 func TestReturn_IsRecognizedAfterASilentConnection(t *testing.T) {
 	inShopWithHosts(t, func(t *testing.T, s *shop) {
 		host := clientHost(1)
-		a := s.start(sdkmodel.Java, host)
+		a := s.start(sdkmodel.Go, host)
 		time.Sleep(5 * time.Second)
 		first := s.nodeOf()
 		s.link(host, dropped, first)
-		time.Sleep(time.Minute)
+		time.Sleep(time.Minute) // the SDK gives up on the connection well before the node does
 		s.toggle()
 		s.wait("2s", toggled, "done 1/1 -replaced")
 		if a.callsToggled() {

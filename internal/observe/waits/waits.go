@@ -34,7 +34,7 @@ type Request struct {
 	// Revision 0 stands for every write that was acknowledged before the wait.
 	Revision uint64
 	Ignore   Ignore
-	// Timeout is that of the caller's whole wait, which decides how long clients get to reconnect.
+	// Timeout is that of the caller's whole wait, which decides how long new subscribers get to acknowledge their list.
 	Timeout time.Duration
 	// Spent is the part of Timeout that this call does not have: it has passed in another cluster, or belongs to other requests.
 	Spent time.Duration

@@ -20,7 +20,7 @@ type WaitQuery struct {
 	Revision uint64   `query:"revision" doc:"The index of a change, or the revision of an earlier response; by default every change so far."`
 	Limit    int      `query:"limit" default:"20" minimum:"0" maximum:"1000" doc:"How many of the consumers that are behind or left out are named."`
 
-	WholeTimeout string `header:"X-Rollcall-Wait-Timeout" example:"60s" doc:"How long the caller waits in all, if it repeats short requests. Clients get time to reconnect by this."`
+	WholeTimeout string `header:"X-Rollcall-Wait-Timeout" example:"60s" doc:"How long the caller waits in all, if it repeats short requests. New subscribers get time to acknowledge their list by this."`
 }
 
 // Rollout is the result of a wait. Of several services it names the first, and counts a consumer once for each.

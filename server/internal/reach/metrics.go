@@ -26,7 +26,7 @@ var (
 		"The problems of rollcall_problems by service, only while they last. Beyond 50 services of one kind in a namespace, or 1,000 of one kind in all, and for no_failover, group and service are empty.",
 		[]string{"kind", "namespace", "group", "service"}, nil)
 	bytesDesc = prometheus.NewDesc("rollcall_consumers_remembered_bytes",
-		"Memory of the pollers and disconnected consumers that this node remembers.", nil, nil)
+		"Memory of the pollers, and the disconnected and vanished consumers, that this node remembers.", nil, nil)
 )
 
 // Describe implements prometheus.Collector.

@@ -29,8 +29,6 @@ export default {
   'Last active': '最近活动',
   Subscriptions: '订阅数',
   Connections: '连接',
-  'gRPC connections to all nodes. One that publishes instances has a session.':
-    '所有节点上的 gRPC 连接。发布实例的连接拥有会话。',
   'No connections. Nacos 1.x clients use HTTP and appear with their services. Later SDKs must reach the gRPC port, 1000 above the HTTP port.':
     '暂无连接。Nacos 1.x 客户端使用 HTTP，可在对应服务中查看。更新的 SDK 必须能访问 gRPC 端口，它比 HTTP 端口大 1000。',
   'All namespaces': '全部命名空间',

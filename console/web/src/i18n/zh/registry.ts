@@ -59,7 +59,7 @@ export default {
   oversized: '列表过大',
   'next poll due': '等待下次轮询',
   'refused for its credentials': '因凭据或权限被拒绝',
-  'has vanished, and may still use its old list': '已失联，可能仍在使用旧列表',
+  'has vanished': '已失联',
   'reconnected, but has not subscribed again': '已重连，尚未重新订阅',
   'its SDK ignores an empty list': '其 SDK 会忽略空列表',
   'may be several processes': '可能包含多个进程',

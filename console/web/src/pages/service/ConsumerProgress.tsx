@@ -27,7 +27,7 @@ const exemptions: Record<NonNullable<Subscriber['leftOutAs']>, Message> = {
   replaced: 'replaced by a client at the same address',
   not_resubscribed: 'reconnected, but has not subscribed again',
   never_served: 'refused, and not known to have a list',
-  vanished: 'has vanished, and may still use its old list',
+  vanished: 'has vanished',
   silent: 'has fallen silent',
   app: 'left out by application',
   agent: 'left out by agent',
@@ -37,7 +37,7 @@ const exemptions: Record<NonNullable<Subscriber['leftOutAs']>, Message> = {
 /** How many consumers that are behind, or left out, are named. */
 const maxNamed = 5;
 const retryMs = 2000;
-/** The page waits without a limit, so clients get their time to reconnect although each request is short. */
+/** The page waits without a limit, so new subscribers get their time to acknowledge although each request is short. */
 const headers = { 'X-Rollcall-Wait-Timeout': '5m' };
 
 /** Waits for the services in turn, since a browser has only six connections to a node. */

@@ -72,6 +72,7 @@ func (n *Node) newGRPC(metrics prometheus.Registerer) (err error) {
 	o.TolerateClientPause(cmp.Or(n.opts.ClientPauseLimit, grpcapi.DefaultClientPause))
 	o.Conn.PushBudget, o.MaxListBytes = n.opts.pushBudget(), n.opts.GRPCMaxListMiB<<20
 	o.Publish.IndexAt = n.raft.IndexAt
+	o.Publish.Lag = n.raft.Lag
 	o.NoPythonNegotiation = n.opts.NoPythonNegotiation
 	if n.opts.PushAtOnce {
 		o.Conn.Load = neverBusy{}

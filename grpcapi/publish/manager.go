@@ -241,6 +241,11 @@ const lateFor = 10 * time.Second
 // Exceptions are the sessions of this node that must not be renewed: the registry has them,
 // or may still get them, and their connections have ended. In no order.
 func (m *Manager) Exceptions() []string {
+	// A node that is behind, as with a failing disk, cannot see a session that was committed meanwhile.
+	uncertainFor := lateFor
+	if m.opts.Lag != nil {
+		uncertainFor += m.opts.Lag()
+	}
 	refs := m.opts.State.SessionsOf(m.opts.Node, m.opts.Epoch, 0)
 	there := make(map[string]bool, len(refs))
 	for _, ref := range refs {
@@ -257,7 +262,7 @@ func (m *Manager) Exceptions() []string {
 	for id, e := range m.gone {
 		switch {
 		case there[id]:
-		case e.settled.IsZero() || time.Since(e.settled) < lateFor || m.closer.has(id):
+		case e.settled.IsZero() || time.Since(e.settled) < uncertainFor || m.closer.has(id):
 			ids = append(ids, id)
 		default:
 			delete(m.gone, id)

@@ -53,6 +53,8 @@ type Options struct {
 	// IndexAt finds the exact index of a command.Call that Apply has refused. Without it, or with a State that has no method
 	// Applied, a deregistration counts from its commit.
 	IndexAt func(ctx context.Context, moment time.Time) uint64
+	// Lag is how old State may be. Without it, State is taken to be current.
+	Lag func() time.Duration
 	// Memory bounds the sets that wait for their commit; nil does not.
 	Memory *inflight.Pool
 

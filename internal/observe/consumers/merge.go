@@ -147,7 +147,7 @@ func expectedFirst(c *Consumer) int {
 // connection first, and behind a silent link a node learns much later that the old one has ended.
 func (c *Consumer) SuccessorFrom() int64 {
 	from := c.Left
-	if c.Protocol == GRPC && c.Why == Disconnected && c.Heard != 0 {
+	if !c.polls() && c.Why == Disconnected && c.Heard != 0 {
 		from = min(from, c.Heard+1)
 	}
 	return max(from, c.Opened+1, c.Sought+1)

@@ -11,6 +11,10 @@ import (
 // NamedFor is how long waits name a consumer that has vanished, after they have stopped waiting for it.
 const NamedFor = time.Hour
 
+// longestSilence is for how long Linux sends again on a connection before it gives up. A node may learn that late
+// that a watch's client has moved on.
+const longestSilence = 16 * time.Minute
+
 // memo is what a Memory keeps of one consumer. It goes through these stages:
 //
 //   - Waits count on it until the Memory's time has passed without a sign of life.
@@ -67,6 +71,9 @@ func (r *memo) consumer() Consumer { return r.Consumer }
 func (r *memo) asVanished() Consumer {
 	c := r.Consumer
 	c.Left = c.lastSeen()
+	if c.Protocol == Watch { // its client sends nothing after the request
+		c.Heard = max(c.Opened, c.Left-int64(longestSilence))
+	}
 	return c
 }
 

@@ -455,3 +455,21 @@ func TestWait_WarnsOfDubbosDelay(t *testing.T) {
 		}
 	})
 }
+
+// The old node learns that the stream has ended only when the link is back, long after the next one has begun.
+func TestVanished_AWatchThatHasLeftASilentLinkIsNotNamed(t *testing.T) {
+	inShopWithHosts(t, func(t *testing.T, s *shop) {
+		host, first := clientHost(1), s.Members()[0]
+		old := s.watch(host, first, "service=shop")
+		s.link(host, dropped, first)
+		time.Sleep(20 * time.Second)
+		old.Close()
+		s.watch(host, s.Members()[1], "service=shop")
+		time.Sleep(time.Minute)
+		s.link(host, healed, first)
+		time.Sleep(20 * time.Second)
+		s.toggle()
+		time.Sleep(2 * comeBack)
+		s.succeeds(0)
+	})
+}

@@ -47,7 +47,6 @@ var (
 	unknownList    = allowance{"a wait counts on a list that its node does not know", 3, 5, true}
 	unnamedCluster = allowance{"a new cluster serves before it has an id", 2, 5, true}
 	slowStart      = allowance{"a node needs over 5 s to start behind slow links", 2, 5, true}
-	resetAsExit    = allowance{"a short wait takes a reset for an exit", 3, 5, true}
 	mirrorEarly    = allowance{"a new leader empties a mirror early", 2, 20, true}
 	movedAhead     = allowance{"a consumer brings a list that is dated ahead", 24, 150, true}
 	movedAtOnce    = allowance{"Java moves within a second of its last list", 2, 5, true}
@@ -55,7 +54,7 @@ var (
 
 	allowances = []allowance{providerCutOff, heartbeatsHeldUp, lateRedo, olderList, pollsBackOff, noRoom, allShownHealthy, emptyIgnored, namedAsLeftOut,
 		responseLost, oldConnection, overlooked, earlyHeartbeat, hiddenHang, siteRebuilt, siteLeftOut, emptyMirror,
-		slowMember, eventLost, keptConnection, crashDoubted, ownClientLate, strangerServed, unknownList, unnamedCluster, slowStart, resetAsExit,
+		slowMember, eventLost, keptConnection, crashDoubted, ownClientLate, strangerServed, unknownList, unnamedCluster, slowStart,
 		mirrorEarly, movedAhead, movedAtOnce, movedUnready}
 )
 
@@ -285,6 +284,9 @@ func (w *world) behindSince(a *app, node int, at time.Time) time.Time {
 		if away = append(away, longer(t.Span, settle)); t.behind || t.silent {
 			stale = append(stale, longer(t.Span, settle))
 		}
+	}
+	for _, t := range w.timeline.troubles { // over slow links, a new leader needs several round trips to catch a node up
+		stale = append(stale, during(w.timeline.far[nodeHost(node)], longer(t.Span, settle))...)
 	}
 	for _, c := range w.timeline.cutsOf(a.host) {
 		if slices.Contains(c.nodes, node) {

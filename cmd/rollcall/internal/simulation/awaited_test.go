@@ -62,6 +62,7 @@ func (w *world) judgeWaitsFor(report *judge.Report, o *offer, excuses []judge.Ex
 			w.story.count(waitSucceeded)
 			promised := o.untilNextCall(judge.Span{From: wait.To, To: judge.Earlier(w.ended, expiry)})
 			w.judgeSuccess(report, o, wait, promised, result)
+			w.judgeNaming(report, wait, result)
 			if crosses {
 				w.site.other.judgeSuccessFromAfar(report, o, wait, promised, result)
 			}
@@ -272,15 +273,6 @@ func (w *world) judgeSuccess(report *judge.Report, o *offer, wait wait, promised
 	}
 }
 
-// tooShortFor reports whether a wait removes nothing and has no time for a reconnect. It then takes a reset for an exit at once.
-func (w *wait) tooShortFor(sdk sdkmodel.SDK) bool {
-	reconnect := time.Second
-	if sdk == sdkmodel.Python {
-		reconnect = 3 * time.Second
-	}
-	return w.weight != 0 && w.timeout <= reconnect
-}
-
 // outsideCause is why no node knew what a consumer held at the end of a wait.
 func (w *world) outsideCause(a *app, o *offer, wait wait) (cause allowance, found bool) {
 	var cuts []judge.Span
@@ -301,8 +293,10 @@ func (w *world) outsideCause(a *app, o *offer, wait wait) (cause allowance, foun
 	named := func(as ...string) bool {
 		return slices.ContainsFunc(wait.result.LeftOut, func(c apiv1.Subscriber) bool { return isOn(c, a.host) && slices.Contains(as, c.LeftOutAs) })
 	}
-	if named("closed") && wait.tooShortFor(a.sdk) && meets(cuts, after(wait.To, 0)) {
-		return resetAsExit, true
+	// A node forgets a consumer counting from its last sign of life, which may be one interval before the fault.
+	forgotten := awayFor(w.setup.memory() - silentWatch)
+	if forgotten && (named(vanished) || w.warnsOfCrash(a, wait)) {
+		return namedAsLeftOut, true
 	}
 	if named("silent") && wait.ignoresSilent && awayFor(silentOverGRPC*2/3-time.Second) || // its last request may be one interval before the fault
 		named("closed", "not_resubscribed") && awayFor(time.Second) && meets(cuts, unheard) {

@@ -125,7 +125,7 @@ var faults = []fault{
 	{name: "delay a node by 100 to 200 ms", betweenNodes: true, inject: func(w *world, t target) func() {
 		began := time.Now()
 		return inOrder(w.network.harm(both.damages(distant, nodeHost(t.victim.index), w.everyNode())...),
-			func() { w.timeline.distant = append(w.timeline.distant, since(began)) })
+			func() { w.timeline.noteDistant(t.victim.index, since(began)) })
 	}},
 	{name: "delay what a node sends by 800 ms", betweenNodes: true, inject: toPeers(congested, outgoing)},
 	{name: "cut one link between nodes", betweenNodes: true, inject: toOther(both)},

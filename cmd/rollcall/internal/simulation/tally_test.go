@@ -45,7 +45,7 @@ type repertoire struct {
 func singleRepertoire() repertoire {
 	return repertoire{traffic: append(traffics, withFallback), faults: faults, operations: operations, rules: judge.Rules, deadlines: deadlines,
 		events: slices.Concat(appEvents, quietEvents, configEvents, []string{levelRaised, versionSpared, laneChanged, longFault, shareRefused, unknownApplied, unknownAbsent, waitSucceeded, waitMeetsOldList,
-			raceJudged, raceOfTwins, raceOvertakes, struckDeregistration, waitAtRestart, waitAtReset})}
+			raceJudged, raceOfTwins, raceOvertakes, struckDeregistration, waitAtRestart, waitAtReset, waitNamesVanished})}
 }
 
 func (t *tally) rows() (rows []row) {

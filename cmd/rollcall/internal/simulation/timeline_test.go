@@ -65,7 +65,7 @@ type timeline struct {
 	// crowded is when a share of memory was filled, moves when clients were asked to move, and distant when a node's peer links were slow.
 	crowded, moves, distant []judge.Span
 	restores                []restore
-	far                     map[netip.Addr][]judge.Span // when the links of a client's host were slow
+	far                     map[netip.Addr][]judge.Span // when the links of a client's or a node's host were slow
 	recoveries              []time.Time
 	removed                 map[int]time.Time // by node
 }
@@ -88,6 +88,11 @@ func (l *timeline) beginCut(c cut) (end func()) {
 	c.Span = judge.Span{From: time.Now(), To: judge.Never}
 	l.cuts = append(l.cuts, &c)
 	return func() { c.To = time.Now() }
+}
+
+func (l *timeline) noteDistant(node int, s judge.Span) {
+	l.distant = append(l.distant, s)
+	l.far[nodeHost(node)] = append(l.far[nodeHost(node)], s)
 }
 
 func (l *timeline) setVoters(count int) { l.voters = append(l.voters, voters{time.Now(), count}) }

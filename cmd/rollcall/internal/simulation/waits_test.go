@@ -56,9 +56,7 @@ type wait struct {
 	ignoresSilent, ignoresLinks bool
 	// weight is what consumers are to have for the instance, and 0 if they are to lack it.
 	weight float64
-	// timeout is that of the attempt with the result.
-	timeout time.Duration
-	result  apiv1.Rollout
+	result apiv1.Rollout
 	// attempts are those that have timed out or failed.
 	attempts []attempt
 }
@@ -129,7 +127,6 @@ func (op *operator) carryOutAndWait(r *rand.Rand, o *offer, node int, what order
 	if r.IntN(12) == 0 && (!op.linked || r.IntN(3) == 0) {
 		timeout = recipeTimeout
 	}
-	w.timeout = timeout
 	args := append(o.commandLine(what.name, what.flags...), "--wait", "--wait-timeout", timeout.String(), "-o", "json")
 	if w.ignoresSilent {
 		args = append(args, "--ignore", "silent")
@@ -188,7 +185,6 @@ func (op *operator) askAt(target string, w *wait, node int, timeout time.Duratio
 		target += "&ignore=links"
 	}
 	for ; ; timeout = 0 {
-		w.timeout = timeout
 		w.result = apiv1.Rollout{}
 		status, body, err := request(op.ctx, op.hooks, http.MethodGet, op.nodes[node%len(op.nodes)], fmt.Sprint(target, "&timeout=", timeout))
 		if err != nil || status != http.StatusOK || json.Unmarshal([]byte(body), &w.result) != nil {

@@ -1,0 +1,71 @@
+package simulation
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/internal/testkit/judge"
+)
+
+// This file judges whom a wait names once it no longer waits for them, by docs/consumers.md.
+const (
+	vanished          = "vanished"
+	waitNamesVanished = "a wait names a consumer that has vanished"
+)
+
+// warnsOfCrash reports whether a wait has named, as crashed or removed, a node that the application may have used.
+func (w *world) warnsOfCrash(a *app, wait wait) bool {
+	for _, warning := range wait.result.Warnings {
+		_, members, found := strings.Cut(warning, "have crashed or were removed within the last hour: ")
+		names := func(node int) bool { return strings.Contains(members, nodeID(node)) }
+		if found && slices.ContainsFunc(w.lastNodesOf(a, wait), names) {
+			return true
+		}
+	}
+	return false
+}
+
+// lastNodesOf are the nodes that can have known an application last before the end of a wait.
+func (w *world) lastNodesOf(a *app, wait wait) []int {
+	nodes := w.everyNode() // for the clients that do not stay with one
+	for _, s := range a.seats {
+		if s.node != nowhere && s.From.Before(wait.To) {
+			nodes = []int{s.node}
+		}
+	}
+	return nodes
+}
+
+// judgeNaming checks that a wait names no consumer as vanished that is back, or whose node saw it exit.
+func (w *world) judgeNaming(report *judge.Report, wait wait, result []byte) {
+	for _, c := range wait.result.LeftOut {
+		if c.LeftOutAs != vanished {
+			continue
+		}
+		w.story.count(waitNamesVanished)
+		apps := slices.DeleteFunc(w.fleet.everyApp(), func(a *app) bool { return !isOn(c, a.host) || a.began.After(wait.To) })
+		missing := slices.ContainsFunc(apps, func(a *app) bool { return w.mayBeMissing(a, c.Service, wait) })
+		if len(apps) > 0 { // otherwise it is a reader, or in the other site
+			report.Check(judge.Awaited, missing, "the wait from %v names %s as vanished, although it is back or has exited: %s", wait.Span, c.Address, result)
+		}
+	}
+}
+
+// mayBeMissing reports whether the nodes can have lost track of an application by the end of a wait.
+func (w *world) mayBeMissing(a *app, service string, wait wait) bool {
+	served := judge.Without(w.served(a, service), a.unsubscribed[service]...)
+	if !a.gone() || a.left.After(wait.To) {
+		return !within(served, after(wait.To.Add(-slowWaitLag), slowWaitLag))
+	}
+	unannounced := a.hostDied || a.sdk.HTTP() && !a.died.IsZero()
+	if unannounced || !within(served, after(a.left.Add(-settle), settle-seatEvery)) {
+		return true
+	}
+	exit := after(a.left, settle)
+	if a.sdk.HTTP() { // each node has a part of the evidence, until the first review
+		exit = after(a.left, w.setup.memory())
+	}
+	troubled := slices.ContainsFunc(w.timeline.troubles, func(t *trouble) bool { return overlap(longer(t.Span, settle), exit) })
+	expectedBack, _ := w.keepsSession(a, a.seats[len(a.seats)-1], judge.Span{From: a.left.Add(settle - afterTrouble), To: a.left})
+	return troubled || expectedBack
+}

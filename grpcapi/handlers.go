@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/grpcapi/internal/backlog"
@@ -103,7 +104,11 @@ func (c *call) spec(key registry.ServiceKey, in *message.Instance, ephemeral boo
 func (c *call) publish(change publish.Change) error {
 	change.Client = c.conn.Memory().Client()
 	c.noteRegistration(c.conn, change)
-	c.conn.State().Deregistered.Store(len(change.Specs) == 0)
+	var deregistered int64
+	if len(change.Specs) == 0 {
+		deregistered = time.Now().UnixNano()
+	}
+	c.conn.State().Deregistered.Store(deregistered)
 	replaces := backlog.Key{Connection: c.conn.ID(), Service: change.Service}
 	return c.register(change.Service, change.Specs, func() error {
 		return c.backlog.Do(c.ctx, replaces, len(change.Specs) > 0, func() error {

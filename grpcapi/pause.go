@@ -39,9 +39,14 @@ func (s *Server) decideEnd(c *conn.Conn, why conn.Reason) (listsStay bool) {
 	}
 	c.State().InstancesStay.Store(comesBack)
 	hungUp := why == conn.ClientGone && !c.Abandoned()
-	c.State().Exited.Store(hungUp && c.State().Deregistered.Load() && !s.sessions.Publishes(c.ID()))
+	shutsDown := time.Since(time.Unix(0, c.State().Deregistered.Load())) < longestShutdown
+	c.State().Exited.Store(hungUp && shutsDown && !s.sessions.Publishes(c.ID()))
 	return comesBack || !hungUp
 }
+
+// longestShutdown is how long after its deregistration a client may hang up and count as exited. One that stays for
+// longer has only stopped providing, and may still consume.
+const longestShutdown = 2 * time.Minute
 
 // wasCutOff reports whether this node has just been out of touch while a connection was open.
 func (s *Server) wasCutOff(c *conn.Conn) bool {

@@ -23,6 +23,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/protocol/contextpath"
 	"github.com/rollcall-io/rollcall/internal/protocol/readyonce"
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/report"
 )
@@ -135,6 +136,7 @@ func (s *Server) HTTPServer(base context.Context) *http.Server {
 		WriteTimeout:      s.opts.AnswerTimeout,
 		IdleTimeout:       s.opts.IdleTimeout,
 		BaseContext:       func(net.Listener) context.Context { return base },
+		ConnContext:       sockets.WithConn,
 		ErrorLog:          s.errorLog(),
 	}
 	if s.configs != nil {

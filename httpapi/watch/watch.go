@@ -17,6 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/internal/readers"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/notify"
 )
@@ -126,6 +127,11 @@ func (h *Watches) watch(r *request.Context) error {
 	}
 	if r.Base.Err() == nil {
 		watcher.Leave(why)
+		return err
+	}
+	extend(http.NewResponseController(r.Gin.Writer), streamWriteTimeout) // the question is a write
+	if !sockets.EndedInOrder(r.Base) {
+		watcher.Break()
 	}
 	return err
 }

@@ -18,8 +18,8 @@ type State struct {
 	Takeover atomic.Pointer[Takeover]
 	// InstancesStay is set at the connection's end if its client is expected to register through another.
 	InstancesStay atomic.Bool
-	// Deregistered says that the client has asked to deregister an instance, and has not registered one since.
-	Deregistered atomic.Bool
+	// Deregistered is when the client asked to deregister an instance, in nanoseconds since 1970. It is 0 once it has registered one again.
+	Deregistered atomic.Int64
 	// Exited is set at the connection's end if its client has deregistered its last instance, and then hung up.
 	Exited atomic.Bool
 	// Arrival dates its lists.

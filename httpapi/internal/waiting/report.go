@@ -24,7 +24,7 @@ func (r report) addTo(out *apiv1.Rollout) {
 	out.Current = r.Current
 	out.Total = r.Current + len(r.Consumers)
 	out.LeftOutTotal = len(r.LeftOut) + r.Unlisted
-	out.RemembersVanished = r.RemembersVanished
+	out.RemembersVanished = r.RemembersVanished || len(r.Crashed) > 0
 	if !r.Failed() {
 		out.Warnings = slices.Concat(out.Warnings, r.aboutServices(out.Total+out.LeftOutTotal), r.aboutTargets(), r.unseen(), r.aboutMembers())
 	}

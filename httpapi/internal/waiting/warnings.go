@@ -131,7 +131,7 @@ func (r report) aboutMembers() (warnings []string) {
 	}
 	if len(r.Crashed) > 0 {
 		warnings = append(warnings, "Consumers that have not subscribed again may still have an old list, and cannot be named. "+
-			"These members have crashed or were removed within the last hour: "+strings.Join(r.Crashed, ", ")+".")
+			"These members have lost track of them within the last hour, as in a crash or a removal: "+strings.Join(r.Crashed, ", ")+".")
 	}
 	if len(r.Crowded) > 0 {
 		warnings = append(warnings, "More consumers may have vanished than are named. "+

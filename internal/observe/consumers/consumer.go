@@ -125,7 +125,7 @@ type Consumer struct {
 	Closed bool `json:",omitempty"`
 	// Reset adds that it ended with a reset, which a proxy may have sent.
 	Reset bool `json:",omitempty"`
-	// Exited says that its client deregistered its last instance, and then ended the connection.
+	// Exited says that its client deregistered its last instance and then ended the connection, or closed its watch in order.
 	Exited bool `json:",omitempty"`
 	// Proxied says that it comes from a trusted proxy. The node that merges the reports sets it.
 	Proxied bool `json:"-"`

@@ -148,7 +148,9 @@ func expectedFirst(c *Consumer) int {
 func (c *Consumer) SuccessorFrom() int64 {
 	from := c.Left
 	if !c.polls() && c.Why == Disconnected && c.Heard != 0 {
-		from = min(from, c.Heard+1)
+		// Until its next health check was due, the link may have been whole. What began by then is another process.
+		missed := min(c.Heard+int64(healthCheck), c.Left-int64(overlap))
+		from = min(from, max(c.Heard+1, missed))
 	}
 	return max(from, c.Opened+1, c.Sought+1)
 }

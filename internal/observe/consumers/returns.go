@@ -9,9 +9,11 @@ import (
 // The turns in which the consumers of a kin choose their successors, when it is about the vanished ones.
 const (
 	turnCounted = iota
+	// A node's own cases come after the others of their stage. If two nodes gave one successor to their own consumer,
+	// both would be forgotten.
+	turnCountedCase
 	turnVanished
-	// turnReviewed comes after those of other nodes. If two nodes gave one successor to their own consumer, both would be forgotten.
-	turnReviewed
+	turnVanishedCase
 	turnExited
 )
 
@@ -37,19 +39,22 @@ type search struct {
 }
 
 // newSearch takes the first report of each consumer, in the order of the arguments.
-func newSearch(reviewed, reports []Consumer, e Evidence) *search {
+func newSearch(cases []Case, reports []Consumer, e Evidence) *search {
 	s := &search{turns: map[reportKey]int{}, kins: map[Identity][]Consumer{}}
-	for _, c := range slices.Concat(reviewed, e.Vanished) {
+	for _, c := range e.Vanished {
 		s.kins[c.kin()] = nil
 	}
-	for _, c := range reviewed {
-		s.add(c, turnReviewed)
+	for _, c := range cases {
+		s.kins[c.kin()] = nil
+	}
+	for _, c := range cases {
+		s.add(c.Consumer, c.turn)
 	}
 	for _, c := range reports {
 		s.add(c, turnCounted)
 	}
 	for _, c := range e.Closed {
-		if c.Reset || c.Protocol == Watch {
+		if c.Reset {
 			s.add(c, turnCounted)
 		} else {
 			s.add(c, turnExited)
@@ -71,14 +76,14 @@ func (s *search) add(c Consumer, turn int) {
 
 func (s *search) turn(c *Consumer) int { return s.turns[c.key()] }
 
-// missing returns those with a turn that nothing stands for.
-func (s *search) missing(turn int, now time.Time) (missing []Consumer) {
+// missing returns those with one of some turns that nothing stands for.
+func (s *search) missing(now time.Time, turns ...int) (missing []Consumer) {
 	for id, kin := range s.kins {
 		if id.polls() {
 			kin = asConnections(kin, now)
 		}
 		for _, c := range markReplaced(kin, s.turn) {
-			if s.turn(&c) == turn && !c.Replaced {
+			if slices.Contains(turns, s.turn(&c)) && !c.Replaced {
 				missing = append(missing, c)
 			}
 		}
@@ -118,7 +123,7 @@ func StillVanished(reports []Consumer, e Evidence, now time.Time) []Consumer {
 	if len(e.Vanished) == 0 {
 		return nil
 	}
-	return newSearch(nil, reports, e).missing(turnVanished, now)
+	return newSearch(nil, reports, e).missing(now, turnVanished)
 }
 
 // AsStopped returns the pollers among vanished consumers, as members of 1.3.0 read them.

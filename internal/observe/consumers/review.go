@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -13,6 +14,7 @@ import (
 // a consumer is forgotten, and go on for as long as it is named.
 type Case struct {
 	Consumer
+	turn int
 	memo *memo
 	mu   *sync.Mutex
 }
@@ -23,9 +25,14 @@ func (m *Memory) Cases() (cases []Case) {
 	oldest := m.oldest()
 	quietBefore := now - int64(m.keep*2/3)
 	m.eachMemo(func(r *memo, mu *sync.Mutex) {
-		if r.unexplained(oldest) && r.lastSeen() <= quietBefore && r.reviewAt <= now {
-			cases = append(cases, Case{r.asVanished(), r, mu})
+		if !r.unexplained(oldest) || r.lastSeen() > quietBefore || r.reviewAt > now {
+			return
 		}
+		turn := turnCountedCase
+		if r.forgotten(oldest) {
+			turn = turnVanishedCase
+		}
+		cases = append(cases, Case{r.asVanished(), turn, r, mu})
 	})
 	return cases
 }
@@ -47,16 +54,14 @@ type Findings struct {
 
 // Settle accounts for the cases that have exited or come back, and sets the next review of the others.
 func (m *Memory) Settle(cases []Case, f *Findings) {
-	reviewed := make([]Consumer, len(cases))
 	for i := range cases {
 		cases[i].Node = f.Node
-		reviewed[i] = cases[i].Consumer
 	}
-	s := newSearch(reviewed, f.Reports, f.Evidence)
+	s := newSearch(cases, f.Reports, f.Evidence)
 	newest := s.newestOpenings()
 	absences := NewAbsences(nil, Evidence{Deregistrations: f.Evidence.Deregistrations}, f.Asked)
 	missing := map[reportKey]Consumer{}
-	for _, c := range s.missing(turnReviewed, f.Asked) {
+	for _, c := range s.missing(f.Asked, turnCountedCase, turnVanishedCase) {
 		if !f.endedInOrder(&c, absences) {
 			missing[c.key()] = c
 		}
@@ -67,9 +72,9 @@ func (m *Memory) Settle(cases []Case, f *Findings) {
 		c.mu.Lock()
 		switch r := c.memo; {
 		case r.lastSeen() != c.Left: // it has shown up meanwhile
-		case !isMissing:
+		case !isMissing && !f.mayChange(&c.Consumer, newest[c.kin()]):
 			r.accounted = true
-		case !f.Complete:
+		case !f.Complete || f.mayChange(&c.Consumer, newest[c.kin()]):
 			r.reviewAt = f.Asked.Add(m.keep / 6).UnixNano()
 		default:
 			r.reviewAt = f.Asked.Add(m.keep / 2).UnixNano()
@@ -79,10 +84,19 @@ func (m *Memory) Settle(cases []Case, f *Findings) {
 	}
 }
 
+// mayChange reports whether it is too early to say which connections of a host stand for which. A member without a response
+// may have another consumer that needs one. And processes that have connected together subscribe up to a redo apart.
+func (f *Findings) mayChange(c *Consumer, newestOfKin int64) bool {
+	if c.Protocol != GRPC {
+		return false
+	}
+	return !f.Complete || age(newestOfKin, f.Asked) < sdk.Of(c.Agent).Redo+redoMargin
+}
+
 // noteMissing records what a complete review has found of a consumer that has not come back. It needs the memo's lock.
 func (m *Memory) noteMissing(r *memo, merged *Consumer, newestOfKin int64, revision uint64, asked time.Time) {
 	if !r.polls() {
-		// The connections that the review has seen stand for others. One that it has not seen may still subscribe.
+		// The connections that the review has seen stand for others. A later one may still subscribe.
 		r.Sought = max(r.Sought, newestOfKin, asked.Add(-m.keep).UnixNano())
 		return
 	}

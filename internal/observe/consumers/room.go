@@ -33,7 +33,7 @@ func (m *Memory) full() bool { return m.bytes.Load() >= m.maxBytes }
 // makeRoom drops spare consumers if the Memory is full: those that nobody would name, and then the oldest.
 // The caller must hold no lock of the Memory.
 func (m *Memory) makeRoom() {
-	if !m.names || !m.full() {
+	if !m.names || !m.full() || m.room.paused() {
 		return
 	}
 	m.room.mu.Lock()

@@ -112,7 +112,8 @@ func (ws *watches) spareRecords(oldest int64) (records []record) {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
 	for _, w := range ws.left {
-		if w.spare(oldest) && w.unexplained(oldest) {
+		named := w.unexplained(oldest) || !w.forgotten(oldest)
+		if w.spare(oldest) && named {
 			records = append(records, record{Kind: kindSpareWatch, Consumer: w.Consumer, Watch: w.key.watch, Seen: w.seen})
 		}
 	}

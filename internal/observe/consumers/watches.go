@@ -37,7 +37,7 @@ type watches struct {
 	dropped int64 // when one last found no room
 }
 
-// Watch records an open watch, until Close or Leave. id needs no Service. The Watcher is nil if m is.
+// Watch records an open watch, until Close, Break or Leave. id needs no Service. The Watcher is nil if m is.
 func (m *Memory) Watch(id Identity, watch notify.Watch, stream Stream) *Watcher {
 	if m == nil {
 		return nil
@@ -62,13 +62,17 @@ func (m *Memory) Watch(id Identity, watch notify.Watch, stream Stream) *Watcher 
 }
 
 // Close ends a watch that its client has given up. That client may have exited, or be about to open the next one.
-// After Leave it does nothing.
-func (w *Watcher) Close() { w.end(Disconnected, true) }
+// After Break or Leave it does nothing.
+func (w *Watcher) Close() { w.end(Consumer{Why: Disconnected, Closed: true, Exited: true}) }
+
+// Break ends a watch whose connection has broken, which need not be its client's doing.
+func (w *Watcher) Break() { w.end(Consumer{Why: Disconnected, Closed: true, Reset: true}) }
 
 // Leave ends a watch whose client is expected back.
-func (w *Watcher) Leave(why Reason) { w.end(why, false) }
+func (w *Watcher) Leave(why Reason) { w.end(Consumer{Why: why}) }
 
-func (w *Watcher) end(why Reason, closed bool) {
+// end takes the fields that say how a watch has ended.
+func (w *Watcher) end(how Consumer) {
 	if w == nil {
 		return
 	}
@@ -81,8 +85,10 @@ func (w *Watcher) end(why Reason, closed bool) {
 	}
 	w.Holds, w.Lacks = w.stream.Holds()
 	w.stream = nil
-	w.Why = why
-	w.Closed = closed
+	w.Why = how.Why
+	w.Closed = how.Closed
+	w.Exited = how.Exited
+	w.Reset = how.Reset
 	w.Left = time.Now().UnixNano()
 	w.Heard = w.Left
 	w.Sent = w.Holds.Revision

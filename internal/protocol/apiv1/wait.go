@@ -39,7 +39,7 @@ type Rollout struct {
 	Warnings     []string     `json:"warnings,omitempty" doc:"What the wait cannot see."`
 	Links        []string     `json:"links,omitempty" doc:"The links whose other cluster has not confirmed the change."`
 
-	RemembersVanished bool `json:"remembersVanished,omitempty" doc:"A consumer has vanished within the last hour. It is among those left out only if it may lack the change."`
+	RemembersVanished bool `json:"remembersVanished,omitempty" doc:"Within the last hour a consumer has vanished, or a node has lost track of its consumers. A consumer is among those left out only if it may lack the change."`
 }
 
 var leftOutTexts = map[string]string{

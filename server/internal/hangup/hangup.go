@@ -18,10 +18,14 @@ const (
 
 type openedKey struct{}
 
-// Install wraps the server's handler, and sets its ConnContext. leaderless returns for how long the node has been
+// Install wraps the server's handler, and its ConnContext. leaderless returns for how long the node has been
 // without a leader, and 0 while it has one. It is called for each request.
 func Install(server *http.Server, leaderless func() time.Duration) {
-	server.ConnContext = func(ctx context.Context, _ net.Conn) context.Context {
+	earlier := server.ConnContext
+	server.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
+		if earlier != nil {
+			ctx = earlier(ctx, conn)
+		}
 		return context.WithValue(ctx, openedKey{}, time.Now())
 	}
 	next := server.Handler

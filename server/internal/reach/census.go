@@ -44,7 +44,7 @@ type question struct {
 	Since int64 `json:",omitempty"`
 	// Vanished asks for the vanished consumers as evidence, and not as Query.Stopped does.
 	Vanished bool `json:",omitempty"`
-	// Hosts, unless empty, selects the consumers of these hosts. It is sorted. Members of 1.3.0 report all.
+	// Hosts, unless empty, selects the consumers that have one of these values of hostAndService. It is sorted. Members of 1.3.0 report all.
 	Hosts []string `json:",omitempty"`
 	// Stopping is set by AnnounceStop.
 	Stopping bool `json:",omitempty"`
@@ -94,12 +94,15 @@ func (q *question) barOf(c *consumers.Consumer) (bar waits.Bar, found bool) {
 	return q.Bars[i], true
 }
 
-// passesOver reports whether the question is about other hosts than a consumer's.
+// hostAndService keeps a review small. A poller asks any node, so each has some that seem absent.
+func hostAndService(c *consumers.Consumer) string { return c.Process().Host + " " + c.Service.Grouped }
+
+// passesOver reports whether the question is about other hosts or services than a consumer's.
 func (q *question) passesOver(c *consumers.Consumer) bool {
 	if len(q.Hosts) == 0 {
 		return false
 	}
-	_, found := slices.BinarySearch(q.Hosts, c.Process().Host)
+	_, found := slices.BinarySearch(q.Hosts, hostAndService(c))
 	return !found
 }
 
@@ -187,7 +190,8 @@ func (r *Reach) addVanished(out *response, q *question) {
 	out.Crowded = !r.opts.Memory.EachVanished(&q.Query, func(c consumers.Consumer) {
 		out.AnyVanished = true
 		bar, found := q.barOf(&c)
-		holds := found && bar.HeldBy(&c)
+		mayHaveDiscarded := c.Pushed.At > c.Polled // Java 1.x does so with the first response after a push
+		holds := found && bar.HeldBy(&c) && !mayHaveDiscarded
 		switch {
 		case q.passesOver(&c), holds && !q.mayReplace(&c):
 		case len(out.Vanished) < limit && bytes <= maxBytes/4:

@@ -38,7 +38,7 @@ func (r *Reach) review(ctx context.Context, cases []consumers.Case) {
 	q := question{Vanished: true, Since: asked.Add(-r.opts.ComeBack).UnixNano()}
 	for _, c := range cases {
 		q.Services = append(q.Services, c.Service)
-		q.Hosts = append(q.Hosts, c.Process().Host)
+		q.Hosts = append(q.Hosts, hostAndService(&c.Consumer))
 	}
 	q.Services = slices.Compact(q.Services)
 	slices.Sort(q.Hosts)

@@ -203,8 +203,9 @@ func TestVanished_IsNamedForAnHourThroughPlannedRestarts(t *testing.T) {
 		subscriber, poller, watcher := clientHost(1), clientHost(2), clientHost(3)
 		s.start(sdkmodel.Java, subscriber)
 		s.start(sdkmodel.Java1, poller)
-		s.watch(watcher, s.via, "service=shop").Close()
+		s.watch(watcher, s.via, "service=shop")
 		time.Sleep(5 * time.Second)
+		s.link(watcher, reset)
 		s.link(subscriber, reset)
 		s.link(poller, dropped)
 		s.toggle()
@@ -237,14 +238,30 @@ func (s *shop) watch(host netip.Addr, m *cluster.Member, query string) io.Closer
 	return conn
 }
 
-func TestVanished_AWatchThatIsCutOffBetweenTwoStreamsIsNamed(t *testing.T) {
+// A client that ends its stream may be about to open the next one, or may have exited.
+func TestVanished_AWatchThatEndsItsStreamIsNamedOnlyAsClosed(t *testing.T) {
+	inShopWithHosts(t, func(t *testing.T, s *shop) {
+		host := clientHost(1)
+		stream := s.watch(host, s.Members()[0], "service=shop")
+		time.Sleep(12 * time.Second) // longer than a write may take
+		stream.Close()
+		time.Sleep(100 * time.Millisecond)
+		s.link(host, dropped)
+		s.toggle()
+		s.wait("5s", toggled, "done 0/0 -closed")
+		time.Sleep(2 * comeBack)
+		s.succeeds(0)
+	})
+}
+
+func TestVanished_AWatchWhoseStreamIsResetIsNamedUntilItReturns(t *testing.T) {
 	for _, query := range []string{"service=shop", "services=sh*"} {
 		t.Run(query, func(t *testing.T) {
 			inShopWithHosts(t, func(t *testing.T, s *shop) {
 				host := clientHost(1)
-				s.watch(host, s.Members()[0], query).Close()
+				s.watch(host, s.Members()[0], query)
+				s.link(host, reset)
 				time.Sleep(100 * time.Millisecond)
-				s.link(host, dropped)
 				s.toggle()
 				s.wait("5s", toggled, "done 0/0 -closed")
 				time.Sleep(2 * comeBack)
@@ -345,7 +362,7 @@ func TestVanished_RestartsAndARolloutLeaveNobodyNamed(t *testing.T) {
 func TestVanished_ACrashedNodeIsNamedForAnHour(t *testing.T) {
 	inShopWithHosts(t, func(t *testing.T, s *shop) {
 		crashed := s.Followers()[0]
-		warning := "crashed or were removed within the last hour: " + crashed.ID + "."
+		warning := "as in a crash or a removal: " + crashed.ID + "."
 		crashed.Kill()
 		s.toggle()
 		if r := s.succeeds(2 * time.Minute); !slices.Equal(r.Lost, []string{crashed.ID}) || !warns(r, "If a node that does not respond still runs") {
@@ -460,16 +477,30 @@ func TestWait_WarnsOfDubbosDelay(t *testing.T) {
 func TestVanished_AWatchThatHasLeftASilentLinkIsNotNamed(t *testing.T) {
 	inShopWithHosts(t, func(t *testing.T, s *shop) {
 		host, first := clientHost(1), s.Members()[0]
-		old := s.watch(host, first, "service=shop")
+		s.watch(host, first, "service=shop")
 		s.link(host, dropped, first)
 		time.Sleep(20 * time.Second)
-		old.Close()
 		s.watch(host, s.Members()[1], "service=shop")
 		time.Sleep(time.Minute)
-		s.link(host, healed, first)
+		s.link(host, reset, first)
 		time.Sleep(20 * time.Second)
 		s.toggle()
 		time.Sleep(2 * comeBack)
 		s.succeeds(0)
+	})
+}
+
+func TestVanished_AConsumerThatDeregisteredLongBeforeAResetIsNamed(t *testing.T) {
+	inShopWithHosts(t, func(t *testing.T, s *shop) {
+		host := clientHost(1)
+		own := sdkmodel.Instance{IP: host.String(), Port: 80}
+		consumer := s.start(sdkmodel.Java, host)
+		s.check(consumer.Register("cart", own))
+		s.check(consumer.Deregister("cart", own))
+		time.Sleep(3 * time.Minute)
+		s.link(host, reset)
+		s.toggle()
+		time.Sleep(2 * comeBack)
+		s.succeeds(0, host)
 	})
 }

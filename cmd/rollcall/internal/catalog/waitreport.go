@@ -160,8 +160,8 @@ func reportConsumers(s *cli.Session, rollouts []apiv1.Rollout, timeout time.Dura
 			strings.Join(problems, "\n  "))
 	case slices.ContainsFunc(rollouts, func(r apiv1.Rollout) bool { return !r.Done }):
 		return cli.Exitf(cli.ExitDiffers, "after %s the node has not confirmed the change\nThe change is made. Repeat the command to wait again.", timeout)
-	case nobody && slices.ContainsFunc(rollouts, func(r apiv1.Rollout) bool { return r.RemembersVanished }):
-		s.Note("No consumer to wait for: those that have vanished do not lack the change.")
+	case nobody && slices.ContainsFunc(rollouts, mayHaveHadConsumers):
+		s.Note("No consumer to wait for.")
 	case nobody:
 		s.Note("No consumer is known.")
 	default:
@@ -169,3 +169,6 @@ func reportConsumers(s *cli.Session, rollouts []apiv1.Rollout, timeout time.Dura
 	}
 	return nil
 }
+
+// mayHaveHadConsumers keeps a wait from saying that no consumer is known, which reads as if the service were unused.
+func mayHaveHadConsumers(r apiv1.Rollout) bool { return r.RemembersVanished || len(r.Lost) > 0 }

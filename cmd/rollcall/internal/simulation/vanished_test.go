@@ -16,7 +16,7 @@ const (
 // warnsOfCrash reports whether a wait has named, as crashed or removed, a node that the application may have used.
 func (w *world) warnsOfCrash(a *app, wait wait) bool {
 	for _, warning := range wait.result.Warnings {
-		_, members, found := strings.Cut(warning, "have crashed or were removed within the last hour: ")
+		_, members, found := strings.Cut(warning, "as in a crash or a removal: ")
 		names := func(node int) bool { return strings.Contains(members, nodeID(node)) }
 		if found && slices.ContainsFunc(w.lastNodesOf(a, wait), names) {
 			return true

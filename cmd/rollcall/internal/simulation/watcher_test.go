@@ -36,6 +36,8 @@ type watcher struct {
 	// index is from the cluster with that id.
 	index, cluster string
 	hosts          map[string][]listed // by service
+	// paused is when it ended a stream itself, and zero once it has the next.
+	paused time.Time
 }
 
 type watchEvent struct {
@@ -55,15 +57,13 @@ func startWatcher(a *app, r *rand.Rand) *watcher {
 	w.stop = inOrder(cancel, running.Wait, w.client.CloseIdleConnections)
 	w.node.Store(nowhere)
 	running.Go(func() {
+		defer w.resume()
 		for node := pick(r, a.nodes...); ctx.Err() == nil; node = a.nodes[(node+1-a.setup.first)%len(a.nodes)] {
 			stay, leave := context.WithTimeout(ctx, between(r, 5*time.Second, time.Minute))
 			w.follow(stay, node)
 			if w.node.Store(nowhere); stay.Err() != nil { // it misses some events by its own will
-				left := time.Now()
+				w.pause()
 				clock.Sleep(a.changes, between(r, 0, pick(r, time.Second, 20*time.Second)))
-				for _, name := range a.consumes {
-					a.subscribe(name, left)
-				}
 			} else {
 				clock.Sleep(ctx, 300*time.Millisecond)
 			}
@@ -79,6 +79,23 @@ func (w *watcher) Close()                 { w.stop() }
 func (w *watcher) Settled() (node int, _ time.Time, ok bool) {
 	node = int(w.node.Load())
 	return node - w.app.setup.first, time.Time{}, node != nowhere
+}
+
+func (w *watcher) pause() {
+	if w.paused.IsZero() {
+		w.paused = time.Now()
+	}
+}
+
+// resume ends a pause. Until its next stream, no node can tell the watch from one that has exited.
+func (w *watcher) resume() {
+	if w.paused.IsZero() {
+		return
+	}
+	for _, name := range w.app.consumes {
+		w.app.subscribe(name, w.paused)
+	}
+	w.paused = time.Time{}
 }
 
 // follow reads one stream until it ends or falls silent.
@@ -110,6 +127,7 @@ func (w *watcher) follow(ctx context.Context, node int) {
 		w.index = ""
 	}
 	w.node.Store(int32(node))
+	w.resume()
 	var pending []watchEvent
 	for lines, id := bufio.NewReader(response.Body), w.index; ; {
 		silence.Reset(watchSilence)

@@ -1,0 +1,72 @@
+package grpc
+
+import (
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
+	"github.com/rollcall-io/rollcall/test/cluster"
+)
+
+// These tests have several processes on one host, which look alike to a node.
+
+func grpcAddress(m *cluster.Member) string { return m.Node.GRPC().Addr().String() }
+
+func TestVanished_AWorkerThatMovesDuringARestartDoesNotStandForAnother(t *testing.T) {
+	inShopWithHosts(t, func(t *testing.T, s *shop) {
+		host := clientHost(1)
+		stuck, restarts, third := s.Leader(), s.Followers()[0], s.Followers()[1]
+		cutOff := s.start(sdkmodel.Java, host, grpcAddress(stuck))
+		s.link(host, reset, third)
+		s.start(sdkmodel.Java, host, grpcAddress(restarts), grpcAddress(third))
+		time.Sleep(5 * time.Second)
+		s.link(host, healed, third)
+		s.link(host, dropped, stuck)
+		s.toggle()
+		time.Sleep(4 * time.Minute)
+		s.restart(restarts, 50*time.Second)
+		time.Sleep(2 * comeBack)
+		s.succeeds(0, host)
+		if !cutOff.callsToggled() {
+			t.Error("the worker that was cut off has the change")
+		}
+	})
+}
+
+func TestVanished_AWorkerThatBeganJustBeforeAFaultDoesNotStandForAnother(t *testing.T) {
+	inShopWithHosts(t, func(t *testing.T, s *shop) {
+		host, stuck := clientHost(1), s.Members()[0]
+		cutOff := s.start(sdkmodel.Java, host, grpcAddress(stuck))
+		time.Sleep(2 * time.Second)
+		s.start(sdkmodel.Java, host, grpcAddress(s.Members()[1]))
+		time.Sleep(3 * time.Second)
+		s.link(host, dropped, stuck)
+		s.toggle()
+		s.succeeds(2*comeBack, host)
+		if !cutOff.callsToggled() {
+			t.Error("the worker that was cut off has the change")
+		}
+	})
+}
+
+// Python workers connect together, but each subscribes at its own next redo, up to 30 s later.
+func TestVanished_WorkersThatReturnOneByOneAreNotNamed(t *testing.T) {
+	for _, away := range []time.Duration{130 * time.Second, 145 * time.Second, 160 * time.Second} {
+		t.Run(away.String(), func(t *testing.T) {
+			inShopWithHosts(t, func(t *testing.T, s *shop) {
+				host := clientHost(1)
+				for range 4 {
+					s.start(sdkmodel.Python, host)
+					time.Sleep(7300 * time.Millisecond)
+				}
+				time.Sleep(time.Minute)
+				s.link(host, reset)
+				s.toggle()
+				time.Sleep(away)
+				s.link(host, healed)
+				time.Sleep(2 * comeBack)
+				s.succeeds(0)
+			})
+		})
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
@@ -32,6 +33,9 @@ func (r report) addTo(out *apiv1.Rollout) {
 		s := view.Consumer(c, r.State.Service(c.Service), false)
 		s.Application = r.Names.Consumer(new(topology.PeerOf(&c.Identity)), c.Service.Namespace).Text
 		s.LeftOutAs = string(as)
+		if as == waits.Vanished {
+			s.LastSeen = apiv1.Time(time.Unix(0, c.Left).UnixMilli())
+		}
 		return s
 	}
 	slices.SortFunc(r.Consumers, func(a, b consumers.Consumer) int { return a.Addr.Compare(b.Addr) })

@@ -31,6 +31,8 @@ type Subscriber struct {
 	Revision uint64    `json:"revision,omitempty" doc:"Its list has all changes up to this log index."`
 	Gone     bool      `json:"disconnected,omitempty" doc:"Its node has ended or refused the subscription, and it has not come back."`
 
+	LastSeen time.Time `json:"lastSeen,omitzero" doc:"Of a vanished consumer: when its connection ended, or when it last polled."`
+
 	Application string `json:"application,omitempty" doc:"As /applications names it."`
 
 	Overdue   bool     `json:"overdue,omitempty" doc:"It is unusual for such a consumer to be behind for so long, or for this reason."`

@@ -131,7 +131,7 @@ func TestWait_PrintsSomeVanishedConsumersAndCountsTheRest(t *testing.T) {
 		c.Leader().Must(t, "GET", "/nacos/v1/ns/instance/list", "serviceName=tax")
 		time.Sleep(3 * time.Minute)
 		r := s.Exec("drain pay 10.0.0.1 --wait")
-		for _, want := range []string{"Left out (vanished within the last hour, and may still use its old list): ", " more", "2500 left out."} {
+		for _, want := range []string{"Left out (vanished within the last hour, and may still use its old list): ", ") for 3m", "Check whether", " more", "2500 left out."} {
 			if r.Code != 0 || !strings.Contains(r.Stderr, want) || strings.Count(r.Stderr, "job-") != 20 {
 				t.Errorf("%+v, want %q", r, want)
 			}

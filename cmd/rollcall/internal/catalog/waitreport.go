@@ -53,7 +53,11 @@ func noteUnseen(s *cli.Session, rollouts []apiv1.Rollout) (leftOut int) {
 			warned[warning] = append(warned[warning], subjectOf(r))
 		}
 		for _, c := range r.LeftOut {
-			names[c.LeftOutAs] = append(names[c.LeftOutAs], spell.Consumer(c))
+			name := spell.Consumer(c)
+			if !c.LastSeen.IsZero() {
+				name += " for " + output.Age(c.LastSeen)
+			}
+			names[c.LeftOutAs] = append(names[c.LeftOutAs], name)
 		}
 	}
 	for _, warning := range slices.Sorted(maps.Keys(warned)) {
@@ -62,6 +66,9 @@ func noteUnseen(s *cli.Session, rollouts []apiv1.Rollout) (leftOut int) {
 	for _, as := range slices.Sorted(maps.Keys(names)) {
 		distinct := slices.Compact(slices.Sorted(slices.Values(names[as])))
 		s.Note("Left out (%s): %s", apiv1.LeftOutText(as), cli.SomeOf(distinct, len(distinct), ", "))
+	}
+	if len(names["vanished"]) > 0 {
+		s.Note("Check whether the vanished consumers still run before you stop an instance that they may call.")
 	}
 	if named < leftOut {
 		s.Note("Left out: %d more.", leftOut-named)

@@ -54,7 +54,7 @@ func newSearch(cases []Case, reports []Consumer, e Evidence) *search {
 		s.add(c, turnCounted)
 	}
 	for _, c := range e.Closed {
-		if c.Reset {
+		if c.Reset || c.Protocol == Watch { // a watch's client also ends a stream to open the next
 			s.add(c, turnCounted)
 		} else {
 			s.add(c, turnExited)
@@ -63,7 +63,39 @@ func newSearch(cases []Case, reports []Consumer, e Evidence) *search {
 	for _, c := range e.Vanished {
 		s.add(c, turnVanished)
 	}
+	s.addEarlierExits(cases)
 	return s
+}
+
+// addEarlierExits adds the exits that earlier reviews have seen. The cases of one kin share theirs.
+func (s *search) addEarlierExits(cases []Case) {
+	added := map[*[]Consumer]bool{}
+	for _, c := range cases {
+		if c.exits == nil || added[c.exits] {
+			continue
+		}
+		added[c.exits] = true
+		for _, exited := range *c.exits {
+			s.add(exited, turnExited)
+		}
+	}
+}
+
+// exits has the connections of each kin that were closed in order.
+func (s *search) exits() map[Identity]*[]Consumer {
+	exits := map[Identity]*[]Consumer{}
+	for id, kin := range s.kins {
+		var exited []Consumer
+		for _, c := range kin {
+			if s.turn(&c) == turnExited {
+				exited = append(exited, c)
+			}
+		}
+		if len(exited) > 0 {
+			exits[id] = &exited
+		}
+	}
+	return exits
 }
 
 func (s *search) add(c Consumer, turn int) {

@@ -14,9 +14,10 @@ import (
 // a consumer is forgotten, and go on for as long as it is named.
 type Case struct {
 	Consumer
-	turn int
-	memo *memo
-	mu   *sync.Mutex
+	turn  int
+	exits *[]Consumer
+	memo  *memo
+	mu    *sync.Mutex
 }
 
 // Cases returns the consumers that are due for a review.
@@ -32,7 +33,7 @@ func (m *Memory) Cases() (cases []Case) {
 		if r.forgotten(oldest) {
 			turn = turnVanishedCase
 		}
-		cases = append(cases, Case{r.asVanished(), turn, r, mu})
+		cases = append(cases, Case{r.asVanished(), turn, r.exits, r, mu})
 	})
 	return cases
 }
@@ -59,6 +60,7 @@ func (m *Memory) Settle(cases []Case, f *Findings) {
 	}
 	s := newSearch(cases, f.Reports, f.Evidence)
 	newest := s.newestOpenings()
+	exits := s.exits()
 	absences := NewAbsences(nil, Evidence{Deregistrations: f.Evidence.Deregistrations}, f.Asked)
 	missing := map[reportKey]Consumer{}
 	for _, c := range s.missing(f.Asked, turnCountedCase, turnVanishedCase) {
@@ -70,12 +72,16 @@ func (m *Memory) Settle(cases []Case, f *Findings) {
 		merged, isMissing := missing[c.key()]
 		revision := f.Revision(c.Service)
 		c.mu.Lock()
+		c.memo.exits = nil
 		switch r := c.memo; {
 		case r.lastSeen() != c.Left: // it has shown up meanwhile
 		case !isMissing && !f.mayChange(&c.Consumer, newest[c.kin()]):
 			r.accounted = true
 		case !f.Complete || f.mayChange(&c.Consumer, newest[c.kin()]):
 			r.reviewAt = f.Asked.Add(m.keep / 6).UnixNano()
+			if !isMissing { // the nodes may forget its successor before the next review
+				r.exits = exits[c.kin()]
+			}
 		default:
 			r.reviewAt = f.Asked.Add(m.keep / 2).UnixNano()
 			m.noteMissing(r, &merged, newest[c.kin()], revision, f.Asked)

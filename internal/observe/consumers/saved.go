@@ -114,7 +114,7 @@ func (ws *watches) spareRecords(oldest int64) (records []record) {
 	for _, w := range ws.left {
 		named := w.unexplained(oldest) || !w.forgotten(oldest)
 		if w.spare(oldest) && named {
-			records = append(records, record{Kind: kindSpareWatch, Consumer: w.Consumer, Watch: w.key.watch, Seen: w.seen})
+			records = append(records, record{Kind: kindSpareWatch, Consumer: w.Consumer, Watch: w.key.watch, Seen: w.seen, Accounted: w.accounted})
 		}
 	}
 	return records

@@ -26,9 +26,10 @@ type memo struct {
 	Consumer
 	seen      int64 // from when on it is kept
 	link      *Link
-	reviewAt  int64 // 0 before the first review
-	accounted bool  // it has exited or come back
-	loaded    bool  // from the last run
+	exits     *[]Consumer // of its kin, while reviews cannot decide
+	reviewAt  int64       // 0 before the first review
+	accounted bool        // it has exited or come back
+	loaded    bool        // from the last run
 }
 
 // forgotten reports whether waits no longer count on the consumer.
@@ -62,6 +63,7 @@ func (r *memo) vanished(oldest int64) bool { return r.forgotten(oldest) && r.une
 func (r *memo) renew() {
 	r.reviewAt = 0
 	r.accounted = false
+	r.exits = nil
 	r.Sought = 0
 }
 
@@ -71,7 +73,7 @@ func (r *memo) consumer() Consumer { return r.Consumer }
 func (r *memo) asVanished() Consumer {
 	c := r.Consumer
 	c.Left = c.lastSeen()
-	if c.Protocol == Watch { // its client sends nothing after the request
+	if c.Protocol == Watch && c.Reset { // its client sends nothing after the request
 		c.Heard = max(c.Opened, c.Left-int64(longestSilence))
 	}
 	return c

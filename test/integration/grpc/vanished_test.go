@@ -504,3 +504,35 @@ func TestVanished_AConsumerThatDeregisteredLongBeforeAResetIsNamed(t *testing.T)
 		s.succeeds(0, host)
 	})
 }
+
+// Reviews decide nothing while a member is down, and the nodes forget a closed connection after 90 s.
+func TestVanished_AConsumerThatReturnedAndExitedBeforeACrashIsNotNamed(t *testing.T) {
+	inShopWithHosts(t, func(t *testing.T, s *shop) {
+		crashes := s.Followers()[0]
+		consumer := s.start(sdkmodel.Java, clientHost(1), grpcAddress(s.Leader()), grpcAddress(s.Followers()[1]))
+		time.Sleep(5 * time.Second)
+		s.nodeOf().Node.GRPC().Shed()
+		time.Sleep(15 * time.Second)
+		consumer.Close()
+		time.Sleep(30 * time.Second)
+		crashes.Kill()
+		s.toggle()
+		time.Sleep(3 * comeBack)
+		s.succeeds(0)
+	})
+}
+
+func TestVanished_AWatchThatReturnedAndExitedStaysUnnamedThroughARestart(t *testing.T) {
+	inShopWithHosts(t, func(t *testing.T, s *shop) {
+		host, first := clientHost(1), s.Followers()[0]
+		s.watch(host, first, "service=shop")
+		s.link(host, reset, first)
+		time.Sleep(time.Second)
+		s.watch(host, s.Leader(), "service=shop").Close()
+		time.Sleep(70 * time.Second)
+		s.restart(first, 30*time.Second)
+		s.toggle()
+		time.Sleep(2 * comeBack)
+		s.succeeds(0)
+	})
+}

@@ -70,3 +70,33 @@ func TestVanished_WorkersThatReturnOneByOneAreNotNamed(t *testing.T) {
 		})
 	}
 }
+
+func TestVanished_AWatchThatHasRunAlongsideDoesNotStandForOneThatARestartEnded(t *testing.T) {
+	inShopWithHosts(t, func(t *testing.T, s *shop) {
+		host, restarts := clientHost(1), s.Followers()[0]
+		s.watch(host, restarts, "service=shop")
+		time.Sleep(10 * time.Second)
+		s.watch(host, s.Leader(), "service=shop")
+		time.Sleep(time.Minute)
+		s.restart(restarts, 5*time.Second)
+		s.toggle()
+		time.Sleep(3 * comeBack)
+		s.succeeds(0, host)
+	})
+}
+
+func TestVanished_AWatchThatOpensItsNextStreamDoesNotStandForAnother(t *testing.T) {
+	inShopWithHosts(t, func(t *testing.T, s *shop) {
+		host, stuck, other := clientHost(1), s.Members()[0], s.Members()[1]
+		stream := s.watch(host, other, "service=shop")
+		s.watch(host, stuck, "service=shop")
+		s.link(host, reset, stuck)
+		s.toggle()
+		time.Sleep(2 * comeBack)
+		stream.Close()
+		time.Sleep(time.Second)
+		s.watch(host, other, "service=shop")
+		time.Sleep(2 * comeBack)
+		s.succeeds(0, host)
+	})
+}

@@ -91,7 +91,7 @@ func (l *listener) run(ctx context.Context, r *rand.Rand, restless bool) {
 			l.listen(c)
 			continue
 		}
-		from, lasts := between(r, 0, active/2), between(r, active/4, 2*active)
+		from, lasts := between(r, 0, active/4), between(r, active/4, 2*active) // also a late client begins before the run ends
 		running.Go(func() {
 			clock.Sleep(ctx, from)
 			if l.listen(c); clock.Sleep(ctx, lasts) {

@@ -54,7 +54,7 @@ test-long: ## Go tests at full size under the race detector; PACKAGES=./fsm
 
 simulate: SEEDS ?= 1000
 simulate: ## nodes and clients under seeded faults, with exact replay; SEEDS=200, or FLAGS='-seed 7 -shrink'
-	scripts/simulate.sh -seeds $(SEEDS) $(FLAGS)
+	scripts/simulate.sh -seeds $(SEEDS) $(if $(SEED),-seed $(SEED)) $(FLAGS)
 
 ordinary-day: ## 500 drains that wait for consumers which come and go; FLAGS='-first-seed 2'
 	GOMAXPROCS=1 scripts/test.sh ./cmd/rollcall/internal/simulation -count 1 -v -timeout 0 -run TestOrdinaryDay -waits 500 -consumers 200 -rollout-pause 3m $(FLAGS)

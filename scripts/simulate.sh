@@ -24,4 +24,5 @@ if [ "${ROLLCALL_RACE:-0}" != 1 ]; then
     echo "simulate.sh: going on with the stock runtime, so a failing seed may pass when it is repeated." >&2
   fi
 fi
-scripts/test.sh ./cmd/rollcall/internal/simulation "${flags[@]}" "$@"
+# An interrupted seed leaves its files in this folder, which the trap removes.
+TMPDIR=$dir scripts/test.sh ./cmd/rollcall/internal/simulation "${flags[@]}" "$@"

@@ -61,24 +61,30 @@ func newSearch(cases []Case, reports []Consumer, e Evidence) *search {
 		}
 	}
 	for _, c := range e.Vanished {
-		s.add(c, turnVanished)
-	}
-	s.addEarlierExits(cases)
-	return s
-}
-
-// addEarlierExits adds the exits that earlier reviews have seen. The cases of one kin share theirs.
-func (s *search) addEarlierExits(cases []Case) {
-	added := map[*[]Consumer]bool{}
-	for _, c := range cases {
-		if c.exits == nil || added[c.exits] {
-			continue
+		if c.Closed && !c.Reset {
+			s.add(c, turnExited)
+		} else {
+			s.add(c, turnVanished)
 		}
-		added[c.exits] = true
-		for _, exited := range *c.exits {
+	}
+	added := seenExits{}
+	for _, c := range cases {
+		for _, exited := range added.unseen(c.exits) {
 			s.add(exited, turnExited)
 		}
 	}
+	return s
+}
+
+// seenExits keeps the exits that the memos of one kin share from being visited for each of them.
+type seenExits map[*[]Consumer]bool
+
+func (seen seenExits) unseen(exits *[]Consumer) []Consumer {
+	if exits == nil || seen[exits] {
+		return nil
+	}
+	seen[exits] = true
+	return *exits
 }
 
 // exits has the connections of each kin that were closed in order.

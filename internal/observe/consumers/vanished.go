@@ -83,16 +83,21 @@ func (r *memo) asVanished() Consumer {
 func (c *Consumer) lastSeen() int64 { return max(c.Left, c.Requests[0]) }
 
 // EachVanished is Each for the consumers that waits no longer count on, and that are not known to have exited or come back.
-// The query must have Services. complete is false if one has had to give up its room within NamedFor.
+// It adds the orderly exits that may stand for one of them. The query must have Services. complete is false if one has had to give up its room within NamedFor.
 func (m *Memory) EachVanished(q *Query, visit func(Consumer)) (complete bool) {
 	oldest := m.oldest()
 	m.watches.eachLeft(q, func(w *Watcher) bool { return w.vanished(oldest) }, (*memo).asVanished, visit)
+	added := seenExits{}
 	for _, k := range q.Services {
 		s := m.shardOf(k)
 		s.mu.Lock()
 		for _, e := range s.services[k] {
-			if e.vanished(oldest) {
-				visit(e.asVanished())
+			if !e.vanished(oldest) {
+				continue
+			}
+			visit(e.asVanished())
+			for _, exited := range added.unseen(e.exits) {
+				visit(exited)
 			}
 		}
 		s.mu.Unlock()

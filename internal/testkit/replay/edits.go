@@ -37,8 +37,9 @@ var runtimeEdits = []edit{
 	{file: "runtime/select.go", declaration: "hchan.sortkey", checksum: "8c3950921679", insert: "if replay.on { return replayChannel(c) }"},
 }
 
-// ownEdits are relative to the repository. They make the two places that measure the real machine find it idle.
+// ownEdits are relative to the repository. They make the places that measure the real machine find it idle, and of one size.
 var ownEdits = []edit{
 	{file: "grpcapi/internal/busy/busy.go", declaration: "Gauge.Busy", insert: "if true { return false }"},
 	{file: "grpcapi/internal/busy/poller.go", declaration: "SocketDelay", insert: "if true { return 0 }"},
+	{file: "internal/limits/memlimit/memlimit.go", declaration: "Detect", insert: "if true { return Limit{4 << 30, sourceRuntime} }"},
 }

@@ -51,8 +51,8 @@ func Environment(seed, order uint64, tempDir string) []string {
 	if !overlaid {
 		return append(os.Environ(), single, "TMPDIR="+tempDir)
 	}
-	// Nodes derive their budgets from GOMEMLIMIT, and send times in their zone.
-	return []string{single, "TMPDIR=" + tempDir, "GOGC=off", "GOMEMLIMIT=4GiB", "TZ=UTC",
+	// Nodes send times in their zone.
+	return []string{single, "TMPDIR=" + tempDir, "GOGC=off", "TZ=UTC",
 		streamVariable + "=" + strconv.FormatUint(order<<32^seed, 10)}
 }
 

@@ -517,7 +517,8 @@ func TestVanished_AConsumerThatReturnedAndExitedBeforeACrashIsNotNamed(t *testin
 		time.Sleep(30 * time.Second)
 		crashes.Kill()
 		s.toggle()
-		time.Sleep(3 * comeBack)
+		s.succeeds(2 * comeBack) // before the next review
+		time.Sleep(2 * comeBack)
 		s.succeeds(0)
 	})
 }

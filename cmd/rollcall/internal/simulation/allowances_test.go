@@ -286,7 +286,9 @@ func (w *world) behindSince(a *app, node int, at time.Time) time.Time {
 		}
 	}
 	for _, t := range w.timeline.troubles { // over slow links, a new leader needs several round trips to catch a node up
-		stale = append(stale, during(w.timeline.far[nodeHost(node)], longer(t.Span, settle))...)
+		if !t.followers {
+			stale = append(stale, during(w.timeline.far[nodeHost(node)], longer(t.Span, settle))...)
+		}
 	}
 	for _, c := range w.timeline.cutsOf(a.host) {
 		if slices.Contains(c.nodes, node) {

@@ -293,8 +293,12 @@ func (w *world) outsideCause(a *app, o *offer, wait wait) (cause allowance, foun
 	named := func(as ...string) bool {
 		return slices.ContainsFunc(wait.result.LeftOut, func(c apiv1.Subscriber) bool { return isOn(c, a.host) && slices.Contains(as, c.LeftOutAs) })
 	}
-	// A node forgets a consumer counting from its last sign of life, which may be one interval before the fault.
-	forgotten := awayFor(w.setup.memory() - silentWatch)
+	// A node counts from the last sign of life, which may be one health check before the fault, or a poller's last poll.
+	forgotten := awayFor(w.setup.memory() - silentOverGRPC/3 - time.Second)
+	if a.sdk.HTTP() {
+		recent := judge.Span{From: wait.To.Add(-w.setup.memory() + time.Second), To: wait.To.Add(-judge.ResponseTime)}
+		forgotten = !slices.ContainsFunc(a.polls[o.service.name], func(poll seat) bool { return recent.Contains(poll.From) })
+	}
 	if forgotten && (named(vanished) || w.warnsOfCrash(a, wait)) {
 		return namedAsLeftOut, true
 	}

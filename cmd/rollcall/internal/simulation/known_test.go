@@ -2,6 +2,7 @@ package simulation
 
 import (
 	_ "embed"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -24,48 +25,74 @@ type knownFailure struct {
 
 type knownFailures []knownFailure
 
-const fixedKind = "fixed"
+// expected reports whether the line excuses a failure. The other kinds only have their seeds played.
+func (f knownFailure) expected() bool { return f.kind != "fixed" && f.kind != "unknown" }
 
-var knownFailureLine = regexp.MustCompile(`^(\d+) +([a-z-]+) +(fixed|judge|late|promised): (\S.*)$`)
+// rulesWithDeadlines are those that lateness alone can break.
+var rulesWithDeadlines = []judge.Rule{judge.Available, judge.Awaited, judge.Current, judge.Leaves}
+
+var knownFailureLine = regexp.MustCompile(`^(\d+)\s+([a-z-]+)\s+(judge|late|promised|fixed|unknown):\s+(\S.*)$`)
+
+func (f knownFailure) check() error {
+	switch {
+	case !slices.Contains(judge.Rules, f.rule) && f.rule != overCap && f.rule != aborted:
+		return fmt.Errorf("there is no rule %q", f.rule)
+	case f.rule == aborted && f.expected():
+		return errors.New("a run that panics, hangs or leaks is never expected")
+	case f.kind == "late" && !slices.Contains(rulesWithDeadlines, f.rule):
+		return fmt.Errorf("lateness cannot break the rule %q", f.rule)
+	}
+	return nil
+}
 
 func parseKnownFailures(text string) (known knownFailures, err error) {
-	for i, line := range strings.Split(text, "\n") {
+	for i, line := range strings.Split(strings.TrimPrefix(text, "\ufeff"), "\n") {
 		line = strings.TrimSpace(line)
 		if line == "" || strings.HasPrefix(line, "#") {
 			continue
 		}
 		fields := knownFailureLine.FindStringSubmatch(line)
 		if fields == nil {
-			return nil, fmt.Errorf("known-failures.txt, line %d: want SEED RULE fixed|judge|late|promised: CAUSE, not %q", i+1, line)
+			return nil, fmt.Errorf("known-failures.txt, line %d: want SEED RULE judge|late|promised|fixed|unknown: CAUSE, not %q", i+1, line)
 		}
 		f := knownFailure{rule: judge.Rule(fields[2]), kind: fields[3], cause: fields[4]}
 		f.seed, err = strconv.ParseUint(fields[1], 10, 64)
 		if err != nil {
 			return nil, fmt.Errorf("known-failures.txt, line %d: %w", i+1, err)
 		}
-		if !slices.Contains(judge.Rules, f.rule) && f.rule != overCap && f.rule != aborted {
-			return nil, fmt.Errorf("known-failures.txt, line %d: there is no rule %q", i+1, f.rule)
+		if err := f.check(); err != nil {
+			return nil, fmt.Errorf("known-failures.txt, line %d: %w", i+1, err)
 		}
 		known = append(known, f)
 	}
 	return known, nil
 }
 
+// of are the failures that the list expects of a run.
+func (known knownFailures) of(r run) knownFailures {
+	return slices.DeleteFunc(slices.Clone(known), func(f knownFailure) bool { return f.seed != r.seed || r.order != 0 || !f.expected() })
+}
+
 // explain reports whether the list expects every rule that a run has broken, and has a remark for the run's line.
 func (known knownFailures) explain(p played) (remark string, expected bool) {
 	unexplained := slices.Clone(p.Broken)
-	for _, f := range known {
-		if f.seed != p.seed || f.kind == fixedKind || p.order != 0 {
-			continue
-		}
+	for _, f := range known.of(p.run) {
 		if slices.Contains(p.Broken, f.rule) {
 			remark += fmt.Sprintf("; expected, %s: %s", f.kind, f.cause)
-		} else {
-			remark += fmt.Sprintf("; known-failures.txt expects it to break %q, but this build's run does not", f.rule)
 		}
 		unexplained = slices.DeleteFunc(unexplained, func(rule judge.Rule) bool { return rule == f.rule })
 	}
 	return remark, p.failed() && len(unexplained) == 0
+}
+
+// checkOutdated fails if a run no longer breaks a rule that the list expects it to. That line could excuse another fault.
+func (known knownFailures) checkOutdated(p played) error {
+	for _, f := range known.of(p.run) {
+		if !slices.Contains(p.Broken, f.rule) {
+			return fmt.Errorf("known-failures.txt expects seed %d to break %q, but this build's run does not: update that line", f.seed, f.rule)
+		}
+	}
+	return nil
 }
 
 // seedsBesides are the listed seeds that are not among some others.
@@ -93,7 +120,7 @@ func checkShareOfFailures(all []played) error {
 }
 
 func TestKnownFailures_ExcuseOnlyTheListedRulesOfTheListedRun(t *testing.T) {
-	known, err := parseKnownFailures("# comment\r\n7 awaited late: a cause\r\n\n8  stays  fixed: another\n")
+	known, err := parseKnownFailures("\ufeff# comment\r\n7\tawaited late: a cause\r\n\n8  stays  fixed: another\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -114,13 +141,17 @@ func TestKnownFailures_ExcuseOnlyTheListedRulesOfTheListedRun(t *testing.T) {
 			t.Errorf("%v: expected is %t", p, expected)
 		}
 	}
+	if known.checkOutdated(played{run: run{seed: 7}}) == nil || known.checkOutdated(played{run: run{seed: 8}}) != nil {
+		t.Error("only the line that expects a failure is outdated once its seed passes")
+	}
 	if got := known.seedsBesides([]uint64{7}); !slices.Equal(got, []uint64{8}) {
 		t.Errorf("the release check would add the seeds %v, want 8", got)
 	}
 }
 
 func TestKnownFailures_EachNeedsARuleAndACause(t *testing.T) {
-	for _, line := range []string{"7 awaited", "7 awaited late:", "7 awaited flaky: who knows", "7 waited late: a cause", "seven awaited late: a cause"} {
+	for _, line := range []string{"7 awaited", "7 awaited late:", "7 awaited flaky: who knows", "7 waited late: a cause", "seven awaited late: a cause",
+		"7 durable late: a cause", "7 aborted judge: a cause"} {
 		if _, err := parseKnownFailures("\n" + line); err == nil || !strings.Contains(err.Error(), "line 2") {
 			t.Errorf("%q gives the error %v", line, err)
 		}

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -95,8 +96,9 @@ func (p played) advice() string {
 		return fmt.Sprintf("Seed %d failed on the stock runtime, which does not replay exactly. This plays its faults and calls so that they do:\n  %s\n"+
 			"If that passes, add -order 1, -order 2 and so on to the flags until it fails.", p.seed, p.command())
 	}
-	return fmt.Sprintf("Seed %d failed with trace %s. This repeats the run exactly:\n  %s\n"+
-		"Add -node-logs info to the flags for the logs of nodes and clients, or -shrink for the fewest steps that still fail.", p.seed, p.Trace, p.command())
+	return fmt.Sprintf("Seed %d failed with trace %s. With %s on %s/%s, this repeats the run exactly:\n  %s\n"+
+		"Add -node-logs info to the flags for the logs of nodes and clients, or -shrink for the fewest steps that still fail.",
+		p.seed, p.Trace, runtime.Version(), runtime.GOOS, runtime.GOARCH, p.command())
 }
 
 // play plays the run in a process of its own. It is safe for concurrent use.

@@ -1,10 +1,12 @@
 package simulation
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"hash/crc32"
 	"os"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -58,16 +60,31 @@ func TestSimulation(t *testing.T) {
 }
 
 func checkFlags() error {
+	given := map[string]bool{}
+	flag.Visit(func(f *flag.Flag) { given[f.Name] = true })
 	needsSeed := *shrinks || *onlySteps != "" || *writes != ""
+	choosesMany := given["sites"] || given["first-seed"] || *release
 	switch {
+	case flag.NArg() > 0:
+		return fmt.Errorf("%q is no flag; -seed N plays one seed", flag.Arg(0))
+	case given["seed"] && *oneSeed == 0, given["seeds"] && *seedCount == 0:
+		return errors.New("-seed and -seeds must be at least 1")
+	case *oneSeed != 0 && choosesMany:
+		return fmt.Errorf("-seed does not go with -sites, -first-seed or -release; the seeds above %d have two sites", twoSites)
+	case given["first-seed"] && *seedCount == 0:
+		return errors.New("-first-seed needs -seeds")
 	case needsSeed && *oneSeed == 0:
-		return fmt.Errorf("-shrink, -steps and -writes need -seed")
+		return errors.New("-shrink, -steps and -writes need -seed")
+	case *writes != "" && !filepath.IsAbs(*writes):
+		return fmt.Errorf("-writes needs an absolute path, not %q", *writes)
 	case *siteCount < 0 || *siteCount > 2:
 		return fmt.Errorf("-sites must be 1 or 2, not %d", *siteCount)
 	case *firstSeed == 0 || *firstSeed+*seedCount > twoSites+1:
 		return fmt.Errorf("-seeds must lie between 1 and %d; -sites 2 adds %d to each", twoSites, twoSites)
 	case *nodeLogs != "" && !slices.Contains(logLevels, *nodeLogs):
 		return fmt.Errorf("-node-logs must be one of %q, not %q", logLevels, *nodeLogs)
+	case *writes != "":
+		return os.WriteFile(*writes, nil, 0o600)
 	}
 	return nil
 }
@@ -77,7 +94,7 @@ func playOne(t *testing.T, r run) {
 	p := r.play(t)
 	fmt.Printf("%s%v\n", p.output, p)
 	for _, step := range r.unknownSteps(p.Steps) {
-		t.Errorf("seed %d has no step %q; it has %s", r.seed, step, strings.Join(p.Steps, ","))
+		t.Errorf("seed %d has no step %q; its story without -steps names them", r.seed, step)
 	}
 	if p.failed() {
 		t.Error(p.advice())
@@ -111,11 +128,18 @@ func playMany(t *testing.T) {
 			}
 		}
 	}
+	if *release {
+		all = append(all, playAll(t, known.seedsBesides(seeds), known)...)
+	}
 	if err := checkShareOfFailures(all); err != nil {
 		t.Error(err)
 	}
-	if *release {
-		playAll(t, known.seedsBesides(seeds), known)
+	for _, p := range all {
+		if err := known.checkOutdated(p); err != nil && *release {
+			t.Error(err)
+		} else if err != nil { // any change of the product can have this effect
+			t.Log(err)
+		}
 	}
 }
 

@@ -44,22 +44,30 @@ func (w *world) judgeNaming(report *judge.Report, wait wait, result []byte) {
 		}
 		w.story.count(waitNamesVanished)
 		apps := slices.DeleteFunc(w.fleet.everyApp(), func(a *app) bool { return !isOn(c, a.host) || a.began.After(wait.To) })
-		missing := slices.ContainsFunc(apps, func(a *app) bool { return w.mayBeMissing(a, c.Service, wait) })
-		if len(apps) > 0 { // otherwise it is a reader, or in the other site
-			report.Check(judge.Awaited, missing, "the wait from %v names %s as vanished, although it is back or has exited: %s", wait.Span, c.Address, result)
+		missing := slices.ContainsFunc(apps, func(a *app) bool { return w.wasMissing(a, c.Service, wait) })
+		unclear := len(apps) == 0 || slices.ContainsFunc(apps, w.exitedInTrouble) // without any it is a reader, or in the other site
+		if unclear && !missing {
+			report.Waive(judge.Awaited, 1)
+			continue
 		}
+		report.Check(judge.Awaited, missing, "the wait from %v names %s as vanished, although it is back or has exited: %s", wait.Span, c.Address, result)
 	}
 }
 
-// mayBeMissing reports whether the nodes can have lost track of an application by the end of a wait.
-func (w *world) mayBeMissing(a *app, service string, wait wait) bool {
+// wasMissing reports whether an application was away at the end of a wait, or had ended without a word to its node.
+func (w *world) wasMissing(a *app, service string, wait wait) bool {
 	served := judge.Without(w.served(a, service), a.unsubscribed[service]...)
 	if !a.gone() || a.left.After(wait.To) {
 		return !within(served, after(wait.To.Add(-slowWaitLag), slowWaitLag))
 	}
 	unannounced := a.hostDied || a.sdk.HTTP() && !a.died.IsZero()
-	if unannounced || !within(served, after(a.left.Add(-settle), settle-seatEvery)) {
-		return true
+	return unannounced || !within(served, after(a.left.Add(-settle), settle-seatEvery))
+}
+
+// exitedInTrouble reports whether a fault may have kept the nodes from seeing an application's exit for what it was.
+func (w *world) exitedInTrouble(a *app) bool {
+	if !a.gone() {
+		return false
 	}
 	exit := after(a.left, settle)
 	if a.sdk.HTTP() { // each node has a part of the evidence, until the first review

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/netip"
 	"slices"
+	"time"
 )
 
 // Merge makes one consumer of what several nodes report about it, in no order. It relies on the nodes' clocks
@@ -143,14 +144,16 @@ func expectedFirst(c *Consumer) int {
 	return 0
 }
 
+// shortestTimeout is the least time for which an SDK waits for a response before it leaves a silent connection.
+const shortestTimeout = 3 * time.Second
+
 // SuccessorFrom is the earliest time at which a connection that stands for this ended one can have begun. SDKs open the new
 // connection first, and behind a silent link a node learns much later that the old one has ended.
 func (c *Consumer) SuccessorFrom() int64 {
 	from := c.Left
 	if !c.polls() && c.Why == Disconnected && c.Heard != 0 {
-		// Until its next health check was due, the link may have been whole. What began by then is another process.
-		missed := min(c.Heard+int64(healthCheck), c.Left-int64(overlap))
-		from = min(from, max(c.Heard+1, missed))
+		gaveUp := min(c.Heard+int64(shortestTimeout), c.Left-int64(overlap)) // what began sooner is another process
+		from = min(from, max(c.Heard+1, gaveUp))
 	}
 	return max(from, c.Opened+1, c.Sought+1)
 }

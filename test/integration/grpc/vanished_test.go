@@ -537,3 +537,22 @@ func TestVanished_AWatchThatReturnedAndExitedStaysUnnamedThroughARestart(t *test
 		s.succeeds(0)
 	})
 }
+
+// Its last sign of life is an acknowledgement, and its health check is due right afterwards.
+func TestVanished_AConsumerThatMovesAfterOneTimeoutIsNotNamed(t *testing.T) {
+	inShopWithHosts(t, func(t *testing.T, s *shop) {
+		host := clientHost(1)
+		consumer := s.start(sdkmodel.Python, host)
+		first := s.nodeOf()
+		time.Sleep(4500 * time.Millisecond)
+		s.via.MustRegister("shop", "10.0.0.3", 80, lastingMetadata)
+		time.Sleep(200 * time.Millisecond)
+		s.link(host, dropped, first)
+		s.toggle()
+		time.Sleep(2 * comeBack)
+		s.succeeds(0)
+		if consumer.callsToggled() {
+			t.Error("the consumer has not returned")
+		}
+	})
+}

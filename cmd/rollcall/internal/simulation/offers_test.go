@@ -185,12 +185,26 @@ func (op *operator) carryOutOnHost(all []*offer, what order) {
 	}
 	args := append([]string{what.name, "--ip", all[0].addr.Addr().String(), "--namespace", all[0].service.namespaceID(), "-o", "json", op.through(0)}, what.flags...)
 	op.insist(e, func() error {
-		var met []json.RawMessage
+		var met []struct{ DrainedSeparately bool }
 		if r := rollcall(args...); r.Code != cli.ExitOK || json.Unmarshal([]byte(r.Stdout), &met) != nil || len(met) < len(all) {
 			return fmt.Errorf("met %d instances: %s", len(met), r.Stderr)
 		}
+		for _, result := range met {
+			if result.DrainedSeparately && what.change.Op == judge.Undrain { // an earlier drain has outlasted a deregistration
+				return op.undrainEach(all)
+			}
+		}
 		return nil
 	})
+}
+
+func (op *operator) undrainEach(all []*offer) error {
+	for _, o := range all {
+		if r := rollcall(append(o.commandLine(undrain.name, undrain.flags...), op.through(0))...); r.Code != cli.ExitOK {
+			return errors.New(r.Stderr)
+		}
+	}
+	return nil
 }
 
 // send makes a v1 request about an instance, through each node in turn from a given one.

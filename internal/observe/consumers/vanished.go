@@ -73,7 +73,8 @@ func (r *memo) consumer() Consumer { return r.Consumer }
 func (r *memo) asVanished() Consumer {
 	c := r.Consumer
 	c.Left = c.lastSeen()
-	if c.Protocol == Watch && c.Reset { // its client sends nothing after the request
+	// A watch's client sends nothing after the request. Only in a planned restart is there no sign of a broken link.
+	if c.Protocol == Watch && c.Due == 0 {
 		c.Heard = max(c.Opened, c.Left-int64(longestSilence))
 	}
 	return c

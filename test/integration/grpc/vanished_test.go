@@ -556,3 +556,20 @@ func TestVanished_AConsumerThatMovesAfterOneTimeoutIsNotNamed(t *testing.T) {
 		}
 	})
 }
+
+// The node ends the stream itself once it has been without a leader for the session TTL, long after the client has moved.
+func TestVanished_AWatchThatHasLeftANodeThatIsCutOffIsNotNamed(t *testing.T) {
+	inShopWithHosts(t, func(t *testing.T, s *shop) {
+		host, cutOff := clientHost(1), s.Followers()[0]
+		s.watch(host, cutOff, "service=shop")
+		s.link(nodeHost(cutOff), dropped, s.Others(cutOff)...)
+		s.link(host, dropped, cutOff)
+		time.Sleep(17 * time.Second)
+		s.watch(host, s.via, "service=shop")
+		time.Sleep(25 * time.Second)
+		s.link(nodeHost(cutOff), healed, s.Others(cutOff)...)
+		s.toggle()
+		time.Sleep(2 * comeBack)
+		s.succeeds(0)
+	})
+}

@@ -9,9 +9,6 @@ import (
 // publishWait is how long a publish waits for a member that does not show it yet.
 const publishWait = 250 * time.Millisecond
 
-// reminderLag is how long a node takes to repeat a notification, with the calls that follow.
-const reminderLag = 2500 * time.Millisecond
-
 // Content is the text of a configuration, or "" for an absent one, with the time of the call that wrote or got it.
 type Content struct {
 	Span
@@ -51,9 +48,6 @@ type Listener struct {
 	// Fresh are the times in which its reads went to a sound node. During Slow, the round trip to
 	// a member could exceed publishWait, so that publishes did not wait for it.
 	Fresh, Slow []Span
-	// Busy has, in order, when the client read the changes of its other configurations. It is only for an SDK
-	// that overlooks a notification which arrives meanwhile.
-	Busy []time.Time
 }
 
 func (l Listener) String() string {
@@ -141,12 +135,9 @@ func (r *Report) arrival(l Listener, i int) (judged bool) {
 	for _, p := range l.Returns {
 		due = Earlier(due, p.due(from))
 	}
-	if reminded := l.afterReminders(due); l.lacks(i, reminded) {
-		r.Check(Current, false, "%q had not arrived by %s at %v", c.Text, Clock(reminded), l)
-		return true
-	}
 	if l.lacks(i, due) {
-		r.Overlooked++
+		r.Check(Current, false, "%q had not arrived by %s at %v", c.Text, Clock(due), l)
+		return true
 	}
 	repaired := i+1 < len(l.Changes) && l.Changes[i+1].From.Before(served)
 	if repaired || !served.Before(l.To) || l.held(c.From) == c.Text {
@@ -160,16 +151,6 @@ func (r *Report) arrival(l Listener, i int) (judged bool) {
 // lacks reports whether the client still listened at a time, and had neither a change nor a later one.
 func (l Listener) lacks(change int, at time.Time) bool {
 	return at.Before(l.To) && l.find(change, l.held(at), at) < 0
-}
-
-// afterReminders extends a deadline for as long as each repetition of a notification may have met a busy client.
-func (l Listener) afterReminders(due time.Time) time.Time {
-	for _, busy := range l.Busy {
-		if !busy.After(due) {
-			due = later(due, busy.Add(reminderLag))
-		}
-	}
-	return due
 }
 
 // content judges a read. Any node may have an old content, but none may say "absent" unless that is so.

@@ -59,33 +59,3 @@ func TestListener_ALongDelayCountsOnceHoweverManyReadsItMeets(t *testing.T) {
 		t.Errorf("%d late reads in %d slow times: %v", len(r.LateReads), r.SlowTimes(), r.Violations)
 	}
 }
-
-func TestListener_OnlyABusyClientMayOverlookARepeatedNotification(t *testing.T) {
-	at := func(seconds ...float64) (times []time.Time) {
-		for _, s := range seconds {
-			times = append(times, span(s, s).To)
-		}
-		return times
-	}
-	for name, e := range map[string]struct {
-		busy       []time.Time
-		heard      float64
-		want       []Rule
-		overlooked int
-	}{
-		"in time":                  {busy: at(10, 12), heard: 14},
-		"busy at one repetition":   {busy: at(10, 12), heard: 14.1, overlooked: 1},
-		"busy at two":              {busy: at(10, 12, 14), heard: 16.1, overlooked: 1},
-		"idle at the repetition":   {busy: at(10), heard: 14.1, want: []Rule{Current}},
-		"idle at the second":       {busy: at(10, 12), heard: 16.1, want: []Rule{Current}},
-		"busy only after the time": {busy: at(15), heard: 16.1, want: []Rule{Current}},
-	} {
-		always := []Span{span(2, 100)}
-		var r Report
-		r.Listener(Listener{Span: always[0], Changes: []Content{{span(10, 10), "a"}}, Heard: []Content{{span(e.heard, e.heard), "a"}},
-			Served: Promise{always, 4 * time.Second}, Busy: e.busy})
-		if !slices.Equal(broken(r), e.want) || r.Overlooked != e.overlooked {
-			t.Errorf("%s: %v, want %v; %d overlooked", name, r.Violations, e.want, r.Overlooked)
-		}
-	}
-}

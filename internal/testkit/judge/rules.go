@@ -53,9 +53,7 @@ type Report struct {
 	Waived map[Rule]int
 	// LateReads has, for each read that lacked a configuration because its publish could not wait for a slow member, when that
 	// fault began. Without a known fault, it has when the slow publish began.
-	LateReads []time.Time
-	// Overlooked counts the changes that were late only because their client was Busy.
-	Overlooked int
+	LateReads  []time.Time
 	Violations []Violation
 }
 
@@ -75,7 +73,6 @@ func (r *Report) Add(other Report) {
 		r.Waive(rule, n)
 	}
 	r.LateReads = append(r.LateReads, other.LateReads...)
-	r.Overlooked += other.Overlooked
 	r.Violations = append(r.Violations, other.Violations...)
 }
 

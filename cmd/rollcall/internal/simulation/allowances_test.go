@@ -21,23 +21,21 @@ type allowance struct {
 }
 
 var (
-	providerCutOff   = allowance{"a provider's link is cut", 8, 80, false}
-	heartbeatsHeldUp = allowance{"Java 1.4 waits for a lost response", 3, 5, false}
-	lateRedo         = allowance{"an SDK repeats an outdated registration", 10, 40, false}
-	olderList        = allowance{"an SDK takes an older list", 15, 120, false}
-	pollsBackOff     = allowance{"Java 1.4 pauses its polls", 6, 20, false}
-	noRoom           = allowance{"other clients have filled a node's memory", 6, 20, false}
-	allShownHealthy  = allowance{"a v1 list shows dead instances as healthy", 3, 5, false}
-	emptyIgnored     = allowance{"an SDK ignores an empty list", 30, 650, false}
-	namedAsLeftOut   = allowance{"a wait names a consumer that is cut off", 15, 40, false}
-	responseLost     = allowance{"a wait counts a list that was lost", 6, 10, false}
-	oldConnection    = allowance{"a wait counts on a connection that its client has left", 6, 15, false}
-	overlooked       = allowance{"Go overlooks a repeated notification", 3, 5, false}
-	earlyHeartbeat   = allowance{"Java 1.4 sends heartbeats before it has registered", 3, 5, false}
-	hiddenHang       = allowance{"an outage hides a fault of a disk", 4, 35, false}
-	siteRebuilt      = allowance{"a cluster that has lost its data lacks an instance", 20, 120, false}
-	siteLeftOut      = allowance{"a wait names a link whose site has no working cluster", 30, 70, false}
-	emptyMirror      = allowance{"an SDK ignores the empty list of a mirror", 30, 550, false}
+	providerCutOff  = allowance{"a provider's link is cut", 8, 80, false}
+	lateRedo        = allowance{"an SDK repeats an outdated registration", 10, 40, false}
+	olderList       = allowance{"an SDK takes an older list", 15, 120, false}
+	pollsBackOff    = allowance{"Java 1.4 pauses its polls", 6, 20, false}
+	noRoom          = allowance{"other clients have filled a node's memory", 6, 20, false}
+	allShownHealthy = allowance{"a v1 list shows dead instances as healthy", 3, 5, false}
+	emptyIgnored    = allowance{"an SDK ignores an empty list", 30, 650, false}
+	namedAsLeftOut  = allowance{"a wait names a consumer that is cut off", 15, 40, false}
+	responseLost    = allowance{"a wait counts a list that was lost", 6, 10, false}
+	oldConnection   = allowance{"a wait counts on a connection that its client has left", 6, 15, false}
+	earlyHeartbeat  = allowance{"Java 1.4 sends heartbeats before it has registered", 3, 5, false}
+	hiddenHang      = allowance{"an outage hides a fault of a disk", 4, 35, false}
+	siteRebuilt     = allowance{"a cluster that has lost its data lacks an instance", 20, 120, false}
+	siteLeftOut     = allowance{"a wait names a link whose site has no working cluster", 30, 70, false}
+	emptyMirror     = allowance{"an SDK ignores the empty list of a mirror", 30, 550, false}
 
 	slowMember     = allowance{"a read misses a publish on a slow member", 4, 15, true}
 	eventLost      = allowance{"a wait counts a watch's event that was lost", 6, 10, true}
@@ -47,16 +45,14 @@ var (
 	strangerServed = allowance{"a node that is cut off serves a poller that it does not know", 3, 5, true}
 	unknownList    = allowance{"a wait counts on a list that its node does not know", 3, 5, true}
 	unnamedCluster = allowance{"a new cluster serves before it has an id", 2, 5, true}
-	slowStart      = allowance{"a node needs over 5 s to start behind slow links", 2, 5, true}
 	mirrorEarly    = allowance{"a new leader empties a mirror early", 2, 20, true}
 	movedAhead     = allowance{"a consumer brings a list that is dated ahead", 24, 150, true}
-	movedAtOnce    = allowance{"Java moves within a second of its last list", 2, 5, true}
 	movedUnready   = allowance{"a consumer moves to a site that cannot commit", 15, 100, true}
 
-	allowances = []allowance{providerCutOff, heartbeatsHeldUp, lateRedo, olderList, pollsBackOff, noRoom, allShownHealthy, emptyIgnored, namedAsLeftOut,
-		responseLost, oldConnection, overlooked, earlyHeartbeat, hiddenHang, siteRebuilt, siteLeftOut, emptyMirror,
-		slowMember, eventLost, keptConnection, crashDoubted, ownClientLate, strangerServed, unknownList, unnamedCluster, slowStart,
-		mirrorEarly, movedAhead, movedAtOnce, movedUnready}
+	allowances = []allowance{providerCutOff, lateRedo, olderList, pollsBackOff, noRoom, allShownHealthy, emptyIgnored, namedAsLeftOut,
+		responseLost, oldConnection, earlyHeartbeat, hiddenHang, siteRebuilt, siteLeftOut, emptyMirror,
+		slowMember, eventLost, keptConnection, crashDoubted, ownClientLate, strangerServed, unknownList, unnamedCluster,
+		mirrorEarly, movedAhead, movedUnready}
 )
 
 func (a allowance) kind() string {
@@ -83,7 +79,7 @@ func (w *world) judgeAllowances() {
 	if slices.ContainsFunc(w.readers.probes, func(p judge.Probe) bool { return p.Cluster == "" }) {
 		w.story.allow(unnamedCluster)
 	}
-	w.countLateRecoveries()
+	w.countHiddenFaults()
 	for _, a := range allowances {
 		if times := w.story.occurred[a.name]; times > a.inOne {
 			w.story.check(overCap, false, "the %s %q applied %d times, and may %d times in a seed", a.kind(), a.name, times, a.inOne)
@@ -91,23 +87,12 @@ func (w *world) judgeAllowances() {
 	}
 }
 
-// countLateRecoveries counts the troubles after which the cluster, or a node, gets longer than settle.
-func (w *world) countLateRecoveries() {
+// countHiddenFaults counts the faults of disks after which the cluster gets longer than settle.
+func (w *world) countHiddenFaults() {
 	outages := merged(w.timeline.outages())
 	for _, t := range w.timeline.troubles {
 		if len(t.noticedLate(outages)) > 0 {
 			w.story.allow(hiddenHang)
-		}
-		needs := w.timeline.catchUp(t)
-		if needs == settle {
-			continue
-		}
-		extra := during(w.timeline.working(), after(t.To.Add(settle), needs-settle))
-		refused := func(r *reader) bool {
-			return slices.Contains(t.nodes, r.node) && slices.ContainsFunc(r.refused, func(s judge.Span) bool { return within(extra, s) })
-		}
-		if slices.ContainsFunc(w.readers.all, refused) {
-			w.story.allow(slowStart)
 		}
 	}
 }
@@ -115,16 +100,12 @@ func (w *world) countLateRecoveries() {
 const (
 	// heartbeatSlack is how long a client may lack all nodes before its heartbeats can be too late.
 	heartbeatSlack = 7 * time.Second
-	// responseTimeout is how long Java 1.4 waits for a response.
-	responseTimeout = 50 * time.Second
 	// firstHeartbeat is how long after the start of a registration Java 1.4 sends one.
 	firstHeartbeat = 5 * time.Second
 	// giveUpAfter is the shortest silence after which an SDK leaves its node.
 	giveUpAfter = 2900 * time.Millisecond
 	// slowerBy is how far a sound node may lag, with the way of its list.
 	slowerBy = time.Second
-
-	hungRequest judge.Reason = "request hangs on a cut link"
 )
 
 // history is an application's instance, with what the cuts of its links excuse.
@@ -173,17 +154,11 @@ func (w *world) excuses(a *app, o *offer) (all []judge.Excuse) {
 }
 
 func (w *world) missedHeartbeats(c cut) []judge.Excuse {
-	reason, end := judge.Cut, c.To
-	if slices.ContainsFunc(w.everyNode(), func(n int) bool { return !slices.Contains(c.nodes, n) && within(w.member(n), c.Span) }) {
-		if !c.hangs {
-			return nil
-		}
-		reason, end = hungRequest, judge.Earlier(c.To, c.From.Add(responseTimeout))
-	}
-	if c.To.Sub(c.From) <= heartbeatSlack {
+	hasOtherNode := slices.ContainsFunc(w.everyNode(), func(n int) bool { return !slices.Contains(c.nodes, n) && within(w.member(n), c.Span) })
+	if hasOtherNode || c.To.Sub(c.From) <= heartbeatSlack {
 		return nil
 	}
-	return []judge.Excuse{{Reason: reason, Span: judge.Span{From: c.From.Add(heartbeatSlack), To: w.timeline.workedFor(end, heartbeatTimeout)}}}
+	return []judge.Excuse{{Reason: judge.Cut, Span: judge.Span{From: c.From.Add(heartbeatSlack), To: w.timeline.workedFor(c.To, heartbeatTimeout)}}}
 }
 
 // revivals excuse the last registration of a process whose successor on its address has sent a heartbeat before its own

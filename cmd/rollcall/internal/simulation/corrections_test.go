@@ -60,23 +60,6 @@ func TestRevivals_NeedAHeartbeatBeforeTheRegistration(t *testing.T) {
 	}
 }
 
-func TestCatchUp_GrowsOnlyWithSlowLinksAfterAStart(t *testing.T) {
-	l := &timeline{distant: []judge.Span{seconds(8, 12), seconds(30, 60)}}
-	for _, c := range []struct {
-		trouble
-		want time.Duration
-	}{
-		{trouble{Span: seconds(5, 10), down: true}, settle + 2*time.Second},
-		{trouble{Span: seconds(5, 20), down: true}, settle},
-		{trouble{Span: seconds(5, 40), down: true}, 2 * settle},
-		{trouble{Span: seconds(5, 40), behind: true}, settle},
-	} {
-		if got := l.catchUp(&c.trouble); got != c.want {
-			t.Errorf("%v, down %t: %v, want %v", c.Span, c.down, got, c.want)
-		}
-	}
-}
-
 func TestWorking_AnOutageHidesAHangingDisk(t *testing.T) {
 	for name, c := range map[string]struct {
 		hangs  judge.Span

@@ -2,11 +2,9 @@ package simulation
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
-	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
 )
 
 // This file turns the timeline into what a listener may expect.
@@ -29,7 +27,6 @@ func (w *world) judgeListeners(report *judge.Report) {
 			record := *l.records[c]
 			record.Served, record.Fresh, record.Returns = judge.Promise{During: served, Within: notifyLag}, fresh, returns
 			record.Slow = w.timeline.distant
-			record.Busy = l.busyBeside(c)
 			record.Name += fmt.Sprintf(" (at %v)", l.sittings)
 			if !record.Left {
 				record.To = w.ended
@@ -47,27 +44,6 @@ func (w *world) judgeListeners(report *judge.Report) {
 	for range report.SlowTimes() {
 		w.story.allow(slowMember)
 	}
-	for range report.Overlooked {
-		w.story.allow(overlooked)
-	}
-}
-
-// busyBeside is the Busy of a listener's record.
-func (l *listener) busyBeside(c *configuration) (times []time.Time) {
-	model, overGRPC := l.client.(*sdkmodel.Configs)
-	if !overGRPC || model.SDK.Name != sdkmodel.Go.Name {
-		return nil
-	}
-	for other, record := range l.records {
-		if other == c {
-			continue
-		}
-		for _, heard := range record.Heard {
-			times = append(times, heard.To)
-		}
-	}
-	slices.SortFunc(times, time.Time.Compare)
-	return times
 }
 
 func (s sitting) String() string { return fmt.Sprint(nodeID(s.node), " ", s.Span) }

@@ -179,23 +179,10 @@ func (l *timeline) sound(nodes ...int) []judge.Span {
 	spans := l.working()
 	for _, t := range l.troubles {
 		if share(nodes, t.nodes) {
-			spans = judge.Without(spans, longer(t.Span, l.catchUp(t)))
+			spans = judge.Without(spans, longer(t.Span, settle))
 		}
 	}
 	return spans
-}
-
-// catchUp is how long the nodes of a trouble may need after its end. A start takes about a dozen round trips, so the
-// part of settle in which links were slow counts twice.
-func (l *timeline) catchUp(t *trouble) time.Duration {
-	needs := settle
-	if !t.down {
-		return needs
-	}
-	for _, slow := range during(merged(l.distant), after(t.To, settle)) {
-		needs += slow.To.Sub(slow.From)
-	}
-	return needs
 }
 
 // troublesOf are those of a node, in the order of their starts.

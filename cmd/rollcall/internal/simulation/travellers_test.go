@@ -191,10 +191,6 @@ func (t *traveller) judge(story *story) {
 			story.allow(movedUnready)
 			continue
 		}
-		if age := v.From.Sub(time.UnixMilli(v.brought)); kept && t.sdk == sdkmodel.Java && age >= 0 && age < time.Second {
-			story.allow(movedAtOnce)
-			continue
-		}
 		story.count(v.how)
 		story.check(judge.Current, right,
 			"%s: the listener of %s has %v after its move to %s in %s from %v", v.how, t.sdk.Name, v.told, nodeID(v.node), s.name, v.Span)

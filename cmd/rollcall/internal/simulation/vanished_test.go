@@ -74,6 +74,11 @@ func (w *world) exitedInTrouble(a *app) bool {
 		exit = after(a.left, w.setup.memory())
 	}
 	troubled := slices.ContainsFunc(w.timeline.troubles, func(t *trouble) bool { return overlap(longer(t.Span, settle), exit) })
+	// A crash before the first review destroys the evidence that an earlier connection had a successor.
+	unreviewed := after(a.left, w.setup.memory())
+	crashed := slices.ContainsFunc(w.timeline.troublesOf(a.seats[len(a.seats)-1].node), func(t *trouble) bool {
+		return t.down && !t.planned && unreviewed.Contains(t.From)
+	})
 	expectedBack, _ := w.keepsSession(a, a.seats[len(a.seats)-1], judge.Span{From: a.left.Add(settle - afterTrouble), To: a.left})
-	return troubled || expectedBack
+	return troubled || crashed || expectedBack
 }

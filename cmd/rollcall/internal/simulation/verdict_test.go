@@ -59,7 +59,7 @@ func (w *world) judgeLists(report *judge.Report, instances []judge.Instance, con
 	if len(excused[pastRecordedTTL]) > 0 {
 		w.story.allow(mirrorEarly)
 	}
-	for reason, a := range map[judge.Reason]allowance{judge.Cut: providerCutOff, judge.Expired: providerCutOff, hungRequest: heartbeatsHeldUp, judge.Rewound: olderList,
+	for reason, a := range map[judge.Reason]allowance{judge.Cut: providerCutOff, judge.Expired: providerCutOff, judge.Rewound: olderList,
 		judge.Revived: earlyHeartbeat, dataLost: siteRebuilt} {
 		for range excused[reason] {
 			w.story.allow(a)

@@ -169,6 +169,9 @@ func (c *Consumer) Current(want List, now time.Time) bool {
 // Connected reports whether the consumer has a connection to the node that reports it, and to no other.
 func (c *Consumer) Connected() bool { return !c.polls() && c.Left == 0 }
 
+// ClosedInOrder reports whether the client has ended its connection itself, without a reset.
+func (c *Consumer) ClosedInOrder() bool { return c.Closed && !c.Reset }
+
 // Acknowledges reports whether the client has confirmed its list. A response over HTTP, or an event, may have been lost.
 func (c *Consumer) Acknowledges() bool {
 	pushed := c.Pushed.At != 0 && c.Pushed.List == c.Holds.List

@@ -28,6 +28,9 @@ func (c *Consumer) key() reportKey {
 	if c.polls() { // its Opened is that of asConnections, or 0
 		return reportKey{Identity: c.Identity, node: c.Node}
 	}
+	if c.Protocol == GRPC { // a node that keeps an exit reports it as its own
+		return reportKey{Identity: c.Identity, opened: c.Opened}
+	}
 	return reportKey{c.Identity, c.Node, c.Opened}
 }
 
@@ -61,7 +64,7 @@ func newSearch(cases []Case, reports []Consumer, e Evidence) *search {
 		}
 	}
 	for _, c := range e.Vanished {
-		if c.Closed && !c.Reset {
+		if c.ClosedInOrder() {
 			s.add(c, turnExited)
 		} else {
 			s.add(c, turnVanished)
@@ -87,18 +90,30 @@ func (seen seenExits) unseen(exits *[]Consumer) []Consumer {
 	return *exits
 }
 
-// exits has the connections of each kin that were closed in order.
+// exits has, for each kin, the connections that were closed in order and can stand for an absent consumer.
+// It has at most one for each of those, however many short jobs their host runs.
 func (s *search) exits() map[Identity]*[]Consumer {
 	exits := map[Identity]*[]Consumer{}
 	for id, kin := range s.kins {
-		var exited []Consumer
+		var exited, kept []Consumer
 		for _, c := range kin {
 			if s.turn(&c) == turnExited {
 				exited = append(exited, c)
 			}
 		}
-		if len(exited) > 0 {
-			exits[id] = &exited
+		slices.SortFunc(exited, func(a, b Consumer) int { return cmp.Compare(a.Opened, b.Opened) })
+		for _, c := range kin {
+			if c.Left == 0 || s.turn(&c) == turnExited {
+				continue
+			}
+			next, _ := slices.BinarySearchFunc(exited, c.SuccessorFrom(), func(e Consumer, at int64) int { return cmp.Compare(e.Opened, at) })
+			if next < len(exited) {
+				kept = append(kept, exited[next])
+				exited = slices.Delete(exited, next, next+1)
+			}
+		}
+		if len(kept) > 0 {
+			exits[id] = &kept
 		}
 	}
 	return exits

@@ -79,9 +79,7 @@ func (m *Memory) Settle(cases []Case, f *Findings) {
 			r.accounted = true
 		case !f.Complete || f.mayChange(&c.Consumer, newest[c.kin()]):
 			r.reviewAt = f.Asked.Add(m.keep / 6).UnixNano()
-			if !isMissing { // the nodes may forget its successor before the next review
-				r.exits = exits[c.kin()]
-			}
+			r.exits = exits[c.kin()] // the nodes may forget them before the next review
 		default:
 			r.reviewAt = f.Asked.Add(m.keep / 2).UnixNano()
 			m.noteMissing(r, &merged, newest[c.kin()], revision, f.Asked)

@@ -197,7 +197,7 @@ func (r *Reach) addVanished(out *response, q *question) {
 		case len(out.Vanished) < limit && bytes <= maxBytes/4:
 			out.Vanished = append(out.Vanished, c)
 			bytes += textBytes(&c)
-		case !holds:
+		case !holds && !c.ClosedInOrder():
 			out.Unlisted++
 		}
 	})

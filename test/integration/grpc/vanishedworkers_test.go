@@ -100,3 +100,27 @@ func TestVanished_AWatchThatOpensItsNextStreamDoesNotStandForAnother(t *testing.
 		s.succeeds(0, host)
 	})
 }
+
+// Reviews keep the exit while a member is down, and then meet it twice: in their own memory, and in the responses.
+func TestVanished_AWorkerThatMovedAndExitedStandsOnlyForItself(t *testing.T) {
+	inShopWithHosts(t, func(t *testing.T, s *shop) {
+		host := clientHost(1)
+		stuck, crashes, other := s.Leader(), s.Followers()[0], s.Followers()[1]
+		cutOff := s.start(sdkmodel.Java, host, grpcAddress(stuck))
+		s.link(host, reset, other)
+		moves := s.start(sdkmodel.Java, host, grpcAddress(stuck), grpcAddress(other))
+		time.Sleep(20 * time.Second)
+		s.link(host, healed, other)
+		s.link(host, dropped, stuck)
+		time.Sleep(40 * time.Second)
+		moves.Close()
+		time.Sleep(20 * time.Second)
+		crashes.Kill()
+		s.toggle()
+		time.Sleep(4 * comeBack)
+		s.succeeds(0, host)
+		if !cutOff.callsToggled() {
+			t.Error("the worker that was cut off has the change")
+		}
+	})
+}

@@ -23,6 +23,7 @@ computing=(
   "plan-model SEEDS=20"
   "syntax-check FLAGS='-slips 5000'"
   "test-long PACKAGES='./registry ./health/lease ./internal/config ./internal/traffic/standing ./httpapi ./push'" # property tests with new seeds
+  "test-long PACKAGES='./test/integration/grpc -run TestVanished'" # with every SDK, and for the whole hour
   "churn-test"
 )
 # These two lanes mostly wait. In this order the second has built the earlier releases before the first needs much CPU.

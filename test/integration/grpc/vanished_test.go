@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
 	"github.com/rollcall-io/rollcall/server"
@@ -142,7 +143,8 @@ func warns(r apiv1.Rollout, text string) bool {
 }
 
 func eachSDK(t *testing.T, test func(*testing.T, *shop, sdkmodel.SDK)) {
-	for _, sdk := range []sdkmodel.SDK{sdkmodel.Java, sdkmodel.Go, sdkmodel.Python, sdkmodel.Java1} {
+	oneOfEachKind := []sdkmodel.SDK{sdkmodel.Python, sdkmodel.Java1}
+	for _, sdk := range longform.Either(oneOfEachKind, append(oneOfEachKind, sdkmodel.Java, sdkmodel.Go)) {
 		t.Run(sdk.Name, func(t *testing.T) {
 			inShopWithHosts(t, func(t *testing.T, s *shop) { test(t, s, sdk) })
 		})
@@ -161,7 +163,7 @@ func TestVanished_AConsumerWhosePacketsAreDroppedIsNamedUntilItReturns(t *testin
 		if waited := time.Since(began); waited < comeBack-10*time.Second || !a.callsToggled() {
 			t.Fatalf("the wait took %v, and the application has the instance: %t", waited, a.callsToggled())
 		}
-		time.Sleep(4 * time.Minute)
+		time.Sleep(longform.Either(time.Minute, 4*time.Minute))
 		s.succeeds(0, host)
 
 		s.link(host, healed)
@@ -213,6 +215,9 @@ func TestVanished_IsNamedForAnHourThroughPlannedRestarts(t *testing.T) {
 		s.restartAll()
 		if r := s.succeeds(0, subscriber, poller, watcher); len(r.Warnings) > 0 {
 			t.Error(r.Warnings)
+		}
+		if !longform.Asked() { // an hour of three nodes takes minutes under the race detector
+			return
 		}
 		time.Sleep(56 * time.Minute)
 		s.succeeds(0, subscriber, poller, watcher)
@@ -339,7 +344,7 @@ func TestVanished_OneWorkerOfAHostDoesNotStandForAnother(t *testing.T) {
 
 func TestVanished_RestartsAndARolloutLeaveNobodyNamed(t *testing.T) {
 	inShopWithHosts(t, func(t *testing.T, s *shop) {
-		const consumers = 200
+		consumers := longform.Either(20, 200)
 		sdks := []sdkmodel.SDK{sdkmodel.Java, sdkmodel.Go, sdkmodel.Python, sdkmodel.Java1}
 		own := func(i int) sdkmodel.Instance { return sdkmodel.Instance{IP: clientHost(1 + i).String(), Port: 80} }
 		var fleet []*app
@@ -373,9 +378,12 @@ func TestVanished_ACrashedNodeIsNamedForAnHour(t *testing.T) {
 			t.Error(r.Warnings)
 		}
 		s.restartAll()
-		time.Sleep(57 * time.Minute)
+		time.Sleep(longform.Either(0, 57*time.Minute))
 		if r := s.succeeds(0); !warns(r, warning) {
 			t.Error(r.Warnings)
+		}
+		if !longform.Asked() {
+			return
 		}
 		time.Sleep(3 * time.Minute)
 		if r := s.succeeds(0); len(r.Warnings) > 0 {

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
@@ -51,7 +52,8 @@ func TestVanished_AWorkerThatBeganJustBeforeAFaultDoesNotStandForAnother(t *test
 
 // Python workers connect together, but each subscribes at its own next redo, up to 30 s later.
 func TestVanished_WorkersThatReturnOneByOneAreNotNamed(t *testing.T) {
-	for _, away := range []time.Duration{130 * time.Second, 145 * time.Second, 160 * time.Second} {
+	times := []time.Duration{130 * time.Second, 145 * time.Second, 160 * time.Second}
+	for _, away := range longform.Either(times[:1], times) {
 		t.Run(away.String(), func(t *testing.T) {
 			inShopWithHosts(t, func(t *testing.T, s *shop) {
 				host := clientHost(1)

@@ -59,7 +59,9 @@ func inArgument(text string) (spans []span) {
 			continue
 		}
 		value := valueAt(text, end)
-		add(value.from, value.to)
+		if !isSetting(text[flag[2]:end], text[value.from:value.to]) {
+			add(value.from, value.to)
+		}
 		if headerFlag.MatchString(text[flag[2]:end]) && !strings.ContainsAny(text[value.from:value.to], ":=") { // --headers NAME VALUE
 			value = valueAt(text, value.to)
 			add(value.from, value.to)

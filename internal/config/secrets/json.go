@@ -102,6 +102,7 @@ func (m *masker) value(v jsonscan.Value, key string, at place) {
 // array reads its elements as arguments: strings, or the objects of a server.json.
 func (m *masker) array(raw, key string, at place) {
 	afterFlag, afterHeaderFlag := false, false
+	previous := ""
 	jsonscan.ReadArray(raw, func(v jsonscan.Value) bool {
 		word, isObject := "", v.Raw[0] == '{'
 		if isObject {
@@ -113,13 +114,14 @@ func (m *masker) array(raw, key string, at place) {
 		switch {
 		case isObject && at != secret && (isValue || at == variables):
 			m.value(v, key, described)
-		case isValue:
+		case isValue && !isSetting(previous, v.Raw):
 			m.value(v, key, secret)
 		default:
 			m.value(v, key, at)
 		}
 		isHeaderName := afterHeaderFlag && isValue && !strings.ContainsAny(word, ":=") // as in --headers NAME VALUE
 		afterFlag, afterHeaderFlag = takesSecret(word) || isHeaderName, headerFlag.MatchString(word)
+		previous = word
 		return true
 	})
 }
@@ -138,7 +140,7 @@ func (m *masker) object(raw, key string, at place) {
 				inner = described
 			}
 		case name == "key" && in.hasValue:
-		case IsKey(name), (at == described || in.secret) && valueKey.MatchString(name):
+		case IsKey(name) && !isSetting(name, v.Raw), (at == described || in.secret) && valueKey.MatchString(name):
 			inner = secret
 		case name == "variables" && holdsSecret(): // they fill in a secret
 			inner = described

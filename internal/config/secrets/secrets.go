@@ -4,6 +4,7 @@
 package secrets
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -50,6 +51,14 @@ type scanner struct {
 	until string
 	// named counts the lines left in which a key "value" belongs to a secret "name".
 	named int
+	name  string
+	// parents are the secret key whose value goes on, at column -1, and the keys in it that lead to the current line.
+	parents []parent
+}
+
+type parent struct {
+	key    string
+	column int
 }
 
 // harmless is no secret itself: a reference to one, or the start of a value on the next lines.
@@ -64,7 +73,7 @@ func (s *scanner) next(line string) []span {
 	return slices.DeleteFunc(spans, func(p span) bool { return harmless.MatchString(strings.TrimSpace(line[p.from:p.to])) })
 }
 
-var nestedKey = regexp.MustCompile(`^(?:- +)?(?:["']?[\pL\d_.-]+["']?:(?:\s+|$))?`)
+var nestedKey = regexp.MustCompile(`^(?:- +)?(?:["']?([\pL\d_.-]+)["']?:(?:\s+|$))?`)
 
 // continuation returns nil for a line that continues no secret.
 func (s *scanner) continuation(line string) []span {
@@ -81,9 +90,18 @@ func (s *scanner) continuation(line string) []span {
 		s.inBlock = false
 		return nil
 	case !s.literal:
-		indent += len(nestedKey.FindString(text))
+		m := nestedKey.FindStringSubmatch(text)
+		s.nest(m[1], len(line)-len(strings.TrimLeft(line, " \t-")))
+		indent += len(m[0])
 	}
-	return []span{{indent, len(line)}}
+	return []span{secretPart(s.parents[len(s.parents)-1].key, line, span{indent, len(line)})}
+}
+
+// nest makes a line's key the last of the parents. An item of a list has no name of its own.
+func (s *scanner) nest(name string, column int) {
+	s.parents = slices.DeleteFunc(s.parents, func(p parent) bool { return p.column >= column })
+	key := s.parents[len(s.parents)-1].key
+	s.parents = append(s.parents, parent{key[:min(len(key), maxKey)] + "." + name, column})
 }
 
 var (
@@ -108,18 +126,25 @@ func (s *scanner) own(line string) (spans []span) {
 			s.named = 0
 			if name := nameValue.FindString(rest); IsKey(name) {
 				s.named = 2
+				s.name = name
 				if text := entryText.FindString(rest[len(name):]); text != "" { // <entry key="password">text</entry>
 					done = end + len(name) + len(text)
-					spans = append(spans, span{end + len(name) + len(`">`), done})
+					spans = append(spans, secretPart(name, line, span{end + len(name) + len(`">`), done}))
 				}
 			}
-		case hasSecretPart(key) || key == "value" && (s.named > 0 || precedesSecretName(rest)):
+		case hasSecretPart(key) || key == "value" && (s.named > 0 || laterSecretName(rest) != ""):
 			if value, ok := valueOf(line, span{start, end}, start <= keyColumn && keyColumn < end); ok {
 				if key == "key" && IsKey(strings.Trim(line[value.from:value.to], `"', `)) { // {"key":"Authorization","value":…}
 					s.named = 2
+					s.name = line[value.from:value.to]
 				}
-				spans, done = append(spans, value), value.to
+				if key == "value" {
+					key = cmp.Or(laterSecretName(rest), s.name)
+				}
+				spans = append(spans, secretPart(key, line, value))
+				done = value.to
 				if text := strings.TrimSpace(line[value.from:value.to]); start <= keyColumn+1 || text == "{" || text == "[" {
+					s.parents = []parent{{key, -1}}
 					s.open(line[indent:], indent, text)
 				}
 			}
@@ -127,6 +152,7 @@ func (s *scanner) own(line string) (spans []span) {
 	}
 	if strings.Contains(line, "PRIVATE KEY-----") && !strings.Contains(line, "-----END") {
 		s.until = "-----END"
+		s.parents = []parent{{"", -1}}
 	}
 	spans = append(spans, keysInComment(line)...)
 	for _, m := range passwordInAddress.FindAllStringSubmatchIndex(line, -1) {
@@ -157,13 +183,15 @@ func (s *scanner) open(text string, indent int, value string) {
 
 var laterName = regexp.MustCompile(`^[^<>{}]*?\b(?:name|key)["']?\s*[:=]\s*["']?([\w.-]+)`)
 
-// precedesSecretName reports whether the tag or object goes on with a secret name.
-func precedesSecretName(rest string) bool {
+// laterSecretName is the secret name that the tag or object goes on with, if any.
+func laterSecretName(rest string) string {
 	if rest = rest[:min(len(rest), 300)]; !strings.Contains(rest, "name") && !strings.Contains(rest, "key") {
-		return false
+		return ""
 	}
-	m := laterName.FindStringSubmatch(rest)
-	return m != nil && IsKey(m[1])
+	if m := laterName.FindStringSubmatch(rest); m != nil && IsKey(m[1]) {
+		return m[1]
+	}
+	return ""
 }
 
 const quoted = `\\".*?(?:\\"|$)|"[^"\\]*(?:\\.[^"\\]*)*"?|'[^']*(?:''[^']*)*'?|\[[^\]]*\]?|\{[^}]*\}?`

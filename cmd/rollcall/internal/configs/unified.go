@@ -24,30 +24,44 @@ func unified(from, to side) (udiff.UnifiedDiff, error) {
 	return udiff.ToUnifiedDiff(output.Escape(from.label), output.Escape(to.label), from.content, udiff.Lines(from.content, to.content), udiff.DefaultContextLines)
 }
 
-// writeDiffs writes diffs for people to read.
+// maskedLines counts the lines of diffs that have a mask. A replaced line is two changed ones, as a diff prints it.
+type maskedLines struct{ changed, unchanged int }
+
+// writeDiffs writes diffs for people to read, and then says what they hide.
 func (s session) writeDiffs(w io.Writer, differences ...difference) error {
-	masked := false
+	masked, err := s.renderDiffs(w, differences...)
+	s.noteMasked(masked)
+	return err
+}
+
+// renderDiffs is writeDiffs for a caller that prints more before it calls noteMasked.
+func (s session) renderDiffs(w io.Writer, differences ...difference) (masked maskedLines, err error) {
 	for _, d := range differences {
 		diff, err := unified(d.from, d.to)
 		if err != nil {
-			return err
+			return masked, err
 		}
 		if !s.given("show-secrets") {
-			masked = maskSecrets(diff, d.from.content, d.to.content, d.Group, d.from.key.Group, d.to.key.Group) || masked
+			maskSecrets(diff, &masked, d.from.content, d.to.content, d.Group, d.from.key.Group, d.to.key.Group)
 		}
 		if err := writeText(w, diff.String()); err != nil {
-			return err
+			return masked, err
 		}
 	}
-	if masked {
-		s.Note("Values that look like secrets are masked as %s; --show-secrets prints them.", secrets.Mask)
-	}
-	return nil
+	return masked, nil
 }
 
-// maskSecrets masks the lines of a diff, and reports whether any had a secret. A changed secret is still a changed
+func (s session) noteMasked(masked maskedLines) {
+	if masked.changed > 0 {
+		s.Note("Values that look like secrets are masked in %s; --show-secrets shows them.", output.Count(masked.changed, "changed line"))
+	} else if masked.unchanged > 0 {
+		s.Note("Values that look like secrets are masked as %s; --show-secrets prints them.", secrets.Mask)
+	}
+}
+
+// maskSecrets masks the lines of a diff, and counts those that had a secret. A changed secret is still a changed
 // line. It reads the whole texts, since a secret's key may be outside the hunk.
-func maskSecrets(diff udiff.UnifiedDiff, from, to string, groups ...string) (masked bool) {
+func maskSecrets(diff udiff.UnifiedDiff, masked *maskedLines, from, to string, groups ...string) {
 	before, after := secrets.MaskLines(from, groups...), secrets.MaskLines(to, groups...)
 	shift := 0 // from a line's number in before to that in after
 	for _, hunk := range diff.Hunks {
@@ -64,8 +78,13 @@ func maskSecrets(diff udiff.UnifiedDiff, from, to string, groups ...string) (mas
 			default:
 				*shown, at = before[at], at+1
 			}
-			masked = masked || *shown != line.Content
+			switch {
+			case *shown == line.Content:
+			case line.Kind == udiff.Equal:
+				masked.unchanged++
+			default:
+				masked.changed++
+			}
 		}
 	}
-	return masked
 }

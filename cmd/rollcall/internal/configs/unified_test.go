@@ -3,6 +3,7 @@ package configs
 import (
 	"math/rand/v2"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -31,6 +32,25 @@ func maskingSecrets(s shell) {
 		}
 	}
 	maskingSpecifications(s)
+	countingMaskedLines(s)
+}
+
+func countingMaskedLines(s shell) {
+	const text = "password: s3cr3t-a\nbypass-paths: /health\n"
+	s.set("gate.yaml", text)
+	for changed, want := range map[string]string{
+		strings.Replace(text, "/health", "/**", 1): "are masked as " + secrets.Mask + "; --show-secrets",
+		strings.Replace(text, "-a", "-b", 1):       "are masked in 2 changed lines; --show-secrets shows them.",
+		text + "token: s3cr3t-c\n":                 "are masked in 1 changed line; --show-secrets shows them.",
+	} {
+		s.write("gate/"+group+"/gate.yaml", changed)
+		for _, line := range []string{"diff gate.yaml -f $DIR/gate/" + group + "/gate.yaml", "apply $DIR/gate --dry-run --diff"} {
+			r := s.Exec("configs " + line)
+			if !strings.Contains(r.Stderr, want) || !strings.Contains(r.Stdout, "bypass-paths: /health") {
+				s.T.Errorf("%s lacks %q:\n%s%s", line, want, r.Stdout, r.Stderr)
+			}
+		}
+	}
 }
 
 func maskingSpecifications(s shell) {
@@ -50,6 +70,7 @@ func maskingSpecifications(s shell) {
 
 func TestMaskSecrets_ChangesOnlyTheSecretsOfAnyDiff(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
+	changedSecret := regexp.MustCompile(`(?m)^[-+].*S`)
 	entries := []string{"a: 1\n", "b: 2\n", "\n", "c: 3\r\n", "pwd: S\n", "secret: |\n" + strings.Repeat("  S\n", 9), "token:\n- S\n"}
 	for range 500 {
 		var from, to string
@@ -70,8 +91,14 @@ func TestMaskSecrets_ChangesOnlyTheSecretsOfAnyDiff(t *testing.T) {
 			t.Fatal(err)
 		}
 		exact := diff.String()
-		if masked := maskSecrets(diff, from, to); diff.String() != strings.ReplaceAll(exact, "S", secrets.Mask) || masked != strings.Contains(exact, "S") {
+		var masked maskedLines
+		maskSecrets(diff, &masked, from, to)
+		if diff.String() != strings.ReplaceAll(exact, "S", secrets.Mask) {
 			t.Fatalf("%s\nbecame\n%s", exact, diff)
+		}
+		changed := len(changedSecret.FindAllString(exact, -1))
+		if want := (maskedLines{changed, strings.Count(exact, "S") - changed}); masked != want {
+			t.Fatalf("counted %+v, want %+v in\n%s", masked, want, exact)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // The forms of harmless values. None has room for the mix of letters and digits that a generated credential is.
@@ -27,8 +28,14 @@ const quantityKey = `(?:ttl|timeout|expires?(?:-in)?|expiry|expiration|validity|
 
 type matcher = func(string) bool
 
-func whole(pattern string) matcher  { return regexp.MustCompile(`^(?:` + pattern + `)$`).MatchString }
-func ending(pattern string) matcher { return regexp.MustCompile(`-(?:` + pattern + `)-$`).MatchString }
+func whole(pattern string) matcher  { return lazy(`^(?:` + pattern + `)$`) }
+func ending(pattern string) matcher { return lazy(`-(?:` + pattern + `)-$`) }
+
+// lazy compiles a pattern at its first use, since these would delay the start of every command.
+func lazy(pattern string) matcher {
+	compiled := sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
+	return func(text string) bool { return compiled().MatchString(text) }
+}
 
 type setting struct{ key, value matcher }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math"
 	"net/http"
 	"strings"
 
@@ -53,6 +54,8 @@ type localRoster struct{ service *configservice.Service }
 func (r localRoster) Listeners(_ context.Context, q configservice.ListenerQuery) ([]configservice.Listening, []string) {
 	return r.service.Listeners(q), nil
 }
+
+func (localRoster) Lost(context.Context) []string { return nil }
 
 // configEndpoints are the configurations' part of /api/v1, on a server that has both.
 func (s *Server) configEndpoints() []rest.Endpoint {
@@ -129,7 +132,7 @@ func (s *Server) runConfig(r *request.Context, rt request.Route) error {
 	}
 	if auth.Refused(err) {
 		if rt.Method == http.MethodPost && strings.HasSuffix(rt.Path, "/listener") {
-			s.opts.Configs.Service.RefusedListener(s.configCallers().Address(r))
+			s.opts.Configs.Service.RefusePoll(s.configCallers().Address(r), configapi.Keys(r, rt, math.MaxInt))
 		}
 		if off := s.opts.Configs.Service.Available(); off != nil {
 			return &request.Error{Status: http.StatusServiceUnavailable, Text: off.Error()}

@@ -61,8 +61,15 @@ type configRoster struct{ n *Node }
 
 func (r configRoster) Listeners(ctx context.Context, q configservice.ListenerQuery) ([]configservice.Listening, []string) {
 	byNode, unanswered := r.n.configListenersTopic().From(ctx, q, r.n.otherMembers())
-	return slices.Concat(byNode...), unanswered
+	found := slices.Concat(byNode...)
+	isProxy := r.n.opts.isProxy()
+	for i, l := range found {
+		found[i].Proxied = l.Client.Claimed != "" && isProxy(l.Client.Address)
+	}
+	return found, unanswered
 }
+
+func (r configRoster) Lost(ctx context.Context) []string { return r.n.reach.Lost(ctx) }
 
 // Registry lets the plan of a gray release find the instances of its canaries.
 func (r configRoster) Registry() (topology.State, problems.Timeline) {

@@ -106,6 +106,9 @@ func (c *Conn) Ended() bool {
 	return c.ended
 }
 
+// WasRevoked tells whether the connection has ended as Revoked.
+func (c *Conn) WasRevoked() bool { return c.Ended() && c.why == Revoked }
+
 // Close ends the connection, once: the client notices at once and makes a new one.
 func (c *Conn) Close(why Reason) {
 	c.ending.Do(func() { c.why, c.stays = why, c.table.opts.Stays != nil && c.table.opts.Stays(c, why) })

@@ -36,7 +36,11 @@ func (r readableConfigs) Listeners(key config.Key) []problems.Listener {
 	if r.memberSilent {
 		return nil
 	}
-	return rest.Map(r.access.RecentWatches(r.call, key), func(l configservice.Listening) problems.Listener {
-		return problems.Listener{App: l.App, Host: l.Address}
-	})
+	var found []problems.Listener
+	for _, l := range r.access.RecentWatches(r.call, key) {
+		for _, host := range l.Hosts() {
+			found = append(found, problems.Listener{App: l.App, Host: host})
+		}
+	}
+	return found
 }

@@ -226,7 +226,7 @@ var allowed = map[string][]string{
 	cliTree + "plans":    commandsMay(cliTree + "spell"),
 	cliTree + "spell":    {"registry", "internal/protocol/apiv1"},
 	cliTree + "catalog":  commandsMay("internal/system/sockets", cliTree+"plans", cliTree+"spell", "internal/traffic/...", "internal/observe/waits", "registry", "internal/config/secrets", "internal/text/input"),
-	cliTree + "configs":  commandsMay("registry", "internal/system/atomicfile", "internal/config", "internal/config/configplan", "internal/config/configsyntax", "internal/config/configzip", "internal/text/input", cliTree+"nacosdump", "internal/config/secrets", cliTree+"backups"),
+	cliTree + "configs":  commandsMay("registry", "registry/explain", "internal/observe/waits", "internal/system/atomicfile", "internal/config", "internal/config/configplan", "internal/config/configsyntax", "internal/config/configzip", "internal/text/input", cliTree+"nacosdump", "internal/config/secrets", cliTree+"backups"),
 	cliTree + "diagnose": commandsMay("internal/limits/memlimit", "internal/codec/lineage", "internal/system/sockets", "internal/security/permcheck", "registry"),
 	cliTree + "manifest": commandsMay(cliTree+"plans", "internal/traffic/...", "registry", "internal/security/permcheck", "internal/text/input", "internal/text/input/yamldoc"),
 	cliTree + "api":      {"internal/system/sockets", "internal/text/input", "internal/protocol/apiv1"},

@@ -11,13 +11,16 @@ import (
 	"testing"
 )
 
+// configVerdict gives the parts of a configuration's wait.
+const configVerdict = "cmd/rollcall/internal/configs/verdict.go"
+
 // mayGrant says which files or folders may use each means of making a wait succeed.
 var mayGrant = map[string][]string{
 	"Done":          {"internal/observe/waits/verdict.go", "cmd/rollcall/internal/loadgen"}, // the latter counts requests
-	"waits.Decide":  {"httpapi/internal/waiting/wait.go"},
-	"waits.Proved":  {"httpapi/internal/waiting", "server/internal/reach/look.go"},
-	"waits.Excused": {"httpapi/internal/waiting"},
-	"waits.Lost":    {"server/internal/reach/look.go"},
+	"waits.Decide":  {"httpapi/internal/waiting/wait.go", configVerdict},
+	"waits.Proved":  {"httpapi/internal/waiting", "server/internal/reach/look.go", configVerdict},
+	"waits.Excused": {"httpapi/internal/waiting", configVerdict},
+	"waits.Lost":    {"server/internal/reach/look.go", configVerdict},
 }
 
 // grantsIn returns the keys of mayGrant that a source file uses. "Done" stands for writing any field of that name.

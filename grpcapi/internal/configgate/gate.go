@@ -53,9 +53,6 @@ func (g *Gate) Prove(from *conn.Conn, p account.Proof) (configservice.Access, er
 // Available is configservice.Service.Available.
 func (g *Gate) Available() error { return g.service.Available() }
 
-// RefusedListener is configservice.Service.RefusedListener.
-func (g *Gate) RefusedListener(address string) { g.service.RefusedListener(address) }
-
 // Listen is configservice.Gate.Listen.
 func (g *Gate) Listen(client config.Client, n configservice.Notifier) *configservice.Listener {
 	return g.gate.Listen(client, n)

@@ -60,7 +60,11 @@ func (h *Handler) leave(c *client) {
 	c.left = true
 	listener := c.listener
 	c.mu.Unlock()
-	if listener != nil {
+	switch {
+	case listener == nil:
+	case c.conn.WasRevoked():
+		listener.Revoke()
+	default:
 		listener.Close()
 	}
 }

@@ -30,7 +30,7 @@ func (c *call) listen() (*payload.Payload, error) {
 	}
 	who, err := c.prove(c.Watches[0].Tenant, "")
 	if err != nil {
-		c.opts.Gate.RefusedListener(c.client.gray.Address)
+		listener.Refuse(c.Watches)
 		return nil, err
 	}
 	changed, dropped, err := who.Watch(c.ctx, listener, c.Watches)

@@ -26,7 +26,7 @@ func listenersOfKey(c call) error {
 	if _, err := c.configs().Local(c.Context()); err != nil {
 		return err
 	}
-	found, _ := e.Listeners(c.Context(), false) // Nacos' response has no place for missing members
+	found, _ := e.Listeners(c.Context()) // Nacos' response has no place for missing members
 	return c.respondListeners("config", found, func(l configservice.Listening) string { return l.Address })
 }
 

@@ -39,7 +39,9 @@ func (p *planning) judgeCanaries(s *configplan.Step, watches []configservice.Lis
 			l.Started = asked.Add(-span.Began).UnixMilli()
 		}
 		witnesses.Listeners = append(witnesses.Listeners, l)
-		apps = append(apps, problems.Listener{App: w.App, Host: w.Address})
+		for _, host := range w.Hosts() {
+			apps = append(apps, problems.Listener{App: w.App, Host: host})
+		}
 	}
 	if p.suspects != nil {
 		for _, d := range p.suspects(p.c.mayRead).Departures(s.Key, apps, s.Trial().Created) {

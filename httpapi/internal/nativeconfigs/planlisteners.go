@@ -6,6 +6,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/config/configplan"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 )
 
@@ -28,11 +29,12 @@ func (p *planning) countListeners() {
 			continue
 		}
 		asked := time.Now()
-		watches, unanswered := entry.Listeners(p.c, true)
-		s.Count(rest.Map(configservice.Clients(watches), func(l configservice.Listening) config.Client { return l.Client }))
+		audience := entry.Audience(p.c)
+		s.Count(rest.Map(configservice.Clients(audience.Watches), func(l configservice.Listening) config.Client { return l.Client }))
 		if s.Trial() != nil {
-			p.judgeCanaries(s, watches, asked, len(unanswered) > 0)
+			p.judgeCanaries(s, audience.Watches, asked, len(audience.Unanswered) > 0)
 		}
-		p.unanswered = slices.Compact(slices.Sorted(slices.Values(append(p.unanswered, unanswered...))))
+		s.Warnings = append(s.Warnings, configplan.Obstacles(describeStep(s), rolloutOf(p.state.Get(entry), audience))...)
+		p.unanswered = slices.Compact(slices.Sorted(slices.Values(append(p.unanswered, audience.Unanswered...))))
 	}
 }

@@ -23,8 +23,20 @@ func (h handlers) rollout(c *call, in *rolloutInput) (apiv1.ConfigRollout, error
 	if err != nil {
 		return apiv1.ConfigRollout{}, err
 	}
-	watches, unanswered := e.Listeners(c, true)
-	all := rest.Map(configservice.Clients(watches), func(w configservice.Listening) apiv1.ConfigListener { return listener(stored, w) })
+	out := rolloutOf(stored, e.Audience(c))
+	if len(out.Unanswered) > 0 {
+		out.Lost = slices.DeleteFunc(e.LostMembers(c), func(id string) bool { return !slices.Contains(out.Unanswered, id) })
+	}
+	if in.Share != "" {
+		out.Chosen, err = choose(in, stored, out)
+	}
+	out.Listeners = out.Listeners[:min(out.Total, in.Limit)]
+	return out, err
+}
+
+// rolloutOf lists all listeners.
+func rolloutOf(stored *config.Config, a configservice.Audience) apiv1.ConfigRollout {
+	all := rest.Map(configservice.Clients(a.Watches), func(w configservice.Listening) apiv1.ConfigListener { return listener(stored, w) })
 	slices.SortFunc(all, func(a, b apiv1.ConfigListener) int {
 		if a.Current != b.Current {
 			return cmp.Compare(number(a.Current), number(b.Current))
@@ -33,14 +45,15 @@ func (h handlers) rollout(c *call, in *rolloutInput) (apiv1.ConfigRollout, error
 		second, _ := netip.ParseAddr(b.Address)
 		return cmp.Or(first.Compare(second), cmp.Compare(a.Address, b.Address), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Gets, b.Gets))
 	})
-	out := apiv1.ConfigRollout{Total: len(all), Listeners: all[:min(len(all), in.Limit)], Unanswered: unanswered, Missing: !stored.Live()}
+	out := apiv1.ConfigRollout{Total: len(all), Listeners: all, Unanswered: a.Unanswered, Missing: !stored.Live()}
 	for _, l := range all {
 		out.Current += number(l.Current)
 	}
-	if in.Share != "" {
-		out.Chosen, err = choose(in, stored, apiv1.ConfigRollout{Total: len(all), Listeners: all, Unanswered: unanswered})
+	for _, w := range a.Refused {
+		out.Refused = append(out.Refused, listener(nil, w).Client())
 	}
-	return out, err
+	slices.Sort(out.Refused)
+	return out
 }
 
 func choose(in *rolloutInput, stored *config.Config, whole apiv1.ConfigRollout) ([]string, error) {
@@ -64,7 +77,7 @@ func number(b bool) int {
 
 func listener(stored *config.Config, w configservice.Listening) apiv1.ConfigListener {
 	l := apiv1.ConfigListener{Node: w.Node, Address: w.Address, App: w.App, Tag: w.Client.Tag, Labels: w.Client.Labels, MD5: w.MD5,
-		Current: w.MD5 == ""}
+		Current: w.MD5 == "", Proxied: w.Proxied}
 	if p := w.Span; p != nil && p.Ended > 0 {
 		l.Returned, l.Disconnected = !p.Connection, p.Connection
 	}

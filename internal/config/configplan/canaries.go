@@ -1,7 +1,6 @@
 package configplan
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"net/netip"
@@ -39,14 +38,20 @@ type Witnesses struct {
 	Partial bool
 }
 
-// Trial is the gray content whose text the step may give to more clients: that of a promotion, or a beta that is
-// published again with the same text. It is nil for other steps; a new text begins a new trial.
+// Trial is the gray content whose text the step may give to more clients: that of a promotion, or a beta whose text is
+// published again, as a beta or as the formal content. It is nil for other steps; a new text begins a new trial.
 func (s *Step) Trial() *config.Version {
-	switch {
-	case s.Action == apiv1.ConfigPromote:
+	if s.Action == apiv1.ConfigPromote {
 		return s.Source
-	case s.Action == apiv1.ConfigPublish && s.Gray.Name == config.BetaName && s.Replaces != nil && s.Replaces.MD5 == s.MD5:
-		return s.Replaces
+	}
+	beta := s.before.Content(config.BetaName)
+	if beta == nil || beta.MD5 != s.MD5 {
+		return nil
+	}
+	widens := s.Action == apiv1.ConfigPublish && s.Gray.Name == config.BetaName
+	forAll := s.Gray.Name == "" && (s.Replaces == nil || s.Replaces.MD5 != s.MD5)
+	if widens || forAll && s.Action != apiv1.ConfigRollback { // a rollback is a repair, with a text that all have had
+		return beta
 	}
 	return nil
 }
@@ -63,6 +68,10 @@ func (s *Step) JudgeCanaries(w Witnesses) {
 	trial := s.Trial()
 	verdict := &apiv1.ConfigCanaries{}
 	canaries := listedCanaries(s.before, trial)
+	sharers := crowd{}
+	for _, l := range w.Listeners {
+		sharers.add(l.Client)
+	}
 	for _, l := range w.Listeners {
 		if !s.serves(trial, canaries, l) {
 			continue
@@ -72,11 +81,11 @@ func (s *Step) JudgeCanaries(w Witnesses) {
 		}
 		if trial.Gray.Kind() != config.ByAddress {
 			l.Started = 0 // a client with the tag or labels may well be started for the trial
-			if canaries[l.host()] == nil {
-				canaries[l.host()] = &canary{got: written(s.before, trial).Time, joined: trial.Created}
+			if own := sharers.narrowest(l.Client); canaries[own] == nil {
+				canaries[own] = &canary{got: written(s.before, trial).Time, joined: trial.Created}
 			}
 		}
-		for _, address := range slices.Compact([]netip.Addr{l.host(), addressOf(l.Address)}) {
+		for _, address := range addressesOf(l.Client) {
 			if c := canaries[address]; c != nil {
 				c.listeners = append(c.listeners, l)
 			}
@@ -84,7 +93,9 @@ func (s *Step) JudgeCanaries(w Witnesses) {
 	}
 	departures := map[netip.Addr][]Departure{}
 	for _, d := range w.Departures {
-		departures[addressOf(d.Host)] = append(departures[addressOf(d.Host)], d)
+		if host := addressOf(d.Host); host.IsValid() {
+			departures[host] = append(departures[host], d)
+		}
 	}
 	for _, address := range slices.SortedFunc(maps.Keys(canaries), netip.Addr.Compare) {
 		loss := canaries[address].judge(trial.MD5, departures, w.Partial)
@@ -110,10 +121,6 @@ func (s *Step) serves(trial *config.Version, canaries map[netip.Addr]*canary, l 
 	}
 	served := s.before.For(&l.Client)
 	return served != nil && served.Gray.Name == trial.Gray.Name
-}
-
-func (l Listener) host() netip.Addr {
-	return cmp.Or(addressOf(l.Claimed), addressOf(l.Address))
 }
 
 // listedCanaries are the addresses of a beta, with the times that its history gives them. Other rules list none.
@@ -156,7 +163,8 @@ func (c *canary) judge(md5 string, departures map[netip.Addr][]Departure, partia
 		return apiv1.ConfigLoss{Cause: apiv1.LossBehind}
 	}
 	for _, l := range c.listeners {
-		for _, d := range departures[l.host()] {
+		// An application may register either address, whichever its SDK reports.
+		for _, d := range slices.Concat(departures[addressOf(l.Claimed)], departures[addressOf(l.Address)]) {
 			// An instance that an earlier text took away must return, or this text has not mended it.
 			if d.At >= c.got || d.At >= c.joined && !d.Back {
 				return apiv1.ConfigLoss{Cause: apiv1.LossInstance, Service: d.Service}

@@ -88,6 +88,8 @@ type Step struct {
 	listeners     *apiv1.ConfigReach
 	kept          map[string]int
 	canaries      *apiv1.ConfigCanaries
+	// outdatedBeta is apiv1.ConfigStay.Outdated.
+	outdatedBeta bool
 }
 
 // Changes reports whether the step changes what is stored.

@@ -31,6 +31,9 @@ func (s *Step) Count(listeners []config.Client) {
 			s.kept[served.Gray.Name]++
 		}
 	}
+	if s.Outcome == apiv1.StepUnchanged && s.Gray.Name == "" && s.kept[config.BetaName] > 0 {
+		s.outdatedBeta = laterChange(s.before, s.before.Content(config.BetaName)) != nil
+	}
 	if put && s.Gray.Name != "" && s.listeners.Reached == 0 {
 		s.Warnings = append(s.Warnings, apiv1.ConfigWarning{Code: apiv1.WarnNoListener,
 			Message: fmt.Sprintf("the gray content %s reaches no listener, so nobody tries it: check its rule", s.Gray.Name)})
@@ -45,7 +48,8 @@ func (s *Step) Stays() (stays []apiv1.ConfigStay) {
 	}
 	for _, v := range s.after.Grays {
 		if kept := s.kept[v.Gray.Name]; s.Gray.Name == "" || kept > 0 {
-			stays = append(stays, apiv1.ConfigStay{ConfigGray: apiv1.ConfigGray(v.Gray), Revision: v.Revision, Listeners: kept})
+			outdated := s.outdatedBeta && v.Gray.Name == config.BetaName
+			stays = append(stays, apiv1.ConfigStay{ConfigGray: apiv1.ConfigGray(v.Gray), Revision: v.Revision, Listeners: kept, Outdated: outdated})
 		}
 	}
 	return stays

@@ -42,17 +42,15 @@ const (
 	rankSteady
 	// rankUnsteady has a listener that is behind, or may have exited.
 	rankUnsteady
-	// rankShared has several listeners.
+	// rankShared has several listeners. Their number is added to it.
 	rankShared
-	// rankGateway is also the connection's address of listeners that report another, so a rule would reach those too.
-	rankGateway
 )
 
 // Choose returns the sorted addresses of a beta for that share of a key's listeners. It keeps those of the present
 // rule that still listen, so a repetition changes nothing and a wider share only adds. The error is an apiv1.CodeConflict.
 func (s Share) Choose(k config.Key, presentRule string, r apiv1.ConfigRollout) ([]string, error) {
-	ranks, free := rankAddresses(r.Listeners)
 	present := config.Beta(presentRule).Addresses()
+	ranks, free := rankAddresses(r.Listeners, present)
 	for _, address := range present {
 		if _, listens := ranks[address]; listens || len(r.Unanswered) > 0 {
 			ranks[address] = rankChosen
@@ -89,41 +87,50 @@ func (s Share) Choose(k config.Key, presentRule string, r apiv1.ConfigRollout) (
 	return addresses, nil
 }
 
-// rankAddresses leaves out those at which another gray content is served, because a beta is tried first and would
-// take its place. free are the listeners at the other addresses, without those whose connection has ended.
-func rankAddresses(listeners []apiv1.ConfigListener) (ranks map[netip.Addr]int, free []config.Client) {
+// rankAddresses gives each listener one address: the one by which the present rule reaches it, or else its narrowest. It leaves
+// out those at which another gray content is served, because a beta is tried first and would take its place. free are the
+// listeners at the other addresses, without those whose connection has ended.
+func rankAddresses(listeners []apiv1.ConfigListener, present []netip.Addr) (ranks map[netip.Addr]int, free []config.Client) {
 	ranks = map[netip.Addr]int{}
-	taken, gateways := map[netip.Addr]bool{}, map[netip.Addr]bool{}
-	sharers := map[netip.Addr]int{}
+	sharers := crowd{}
+	taken := map[netip.Addr]bool{}
 	for _, l := range listeners {
-		own, via := addressOf(l.Address), addressOf(l.Via)
 		if !l.Disconnected {
-			sharers[own]++
-		}
-		if via != own {
-			gateways[via] = true
+			sharers.add(clientOf(l))
 		}
 		if l.Gray != nil && l.Gray.Name != config.BetaName {
-			taken[own] = true
-			taken[via] = true
+			taken[addressOf(l.Address)] = true
+			taken[addressOf(l.Via)] = true
 		}
 	}
 	for _, l := range listeners {
-		own, rank := addressOf(l.Address), rankSteady
+		own := addressToList(l, sharers, present)
+		rank := rankSteady
 		switch {
 		case !own.IsValid() || taken[own] || l.Disconnected:
 			continue
-		case gateways[own]:
-			rank = rankGateway
 		case sharers[own] > 1:
-			rank = rankShared
+			rank = rankShared + sharers[own]
 		case !l.Current || l.Returned:
 			rank = rankUnsteady
 		}
 		ranks[own] = max(ranks[own], rank)
-		free = append(free, config.Client{Claimed: l.Address, Address: l.Via})
+		free = append(free, clientOf(l))
 	}
 	return ranks, free
+}
+
+func addressToList(l apiv1.ConfigListener, sharers crowd, present []netip.Addr) netip.Addr {
+	c := clientOf(l)
+	for _, address := range addressesOf(c) {
+		if _, listed := slices.BinarySearchFunc(present, address, netip.Addr.Compare); listed {
+			return address
+		}
+	}
+	if l.Proxied { // any client may come through that proxy later
+		return addressOf(l.Address)
+	}
+	return sharers.narrowest(c)
 }
 
 // inOrder hashes the key too, so that not every configuration is tried on the same host.
@@ -135,10 +142,4 @@ func inOrder(k config.Key, ranks map[netip.Addr]int) []netip.Addr {
 	return slices.SortedFunc(maps.Keys(ranks), func(a, b netip.Addr) int {
 		return cmp.Or(cmp.Compare(ranks[a], ranks[b]), cmp.Compare(hashes[a], hashes[b]))
 	})
-}
-
-// addressOf is the zero value for a text that is no IP address.
-func addressOf(text string) netip.Addr {
-	address, _ := netip.ParseAddr(text)
-	return address.Unmap()
 }

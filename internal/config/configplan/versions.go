@@ -51,15 +51,39 @@ func lastGood(k config.Key, stored *config.Config) (*config.Version, error) {
 		return nil, failure(apiv1.CodeInvalid, "the last change of %s was to the gray content %s, so nothing was changed. "+
 			"Name a revision, or end the gray release with rollcall configs delete %s/%s -n %s --gray %[2]s", k, gray.Gray.Name, k.Group, k.DataID, k.Namespace)
 	}
-	if v := stored.Previous(""); v != nil {
-		return v, nil
+	target := previousFormal(stored)
+	if target == nil {
+		return nil, failure(apiv1.CodeNotFound, "the history of %s has no other content to go back to, so nothing was changed", k)
 	}
-	for _, v := range slices.Backward(stored.Versions) {
-		if stored.Formal != nil && v.Gray.Name == "" && !v.Deleted() && v.Value != stored.Formal.Value {
-			return v, nil
+	if done := rollbackInForce(stored, target); done != nil {
+		return nil, failure(apiv1.CodeInvalid, "revision %d of %s was a rollback already, and its content is still in force, so nothing was changed. "+
+			"To publish revision %d all the same: rollcall configs rollback %s/%s %[3]d -n %[6]s", done.Revision, k, target.Revision, k.Group, k.DataID, k.Namespace)
+	}
+	return target, nil
+}
+
+func previousFormal(c *config.Config) *config.Version {
+	if v := c.Previous(""); v != nil {
+		return v
+	}
+	for _, v := range slices.Backward(c.Versions) {
+		if c.Formal != nil && v.Gray.Name == "" && !v.Deleted() && v.Value != c.Formal.Value {
+			return v
 		}
 	}
-	return nil, failure(apiv1.CodeNotFound, "the history of %s has no other content to go back to, so nothing was changed", k)
+	return nil
+}
+
+// rollbackInForce is a rollback that came after the target, nil if there is none. A retried job or a second person on call
+// would otherwise undo it, and bring the bad text back.
+func rollbackInForce(c *config.Config, target *config.Version) *config.Version {
+	for _, v := range slices.Backward(c.Versions) {
+		undoes := v.Cause.Kind == config.RolledBack || v.Cause.Kind == config.Restored
+		if undoes && c.Formal != nil && v.Gray.Name == "" && v.Revision > target.Revision {
+			return v
+		}
+	}
+	return nil
 }
 
 // lastGrayChange is the newest version if that is of a gray content. It is nil for a promotion, which ends a

@@ -112,3 +112,5 @@ func TestPoll_HasEachSpellingOnceUnlessItWasRevoked(t *testing.T) {
 		}
 	})
 }
+
+func (ownRoster) Lost(context.Context) []string { return nil }

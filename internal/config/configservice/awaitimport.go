@@ -56,24 +56,15 @@ func (s *Service) holdForImport(ctx context.Context) error {
 // refusalMemory covers two repetitions of a refused listen, which Java's SDK sends at least every 5 s.
 const refusalMemory = 12 * time.Second
 
-// RefusedListener notes a listener without permission, or with bad credentials such as a token of Nacos. The hold cannot
+// noteLockedOut notes a listener without permission, or with bad credentials such as a token of Nacos. The hold cannot
 // list its copies.
-func (s *Service) RefusedListener(address string) {
+func (s *Service) noteLockedOut(address string) {
 	if !s.AwaitsImport() {
 		return
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.refusedAt, s.refusedFrom = time.Now(), address
-}
-
-// permitWatch is permit for a listener.
-func (a Access) permitWatch(l *Listener, k config.Key) error {
-	err := a.permit(k, false)
-	if err != nil {
-		a.gate.service.RefusedListener(l.client.Address)
-	}
-	return err
 }
 
 // LockedOutListener is the address of a listener that was refused in the last seconds of the wait, or empty.

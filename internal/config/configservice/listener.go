@@ -89,6 +89,8 @@ type Listener struct {
 	// resumed is Span.Resumed, under the service's lock.
 	resumed bool
 	memory  listenerMemory
+	// refused are the keys for which the service's refusals name this connection, under the service's lock.
+	refused map[config.Key]bool
 }
 
 // listenerClient is who listens. Only app changes, under the service's lock.
@@ -269,6 +271,7 @@ func (l *Listener) remove(n Name) { l.memory.give(l.unlink(n)) }
 // unlink takes a watch out of the maps and returns its cost, which stays reserved.
 func (l *Listener) unlink(n Name) int {
 	s, w, key := l.service, l.watches[n], n.Key()
+	l.endRefusal(key)
 	if w == nil {
 		return 0
 	}
@@ -301,6 +304,9 @@ func (l *Listener) close(left bool) {
 	l.remember(left)
 	for n := range l.watches {
 		l.unlink(n)
+	}
+	for k := range l.refused {
+		l.endRefusal(k)
 	}
 	l.memory.hold.Release()
 	l.watches = nil

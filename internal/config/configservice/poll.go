@@ -37,7 +37,8 @@ func (p *Poll) Watch(ctx context.Context, watches []Watch) (changed []Name, err 
 		if err := k.Validate(); err != nil {
 			return nil, err
 		}
-		if err := p.access.permitWatch(p.listener, k); err != nil {
+		if err := p.access.permit(k, false); err != nil {
+			p.listener.Refuse(watches)
 			return nil, err
 		}
 	}

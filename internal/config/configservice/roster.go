@@ -23,6 +23,8 @@ const (
 type Roster interface {
 	// Listeners asks all members, within a time limit of its own, and names those that did not respond.
 	Listeners(context.Context, ListenerQuery) (found []Listening, unanswered []string)
+	// Lost names the members that have been silent for so long that their clients have gone elsewhere.
+	Lost(context.Context) []string
 }
 
 // ListenerQuery selects the watches of one key, or if Key is zero those of one client address.
@@ -31,6 +33,8 @@ type ListenerQuery struct {
 	Address string     `json:"address,omitempty"`
 	// Ended adds the watches of Key that have ended lately. Pass the result of all nodes to Clients.
 	Ended bool `json:"ended,omitempty"`
+	// Refused adds the clients that may not listen to Key. Members of 1.3.0 ignore it.
+	Refused bool `json:"refused,omitempty"`
 	// Held selects instead one watch of each key that the hold keeps from its listeners, up to a bound.
 	Held bool `json:"held,omitempty"`
 }
@@ -49,6 +53,35 @@ type Listening struct {
 	Node string `json:"node,omitempty"`
 	// Span is nil in the response to a query by address. Its key is the one that other releases read.
 	Span *Span `json:"poll,omitempty"`
+	// Refusal is set, in place of a Span, for a client that may not listen.
+	Refusal *Refusal `json:"refusal,omitempty"`
+	// Proxied says that the connection of a client that reports an address comes from a trusted proxy. It is left to the caller.
+	Proxied bool `json:"-"`
+}
+
+// Refusal says when a client was last refused, and whether it still has the connection on which that happened.
+type Refusal struct {
+	Ago       time.Duration `json:"ago"`
+	Connected bool          `json:"connected,omitempty"`
+}
+
+// host is both addresses of a client. The reported one alone is not enough: with Docker's bridge it is the same on every host.
+type host struct{ reported, connection string }
+
+func (l Listening) host() host {
+	if l.Proxied { // it may return through another proxy
+		return host{reported: l.Address}
+	}
+	return host{l.Address, l.Client.Address}
+}
+
+// Hosts are the addresses at which the client may run.
+func (l Listening) Hosts() []string {
+	h := l.host()
+	if h.connection == "" || h.connection == h.reported {
+		return []string{h.reported}
+	}
+	return []string{h.reported, h.connection}
 }
 
 // Span is the lifetime of a long poll or of a connection's watch. It holds ages, since the clocks of nodes differ.
@@ -133,6 +166,9 @@ func (s *Service) Listeners(q ListenerQuery) (found []Listening) {
 		l := w.listener
 		found = append(found, listening(l.client, w.Watch, &Span{Began: now.Sub(l.began), Connection: l.connection, Resumed: l.resumed}))
 	}
+	if q.Refused {
+		found = append(found, s.refused.of(q.Key, now)...)
+	}
 	if !q.Ended {
 		return found
 	}
@@ -161,16 +197,17 @@ func (s *Service) listenersAt(address string) (found []Listening) {
 }
 
 // Clients reduces the watches of one key, from all nodes, to one for each client. Clients have no identity,
-// so a poll or connection counts as the successor of one from the same address and tag that had ended when it began.
+// so a poll or connection counts as the successor of one with the same addresses and tag that had ended when it began.
 func Clients(watches []Listening) (clients []Listening) {
 	type source struct {
-		address, tag string
-		connection   bool
+		host
+		tag        string
+		connection bool
 	}
 	polls := make(map[source][]Listening)
 	for _, w := range watches {
 		if w.Span != nil {
-			from := source{w.Address, w.Client.Tag, w.Span.Connection}
+			from := source{w.host(), w.Client.Tag, w.Span.Connection}
 			polls[from] = append(polls[from], w)
 		} else {
 			clients = append(clients, w)

@@ -78,9 +78,10 @@ type Service struct {
 	observers []Observer
 	reminders reminders
 	ended     endedListeners
+	refused   refusals
 	// wantsHold says that a listener of this node has called for the hold.
 	wantsHold bool
-	// refusedAt and refusedFrom are the time and the address of the last call of RefusedListener.
+	// refusedAt and refusedFrom are the time and the address of the last call of noteLockedOut.
 	refusedAt   time.Time
 	refusedFrom string
 }

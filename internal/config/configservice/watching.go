@@ -29,14 +29,20 @@ type Dropped struct {
 // A limit is a registry.ErrTooManyInstances. After an error nothing is added.
 // Without memory for new names the changed ones are still returned, if there are any, and then the new ones too.
 func (a Access) Watch(ctx context.Context, l *Listener, watches []Watch) (changed []Name, dropped Dropped, err error) {
+	var forbidden []Watch
 	watches = slices.DeleteFunc(watches, func(w Watch) bool {
 		k := w.Key()
-		err := cmp.Or(a.permitWatch(l, k), k.Validate())
+		denied := a.permit(k, false)
+		if denied != nil {
+			forbidden = append(forbidden, w)
+		}
+		err := cmp.Or(denied, k.Validate())
 		if err != nil && dropped.Err == nil {
 			dropped = Dropped{w.Name, err}
 		}
 		return err != nil
 	})
+	l.Refuse(forbidden)
 	if len(watches) == 0 {
 		return nil, Dropped{}, dropped.Err
 	}
@@ -44,10 +50,9 @@ func (a Access) Watch(ctx context.Context, l *Listener, watches []Watch) (change
 	return changed, dropped, err
 }
 
-// Listeners lists the watches of the key in the cluster, and the members that did not respond. With ended
-// it adds those that have ended lately; pass them to Clients.
-func (e Entry) Listeners(ctx context.Context, ended bool) (found []Listening, unanswered []string) {
-	return e.gate.roster.Listeners(ctx, ListenerQuery{Key: e.key, Ended: ended})
+// Listeners lists the present watches of the key in the cluster, and the members that did not respond.
+func (e Entry) Listeners(ctx context.Context) (found []Listening, unanswered []string) {
+	return e.gate.roster.Listeners(ctx, ListenerQuery{Key: e.key})
 }
 
 // WatchesAt lists the watches of a client address in the cluster, of the keys that the caller may read, and the

@@ -19,6 +19,9 @@ const (
 	WarnNoListener       = "no-listener"
 	WarnLostCanary       = "lost-canary"
 	WarnUntried          = "untried"
+	WarnLeftoverBeta     = "leftover-beta"
+	WarnAbsentAddress    = "absent-address"
+	WarnRefusedClient    = "refused-client"
 	WarnSyntax           = "syntax"
 	WarnType             = "type"
 	WarnNote             = "note"
@@ -26,7 +29,7 @@ const (
 
 // ConfigWarning is something that the author of a change should know.
 type ConfigWarning struct {
-	Code     string `json:"code" enum:"later-change,similar-namespace,no-listener,lost-canary,untried,syntax,type,note" doc:"later-change: a promotion or a wider beta undoes a formal change that is newer than the gray content. similar-namespace: the namespace is new and differs from an existing one only in case. no-listener: a gray rule reaches no listener. lost-canary: no listener holds the gray text that would reach more clients, or some are lost; see canaries. untried: a beta would skip the narrowest step of a gray release, with a changed text or one that was called off. syntax: applications may fail to load the content. type: the type contradicts the dataId's extension. note: for information, also with strict."`
+	Code     string `json:"code" enum:"later-change,similar-namespace,no-listener,lost-canary,untried,leftover-beta,absent-address,refused-client,syntax,type,note" doc:"later-change: a promotion or a wider beta undoes a formal change that is newer than the gray content. similar-namespace: the namespace is new and differs from an existing one only in case. no-listener: a gray rule reaches no listener. lost-canary: no listener holds the gray text that would reach more clients, or some are lost; see canaries. untried: a beta would skip the narrowest step of a gray release, with a changed text or one that was called off. leftover-beta: the gray content beta keeps a formal change from listeners. absent-address: an address that joins beta does not listen. refused-client: clients want to listen, and are refused. syntax: applications may fail to load the content. type: the type contradicts the dataId's extension. note: for information, also with strict."`
 	Message  string `json:"message"`
 	Line     int    `json:"line,omitempty"`
 	Column   int    `json:"column,omitempty"`
@@ -39,6 +42,7 @@ type ConfigStay struct {
 	ConfigGray
 	Revision  uint64 `json:"revision"`
 	Listeners int    `json:"listeners" doc:"Those that it keeps the change from. Counted in a plan only."`
+	Outdated  bool   `json:"outdated,omitempty" doc:"Of a beta, in the plan of a publish that changes nothing: it lacks a change of the formal content."`
 }
 
 // ConfigReach counts the listeners of a configuration.
@@ -85,7 +89,7 @@ type ConfigStep struct {
 	Hidden   bool           `json:"hidden,omitempty" doc:"The caller may change the configuration but not read it, so the step says nothing about what is stored."`
 
 	Listeners *ConfigReach    `json:"listeners,omitempty" doc:"Counted in a plan only."`
-	Canaries  *ConfigCanaries `json:"canaries,omitempty" doc:"In a plan only: of a promotion, or of a beta that is published again with the same text."`
+	Canaries  *ConfigCanaries `json:"canaries,omitempty" doc:"In a plan only: of a promotion, or of another change that gives the text of the beta to more clients."`
 	Stays     []ConfigStay    `json:"stays,omitempty" doc:"Gray contents whose clients do not get the change."`
 	Warnings  []ConfigWarning `json:"warnings,omitempty"`
 }
@@ -126,6 +130,9 @@ func (w ConfigWarning) Text() string {
 func (s ConfigStep) Changes() bool {
 	return s.Outcome == StepCreated || s.Outcome == StepUpdated || s.Outcome == StepDeleted
 }
+
+// Deletes reports whether the step's action is one that removes a content.
+func (s ConfigStep) Deletes() bool { return s.Action == ConfigDelete || s.Action == ConfigPurge }
 
 // Imported is the step as the item of an import, which skips what is refused.
 func (s ConfigStep) Imported(name string) ConfigImportItem {

@@ -167,6 +167,7 @@ type ConfigListener struct {
 	Node    string            `json:"node"`
 	Address string            `json:"address" doc:"As the client gives it, or else that of its connection."`
 	Via     string            `json:"via,omitempty" doc:"The address of the connection, if it differs."`
+	Proxied bool              `json:"proxied,omitempty" doc:"The connection comes from a trusted proxy."`
 	App     string            `json:"app,omitempty" doc:"The application's name, if the client gives one."`
 	Tag     string            `json:"tag,omitempty"`
 	Labels  map[string]string `json:"labels,omitempty"`
@@ -180,6 +181,14 @@ type ConfigListener struct {
 	Disconnected bool        `json:"disconnected,omitempty" doc:"Its connection ended before it took the new content, and it has not returned."`
 }
 
+// Client spells where the listener is.
+func (l ConfigListener) Client() string {
+	if l.Via == "" {
+		return l.Address
+	}
+	return l.Address + " via " + l.Via
+}
+
 // ConfigRollout says which clients hold which revision of a configuration.
 type ConfigRollout struct {
 	Total      int              `json:"total"`
@@ -187,6 +196,8 @@ type ConfigRollout struct {
 	Missing    bool             `json:"missing,omitempty" doc:"The configuration does not exist."`
 	Listeners  []ConfigListener `json:"listeners" doc:"Those that are behind first, up to the limit."`
 	Unanswered []string         `json:"unanswered,omitempty" doc:"Members that did not respond; their listeners are missing."`
+	Lost       []string         `json:"lost,omitempty" doc:"Those of them that have been silent for so long that their clients have gone elsewhere."`
+	Refused    []string         `json:"refused,omitempty" doc:"Where clients want to listen, and are refused for their credentials or permissions: ADDRESS, or ADDRESS via CONNECTION."`
 	Chosen     []string         `json:"chosen,omitempty" doc:"With the parameter share: the addresses for the rule of a beta."`
 }
 

@@ -141,6 +141,8 @@ type Options struct {
 	Seed int
 	// Source, if valid, is the address that the client connects from and reports as its own.
 	Source netip.Addr
+	// Reports, unless empty, is the address that a gRPC client reports instead, as the Go SDK does with Docker's bridge.
+	Reports string
 	// Application, unless empty, is the name that a gRPC client reports, as Java does with project.name.
 	Application string
 	// Namespace is an id, or empty for the default one.

@@ -57,7 +57,7 @@ func (c *client) dial(node int) (*light.Light, error) {
 	for end := time.Now().Add(connectTimeout); ; {
 		conn, err := light.Dial(c.ctx, light.LightOptions{
 			Addr: c.Nodes[node], Module: c.module, Version: c.SDK.version, Application: c.Application,
-			Source: c.Source, Timeout: time.Until(end), Pushed: pushed, Ack: c.SDK.ack, Token: c.login.current,
+			Source: c.Source, Reports: c.Reports, Timeout: time.Until(end), Pushed: pushed, Ack: c.SDK.ack, Token: c.login.current,
 		})
 		if err == nil || c.SDK.redialAfter == 0 || errors.Is(err, light.ErrRefused) ||
 			!clock.Sleep(c.ctx, min(c.SDK.redialAfter, time.Until(end))) || !time.Now().Before(end) {

@@ -101,6 +101,7 @@ type Reach struct {
 	waiters   waiters
 	providers providers
 	bridges   bridges
+	lost      lostMembers
 	// everyone is the census of all clients, and suspects that of those which may have a problem.
 	everyone, suspects sharedCensus
 	gauge              problemGauge

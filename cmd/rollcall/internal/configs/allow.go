@@ -11,13 +11,16 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-// The stops that the command line makes itself. A node makes apiv1.WarnLaterChange and apiv1.WarnSimilarNamespace.
+// The stops that no plan warns of.
 const (
 	stopEmptyNamespace = "empty-namespace"
 	stopHiddenLink     = "hidden-link"
+	stopAbsentMember   = "absent-member"
 )
 
-var stops = []string{stopEmptyNamespace, stopHiddenLink, apiv1.WarnLaterChange, apiv1.WarnSimilarNamespace}
+var stops = append([]string{
+	stopEmptyNamespace, stopHiddenLink, apiv1.WarnLaterChange, apiv1.WarnSimilarNamespace, apiv1.WarnLostCanary, apiv1.WarnUntried, apiv1.WarnNoListener,
+}, liveStops...)
 
 // allowed is the value of --allow.
 type allowed []string
@@ -35,8 +38,11 @@ func (a *allowed) Set(list string) error {
 	return nil
 }
 
-// addAllow adds --allow. Its help names the stops that the command can meet.
+// addAllow adds --allow. Its help names the stops that the command can meet, with those of --strict if it has that flag already.
 func addAllow(cmd *cobra.Command, possible ...string) {
+	if cmd.Flags().Lookup("strict") != nil {
+		possible = slices.Concat(possible, []string{apiv1.WarnLostCanary}, liveStops)
+	}
 	cmd.Flags().Var(new(allowed), "allow", "go on in spite of these `stops`: "+strings.Join(possible, ", "))
 }
 

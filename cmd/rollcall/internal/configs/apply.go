@@ -183,6 +183,9 @@ func (b *batch) apply(ctx context.Context) (err error) {
 			}
 		}
 	}
+	if err := b.checkStrict(ctx); err != nil {
+		return err
+	}
 	switch changes := output.Count(len(result.Changes), "change"); {
 	case b.given("draft") && !b.given("dry-run"):
 		return b.proposeAll(ctx)
@@ -203,5 +206,5 @@ func (b *batch) apply(ctx context.Context) (err error) {
 		return err
 	}
 	b.NoteImportWait(ctx)
-	return b.await(ctx)
+	return b.await(ctx, b.awaited()...)
 }

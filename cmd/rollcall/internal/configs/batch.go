@@ -245,22 +245,20 @@ func (b *batch) correct(planned entry, done apiv1.ConfigStep) {
 	b.noteStep(b.nameOf(planned), done)
 }
 
-// await does what --wait asks for. Unchanged entries count too: a run that is repeated after a missed --wait has
-// nothing left to change.
-func (b *batch) await(ctx context.Context) error {
-	var arrivals []arrival
-	at := map[apiv1.ConfigKey]int{}
+// awaited are the steps that --strict and --wait cover. Unchanged entries count too: a run that is repeated after a missed
+// --wait has nothing left to change.
+func (b *batch) awaited() (steps []apiv1.ConfigStep) {
 	for _, e := range b.entries {
-		k := e.step.ConfigKey
-		if !e.step.Changes() && e.step.Outcome != apiv1.StepUnchanged {
-			continue
+		if e.step.Changes() || e.step.Outcome == apiv1.StepUnchanged {
+			steps = append(steps, e.step)
 		}
-		if _, seen := at[k]; !seen {
-			at[k], arrivals = len(arrivals), append(arrivals, arrival{key: k})
-		}
-		arrivals[at[k]] = arrivals[at[k]].with(e.change.Gray)
 	}
-	return b.awaitAll(ctx, arrivals)
+	return steps
+}
+
+// checkStrict follows show.
+func (b *batch) checkStrict(ctx context.Context) error {
+	return b.session.checkStrict(ctx, b.awaited(), func() {})
 }
 
 // store is the end of an import or a clone: it shows the plan, asks, stores what it can and names the rest.
@@ -270,6 +268,9 @@ func (b *batch) store(ctx context.Context, verb string, skipped []apiv1.ConfigIm
 		return false, err
 	}
 	if err := b.showDiffs(ctx, b.differences()); err != nil {
+		return false, err
+	}
+	if err := b.checkStrict(ctx); err != nil {
 		return false, err
 	}
 	if b.given("draft") && !b.given("dry-run") {
@@ -298,7 +299,7 @@ func (b *batch) store(ctx context.Context, verb string, skipped []apiv1.ConfigIm
 	err = b.Done(result, "%s: %d created, %d updated, %d unchanged, %d skipped.%s", verb,
 		counts[apiv1.ImportCreated], counts[apiv1.ImportUpdated], counts[apiv1.ImportUnchanged], counts[apiv1.ImportSkipped], where)
 	if err == nil && committed {
-		err = b.await(ctx)
+		err = b.await(ctx, b.awaited()...)
 	}
 	return committed, cmp.Or(err, b.errSkipped(result.Items))
 }

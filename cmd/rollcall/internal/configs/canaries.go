@@ -30,6 +30,8 @@ func (s session) publishShare(ctx context.Context, c apiv1.ConfigChange, share c
 	addresses, err := share.Choose(config.Key(k), rule, rollout)
 	if err != nil {
 		s.noteMistakes(ctx, query(k))
+		s.noteRefused(k, rollout)
+		s.noteNearMisses(ctx, unheard([]arrival{{step: apiv1.ConfigStep{ConfigKey: k}, rollout: rollout}}))
 		return cli.Exitf(cli.ExitDiffers, "%v. Nothing was published", err)
 	}
 	chosen := config.Beta(strings.Join(addresses, ","))
@@ -46,34 +48,15 @@ func (s session) publishShare(ctx context.Context, c apiv1.ConfigChange, share c
 			return err
 		}
 	}
-	if err := o.checkOrder(); err != nil {
-		return err
-	}
+	o.moreStops = []string{apiv1.WarnUntried, apiv1.WarnLaterChange}
 	return o.publish(ctx, c.Gray, "Published")
-}
-
-// checkOrder stops --strict at the warnings that a step of the gray release is missing or outdated.
-func (o *single) checkOrder() error {
-	advice := ""
-	switch {
-	case !o.given("strict"):
-		return nil
-	case warningOf(o.step(), apiv1.WarnUntried) != "":
-		advice = "Set --gray-share once to the number after \"begin with\", and then run the pipeline again"
-	case warningOf(o.step(), apiv1.WarnLaterChange) != "" && !o.allows(apiv1.WarnLaterChange):
-		advice = "Add that change to the file and begin with the first step, or pass --allow " + apiv1.WarnLaterChange
-	default:
-		return nil
-	}
-	o.tell()
-	return cli.Exitf(cli.ExitDiffers, "nothing was changed: --strict does not go on after that warning.\n%s", advice)
 }
 
 // checkWidening guards a share of a text that a beta has already. A share that is no wider never replaces or drops a
 // lost canary, even without --strict: each retry of a pipeline's step would otherwise try the text on one more replica.
 func (o *single) checkWidening(before, after config.Gray) error {
-	lost, err := o.checkCanaries(config.BetaName)
-	if err != nil {
+	lost, err := o.checkCanaries()
+	if err != nil || o.allows(apiv1.WarnLostCanary) {
 		return err
 	}
 	old, chosen := before.Addresses(), after.Addresses()
@@ -87,14 +70,15 @@ func (o *single) checkWidening(before, after config.Gray) error {
 		}
 	}
 	if added > 0 || lost && len(chosen) < len(old) {
-		return o.stopAtCanaries(config.BetaName, "this share is no wider, and would only hide that canaries are lost")
+		return cli.Exitf(cli.ExitDiffers, "nothing was changed: this share is no wider, and would only hide that canaries are lost.\n%s",
+			adviceFor(apiv1.WarnLostCanary, o.step()))
 	}
 	return nil
 }
 
-// checkCanaries prints the plan, and reports whether it warns of the canaries of a gray content. With --strict that is
-// an error, as is a plan that has not judged them.
-func (o *single) checkCanaries(gray string) (lost bool, err error) {
+// checkCanaries prints the plan, and reports whether it warns of the canaries of a gray content. With --strict, a plan
+// that has not judged them is an error.
+func (o *single) checkCanaries() (lost bool, err error) {
 	step := o.step()
 	switch {
 	case step.Outcome == apiv1.StepRefused && o.given("strict"):
@@ -105,13 +89,11 @@ func (o *single) checkCanaries(gray string) (lost bool, err error) {
 	o.tell()
 	lost = warningOf(step, apiv1.WarnLostCanary) != ""
 	switch {
-	case step.Canaries == nil && o.given("strict"):
+	case step.Canaries == nil && o.stopsAt(apiv1.WarnLostCanary):
 		return false, cli.Exitf(cli.ExitDiffers, "the node runs a release that cannot check canaries, so nothing was changed. "+
 			"Upgrade it, or check them with rollcall configs listeners and leave out --strict")
 	case step.Canaries == nil:
 		o.Note("Warning: the node runs a release that cannot check canaries. rollcall configs listeners shows who holds the gray content.")
-	case lost && o.given("strict"):
-		return true, o.stopAtCanaries(gray, "--strict goes on only while all canaries hold the text")
 	}
 	return lost, nil
 }
@@ -153,16 +135,11 @@ func (o *single) recheckCanaries(ctx context.Context) error {
 	return checkNoNewLoss(shown, o.planned.Steps)
 }
 
-func (o *single) stopAtCanaries(gray, why string) error {
-	k := keyOf(o.change)
-	return cli.Exitf(cli.ExitDiffers, "nothing was changed: %s.\nCheck the canaries' logs. Then publish a corrected text, "+
-		"or end the gray release and begin again: rollcall configs delete %s --gray %s -n %s", why, name(k), gray, k.Namespace)
-}
-
-// confirmCanaries asks only on a terminal, so that scripts without --strict go on after the warning.
-func (o *single) confirmCanaries(ctx context.Context, gray string) error {
-	lost, err := o.checkCanaries(gray)
-	if err != nil || !lost || o.given("dry-run") || o.given("draft") || !cli.IsTerminal(o.Cmd.InOrStdin()) {
+// confirmCanaries asks only on a terminal, so that scripts go on after the warning. --strict stops without a question.
+func (o *single) confirmCanaries(ctx context.Context) error {
+	lost, err := o.checkCanaries()
+	unasked := o.given("strict") || o.allows(apiv1.WarnLostCanary) || o.given("dry-run") || o.given("draft")
+	if err != nil || !lost || unasked || !cli.IsTerminal(o.Cmd.InOrStdin()) {
 		return err
 	}
 	if err := o.Confirm("Give this text to all clients all the same?"); err != nil {

@@ -15,7 +15,7 @@ import (
 // addChecks adds the flags of the syntax check.
 func addChecks(cmd *cobra.Command) {
 	cmd.Flags().Bool("force", false, "do not check the syntax: publish YAML, JSON or XML that does not parse")
-	cmd.Flags().Bool("strict", false, "treat a warning about the syntax or the type as an error")
+	cmd.Flags().Bool("strict", false, "treat a warning about the syntax or the type as an error; "+strictUsage)
 }
 
 func addForceFile(cmd *cobra.Command) {

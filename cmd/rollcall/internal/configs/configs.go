@@ -40,6 +40,8 @@ type session struct {
 	accepted []string
 	// older is set once the node has turned out to make no plans.
 	older *olderNode
+	// warned holds the warnings that have been printed, since a plan, --strict and a wait can find the same.
+	warned map[warning]bool
 }
 
 // scoped makes cmd a remote command with -n and -g.
@@ -61,7 +63,8 @@ func scoped(cmd *cobra.Command, run func(ctx context.Context, s session, args []
 
 func scopeOf(s *cli.Session) session {
 	flag := func(name string) string { return s.Cmd.Flags().Lookup(name).Value.String() }
-	return session{Session: s, namespace: cmp.Or(flag("namespace"), os.Getenv(cli.EnvNamespace), s.Saved.Namespace, registry.DefaultNamespace), group: flag("group")}
+	namespace := cmp.Or(flag("namespace"), os.Getenv(cli.EnvNamespace), s.Saved.Namespace, registry.DefaultNamespace)
+	return session{Session: s, namespace: namespace, group: flag("group"), warned: map[warning]bool{}}
 }
 
 // named is scoped for a command whose first argument is NAME. run gets the other arguments.

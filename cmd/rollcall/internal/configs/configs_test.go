@@ -133,7 +133,7 @@ func publishing(s shell) {
 	s.serves(group, "shop.yaml", "name: east")
 	s.Must("configs rollback shop.yaml")
 	s.serves(group, "shop.yaml", second)
-	s.Must("configs rollback shop.yaml")
+	s.set("shop.yaml", "name: east")
 	s.Must("configs delete shop.yaml --gray tag_blue")
 	s.Fails("configs get shop.yaml --gray tag_blue", cli.ExitNotFound, "no gray content")
 	s.serves(group, "shop.yaml", "name: east")

@@ -44,10 +44,11 @@ func completeDrafts(ctx context.Context, plain *cli.Session, _ []string, _ strin
 
 func newDrafts() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "drafts [ID]", Short: "List the changes that wait for an approval, or show one",
+		Use: "drafts [ID [NAME]]", Short: "List the changes that wait for an approval, or show one",
 		Long: "List the drafts that you may read. With ID, show what approving that one would do now, and its diff.\n" +
-			"A draft is stale once one of its configurations has changed, formal or gray. -o json has its text, without masks.",
-		Example: "  rollcall configs drafts -n prod\n  rollcall configs drafts 412\n  rollcall configs drafts 412 -o json | jq -j '.texts[0].newText' > orders.yaml",
+			"A draft is stale once one of its configurations has changed, formal or gray.\n" +
+			"With NAME too, print the drafted text of that configuration, without masks, so that you can edit it and draft it again.",
+		Example: "  rollcall configs drafts -n prod\n  rollcall configs drafts 412\n  rollcall configs drafts 412 orders.yaml > orders.yaml",
 	}
 	all := cmd.Flags().BoolP("all-namespaces", "A", false, "list all namespaces")
 	addShowSecrets(cmd)
@@ -62,6 +63,8 @@ func newDrafts() *cobra.Command {
 		switch {
 		case err != nil:
 			return err
+		case len(args) > 1:
+			return s.printDrafted(r, args[1])
 		case s.Format != output.Table:
 			return s.Print(r, nil)
 		}
@@ -70,7 +73,7 @@ func newDrafts() *cobra.Command {
 		}
 		switch {
 		case r.Stale:
-			s.Note("It is stale, so nobody can publish it. Discard it, and draft the change again; -o json has its text.")
+			s.Note("It is stale, so nobody can publish it. %s", redraftAdvice(r))
 		case r.Approve.Allowed:
 			s.Note("It is not published yet. To publish it: rollcall configs approve %d -n %s --strict --wait", r.ID, r.Namespace)
 		default:
@@ -78,6 +81,32 @@ func newDrafts() *cobra.Command {
 		}
 		return nil
 	})
+}
+
+// printDrafted prints the text that a draft has for one configuration.
+func (s session) printDrafted(r apiv1.ConfigDraftReview, typed string) error {
+	s.namespace = r.Namespace
+	k, err := s.key(typed)
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(r.Changes, func(c apiv1.ConfigDraftChange) bool { return c.ConfigKey == k })
+	if i < 0 || r.Texts[i].NewAttributes == nil {
+		return cli.Exitf(cli.ExitNotFound, "draft %d has no text for %s: it would %s", r.ID, name(k), changesText(r.ConfigDraft))
+	}
+	if s.Format != output.Table {
+		return s.Print(r.Texts[i], nil)
+	}
+	return writeText(s.W, r.Texts[i].NewText)
+}
+
+// redraftAdvice says how the author of a stale draft goes on.
+func redraftAdvice(r apiv1.ConfigDraftReview) string {
+	i := slices.IndexFunc(r.Texts, func(t apiv1.ConfigDraftTexts) bool { return t.NewAttributes != nil })
+	if i < 0 {
+		return "Discard it, and draft the change again."
+	}
+	return fmt.Sprintf("Before you discard it, save its text for a new draft: rollcall configs drafts %d %s -n %s", r.ID, name(r.Changes[i].ConfigKey), r.Namespace)
 }
 
 func (s session) drafts(ctx context.Context) ([]apiv1.ConfigDraft, error) {
@@ -171,101 +200,6 @@ func draftError(id uint64, err error) error {
 		return cli.Exitf(cli.ExitFailure, "%v", err)
 	}
 	return err
-}
-
-func newApprove() *cobra.Command {
-	cmd := cli.AddReason(&cobra.Command{
-		Use: "approve ID", Short: "Review a draft and publish it",
-		Long: "Show the plan and the diff of a draft, ask, and publish exactly that. A stale draft is refused whatever the flags.\n" +
-			"It takes the permission rda and an account other than the author's, or rw.",
-		Example: "  rollcall configs approve 412 --wait\n  rollcall configs approve 412 -n prod --strict --yes --wait",
-	})
-	cmd.Flags().Bool("strict", false, "publish nothing and exit with 7 if the plan has a warning, such as of lost canaries, also with --yes")
-	addShowSecrets(cmd)
-	cli.AddYes(cmd)
-	addWait(cmd)
-	return onDrafts(cmd, func(ctx context.Context, s session, args []string) error {
-		r, err := s.review(ctx, args[0])
-		switch {
-		case err != nil:
-			return err
-		case r.Approve.Cause == apiv1.DraftStale:
-			return cli.Exitf(cli.ExitFailure, "%s\nrollcall configs drafts %d -n %s -o json still has its text", r.Approve.Message, r.ID, r.Namespace)
-		case !r.Approve.Allowed:
-			return cli.Exitf(cli.ExitDenied, "%s", r.Approve.Message)
-		}
-		w := s.W
-		if s.Format != output.Table { // standard output has only the result
-			w = cmd.ErrOrStderr()
-		}
-		if err := s.showReview(ctx, w, r); err != nil {
-			return err
-		}
-		if err := s.checkStrict(r); err != nil {
-			return err
-		}
-		if err := s.Confirm("Publish " + output.Escape(draftText(r.ConfigDraft)) + "?"); err != nil {
-			return err
-		}
-		if err := s.recheckDraft(ctx, r); err != nil {
-			return err
-		}
-		return s.approve(ctx, r)
-	})
-}
-
-// recheckDraft reads the review again after the question, if it tells of canaries.
-func (s session) recheckDraft(ctx context.Context, shown apiv1.ConfigDraftReview) error {
-	unasked := s.given("yes") && !s.given("strict")
-	if unasked || !slices.ContainsFunc(shown.Steps, func(step apiv1.ConfigStep) bool { return step.Canaries != nil }) {
-		return nil
-	}
-	now, err := s.review(ctx, fmt.Sprint(shown.ID))
-	if err != nil {
-		return err
-	}
-	if err := checkNoNewLoss(shown.Steps, now.Steps); err != nil {
-		return err
-	}
-	return s.checkStrict(now)
-}
-
-func (s session) checkStrict(r apiv1.ConfigDraftReview) error {
-	if !s.given("strict") || !slices.ContainsFunc(r.Steps, isDoubtful) {
-		return nil
-	}
-	return cli.Exitf(cli.ExitDiffers, "nothing was changed: --strict publishes only a draft without warnings, and whose canaries all hold the text.\n"+
-		"Draft %d still waits. Remove the cause, accept it by leaving out --strict, or discard the draft: rollcall configs discard %[1]d -n %s", r.ID, r.Namespace)
-}
-
-// isDoubtful also holds for a promotion whose canaries the node had no time to judge.
-func isDoubtful(step apiv1.ConfigStep) bool {
-	unjudged := step.Action == apiv1.ConfigPromote && step.Canaries == nil
-	return unjudged || slices.ContainsFunc(step.Warnings, func(w apiv1.ConfigWarning) bool { return w.Code != apiv1.WarnNote })
-}
-
-func (s session) approve(ctx context.Context, r apiv1.ConfigDraftReview) error {
-	var result apiv1.ConfigResult
-	err := s.API.Do(ctx, api.Request{Method: http.MethodPost, Path: api.Path("configs", "draft", "approve"),
-		Query: api.Query("id", fmt.Sprint(r.ID), "reason", s.Reason())}, &result)
-	if err != nil {
-		return draftError(r.ID, err)
-	}
-	revision := ""
-	if len(result.Revisions) == 1 && result.Revisions[0] != 0 {
-		revision = fmt.Sprint(", revision ", result.Revisions[0])
-	}
-	if err := s.Done(result, "Published %s%s.", draftText(r.ConfigDraft), revision); err != nil {
-		return err
-	}
-	arrivals := make([]arrival, len(r.Steps))
-	for i, step := range r.Steps {
-		arrivals[i].key = step.ConfigKey
-		if step.Outcome != apiv1.StepDeleted {
-			arrivals[i] = arrivals[i].with(step.Gray)
-		}
-	}
-	return s.awaitAll(ctx, arrivals)
 }
 
 func newDiscard() *cobra.Command {

@@ -71,7 +71,8 @@ func (s session) showReview(ctx context.Context, w io.Writer, r apiv1.ConfigDraf
 		}
 	})
 	var diffs strings.Builder
-	if err := s.writeDiffs(&diffs, differences...); err != nil {
+	masked, err := s.renderDiffs(&diffs, differences...)
+	if err != nil {
 		return err
 	}
 	// Also in a pipe, such as to tee or a pager, a control character must not hide a line from the reviewer.
@@ -83,6 +84,7 @@ func (s session) showReview(ctx context.Context, w io.Writer, r apiv1.ConfigDraf
 	}
 	s.noteLent(r.Namespaces, r.Steps)
 	s.noteUnanswered(r.Unanswered)
+	s.noteMasked(masked)
 	return nil
 }
 

@@ -27,6 +27,7 @@ func newEdit() *cobra.Command {
 	gray := cmd.Flags().String("gray", "", "edit the gray content of this `name`")
 	addDraft(cmd)
 	addChecks(cmd)
+	addAllow(cmd, apiv1.WarnNoListener)
 	addShowSecrets(cmd)
 	addWait(cmd)
 	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
@@ -81,6 +82,9 @@ func (o *single) editFile(ctx context.Context, before apiv1.Config, path string)
 			return apiv1.ConfigResult{Revisions: []uint64{before.Version.Revision}}, err
 		}
 		if err := o.plan(ctx); err != nil {
+			return result, err
+		}
+		if err := o.checkStrict(ctx); err != nil {
 			return result, err
 		}
 		switch result, err = o.run(ctx); {

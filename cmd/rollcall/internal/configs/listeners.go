@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/config/configplan"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
@@ -29,7 +30,8 @@ func newListeners() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "listeners [NAME]", Aliases: []string{"rollout"}, Short: "Show which clients, on any node, hold which revision",
 		Long: "Show the clients that listen to a configuration: the revision that each holds, the one that it is served,\n" +
-			"and the rule by which it gets a gray content. A client that only reads gets no row, but may be named in a note.\n" +
+			"and the rule by which it gets a gray content. During a gray release, also say whether its canaries are well.\n" +
+			"A client that is refused or only reads gets no row, but may be named in a note.\n" +
 			"With --address instead of NAME, list the configurations that the clients there listen to, in all namespaces unless -n is given.",
 		Example: "  rollcall configs listeners shop.yaml -n prod\n  rollcall configs listeners --address 10.0.0.7",
 	}
@@ -49,7 +51,7 @@ func newListeners() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if err := s.await(ctx, k); err != nil {
+		if err := s.await(ctx, apiv1.ConfigStep{ConfigKey: k}); err != nil {
 			return err
 		}
 		r, err := s.rollout(ctx, k, allListeners)
@@ -58,8 +60,11 @@ func newListeners() *cobra.Command {
 		}
 		s.noteUnanswered(r.Unanswered)
 		defer s.noteMistakes(ctx, query(k))
+		defer s.noteRefused(k, r)
+		trials := s.trials(ctx, k)
+		defer s.noteTrials(k, trials)
 		apps := s.appNames(ctx, "")
-		return s.Print(r, func(t *output.Text) {
+		return s.Print(newListing(r, trials), func(t *output.Text) {
 			if r.Total == 0 {
 				t.Line("No client listens to %s.", k)
 				return
@@ -93,10 +98,7 @@ func currency(current, missing bool) any {
 }
 
 func address(l apiv1.ConfigListener) string {
-	text := l.Address
-	if l.Via != "" {
-		text += " via " + l.Via
-	}
+	text := l.Client()
 	if l.Disconnected {
 		text += " (disconnected)"
 	}
@@ -116,6 +118,12 @@ func holds(l apiv1.ConfigListener) string {
 func (s session) noteUnanswered(members []string) {
 	if len(members) > 0 {
 		s.Note("No response from %s: listeners there are not counted.", strings.Join(members, ", "))
+	}
+}
+
+func (s session) noteRefused(k apiv1.ConfigKey, r apiv1.ConfigRollout) {
+	for _, obstacle := range configplan.Obstacles(apiv1.ConfigStep{}, r) {
+		s.warnOnce("", k, obstacle.Message)
 	}
 }
 

@@ -37,7 +37,7 @@ func goingBack(s shell) {
 	s.serves(group, "twice", "bad")
 	s.Must("configs rollback twice")
 	s.serves(group, "twice", "good")
-	s.prints("configs rollback twice --dry-run", 0, "was itself a rollback", "with the content of revision")
+	s.Fails("configs rollback twice --dry-run", cli.ExitUsage, "was a rollback already")
 
 	s.set("canary --gray-tag blue", "only gray")
 	s.Must("configs delete canary")

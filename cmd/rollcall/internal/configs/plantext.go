@@ -8,6 +8,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
@@ -58,6 +59,9 @@ func (s session) noteStep(subject string, step apiv1.ConfigStep) {
 		s.Note("%sThe gray text is held by %s.", subject, output.Count(step.Canaries.Holders, "listener"))
 	}
 	for _, stay := range step.Stays {
+		if stay.Name == config.BetaName && warningOf(step, apiv1.WarnLeftoverBeta) != "" {
+			continue
+		}
 		whom := "its clients"
 		if step.Listeners != nil {
 			whom = "its " + output.Count(stay.Listeners, "listener")
@@ -68,9 +72,23 @@ func (s session) noteStep(subject string, step apiv1.ConfigStep) {
 		switch {
 		case w.Code != apiv1.WarnNote:
 			s.Note("%sWarning: %s", subject, w.Text())
+			s.warned[warning{step.ConfigKey, w.Text()}] = true
 		case step.Changes():
 			s.Note("%sNote: %s", subject, w.Text())
 		}
+	}
+}
+
+type warning struct {
+	key  apiv1.ConfigKey
+	text string
+}
+
+// warnOnce prints a warning about a key, unless the command has done so.
+func (s session) warnOnce(subject string, k apiv1.ConfigKey, text string) {
+	if !s.warned[warning{k, text}] {
+		s.warned[warning{k, text}] = true
+		s.Note("%sWarning: %s", subject, text)
 	}
 }
 

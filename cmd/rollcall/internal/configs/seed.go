@@ -36,7 +36,7 @@ func ReadSeed(cmd *cobra.Command, value string) (*Seed, error) {
 	if err != nil {
 		return nil, cli.Usagef("%w", err)
 	}
-	s := session{Session: &cli.Session{Cmd: cmd}, namespace: cmp.Or(namespace, registry.DefaultNamespace)}
+	s := session{Session: &cli.Session{Cmd: cmd}, namespace: cmp.Or(namespace, registry.DefaultNamespace), warned: map[warning]bool{}}
 	seed := &Seed{Path: path, session: s}
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		seed.folder, err = s.readFolder(cmd.Context(), path)

@@ -40,8 +40,7 @@ func newSet() *cobra.Command {
 	addDryRun(cmd)
 	addDraft(cmd)
 	addChecks(cmd)
-	f.Lookup("strict").Usage += "; with --gray-share, also exit with 7 if the trial of the same text has failed, as with lost canaries"
-	addAllow(cmd, apiv1.WarnSimilarNamespace, apiv1.WarnLaterChange)
+	addAllow(cmd, apiv1.WarnSimilarNamespace, apiv1.WarnLaterChange, apiv1.WarnUntried, apiv1.WarnNoListener)
 	addWait(cmd)
 	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
 		c, err := publishOf(f, k)

@@ -18,6 +18,8 @@ type single struct {
 	told bool
 	// proposal is set by run, in place of its result, if --draft is given.
 	proposal proposal
+	// moreStops are the warnings at which --strict stops this kind of change, besides the usual ones.
+	moreStops []string
 }
 
 func addDryRun(cmd *cobra.Command) {
@@ -42,6 +44,14 @@ func (o *single) tell() {
 		o.noteOne(o.planned)
 	}
 	o.told = true
+}
+
+// checkStrict leaves a refused change to the commit, which says why.
+func (o *single) checkStrict(ctx context.Context) error {
+	if o.step().Outcome == apiv1.StepRefused {
+		return nil
+	}
+	return o.session.checkStrict(ctx, o.planned.Steps, o.tell, o.moreStops...)
 }
 
 // rehearse is the end of a dry run.
@@ -78,7 +88,7 @@ func (o *single) run(ctx context.Context) (_ apiv1.ConfigResult, err error) {
 		done := &result.Steps[0]
 		done.Listeners, done.Warnings, result.Unanswered = planned.Listeners, planned.Warnings, o.planned.Unanswered
 		done.Canaries = planned.Canaries
-		if done.Gray != nil {
+		if done.Gray != nil || !done.Changes() {
 			done.Stays = planned.Stays
 		}
 		for i := range done.Stays {
@@ -94,6 +104,9 @@ func (o *single) run(ctx context.Context) (_ apiv1.ConfigResult, err error) {
 
 // publish carries out a change that makes one content. verb begins its result.
 func (o *single) publish(ctx context.Context, gray *apiv1.ConfigGray, verb string) error {
+	if err := o.checkStrict(ctx); err != nil {
+		return err
+	}
 	if o.given("dry-run") {
 		return o.rehearse()
 	}
@@ -124,5 +137,8 @@ func (o *single) published(ctx context.Context, gray *apiv1.ConfigGray, result a
 	}
 	o.noteMistakes(ctx, query(k))
 	o.noteOtherGroups(ctx, result.Steps)
-	return o.awaitAll(ctx, []arrival{arrival{key: k}.with(gray)})
+	if len(result.Steps) == 0 { // an edit that changed nothing
+		return o.await(ctx, apiv1.ConfigStep{ConfigKey: k, Gray: gray})
+	}
+	return o.await(ctx, result.Steps...)
 }

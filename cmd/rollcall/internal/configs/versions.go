@@ -96,7 +96,7 @@ func (o *single) delete(ctx context.Context, gray, what string) error {
 	if o.change.Action == apiv1.ConfigPurge {
 		o.Note("The nodes' logs and snapshots still hold the text until they are compacted, and so do older backups. If it had a secret, replace that secret.")
 	}
-	return o.await(ctx, k)
+	return o.await(ctx, o.step())
 }
 
 func parseRevision(text string) (uint64, error) {
@@ -111,8 +111,11 @@ func newRollback() *cobra.Command {
 	cmd := cli.AddReason(&cobra.Command{
 		Use: "rollback NAME [REVISION]", Short: "Publish an earlier revision again",
 		Long: "Publish the content and attributes of REVISION as a new revision. Without REVISION, go back to the last formal\n" +
-			"content that differs, also after a deletion. The revision of a gray content comes back as that gray content.",
+			"content that differs, also after a deletion; a second such rollback changes nothing and exits with 2.\n" +
+			"The revision of a gray content comes back as that gray content.",
 	})
+	cmd.Flags().Bool("strict", false, strictUsage)
+	addAllow(cmd, apiv1.WarnNoListener)
 	addDryRun(cmd)
 	addDraft(cmd)
 	addWait(cmd)
@@ -184,7 +187,7 @@ func newPromote() *cobra.Command {
 			"If the formal content has changed since the gray text was written, this would undo that change: it asks first.\n" +
 			"It warns if no listener holds the text or canaries are lost, and then asks on a terminal.",
 	})
-	cmd.Flags().Bool("strict", false, "change nothing and exit with 7 if no listener holds the text or canaries are lost, also with --yes")
+	cmd.Flags().Bool("strict", false, strictUsage+", also with --yes")
 	addDryRun(cmd)
 	addDraft(cmd)
 	addAllow(cmd, apiv1.WarnLaterChange)
@@ -213,7 +216,7 @@ func newPromote() *cobra.Command {
 			err = o.confirmUndoing(ctx)
 		}
 		if err == nil {
-			err = o.confirmCanaries(ctx, args[0])
+			err = o.confirmCanaries(ctx)
 		}
 		if err != nil {
 			return err

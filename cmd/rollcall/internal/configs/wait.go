@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -15,55 +16,37 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-const (
-	// rolloutInterval lies between two looks at the listeners.
-	rolloutInterval = 200 * time.Millisecond
-	// memberTimeout is how long a wait goes on for a member that does not respond. One that is down or
-	// partitioned keeps no clients, and must not fail every deployment.
-	memberTimeout = 5 * time.Second
-)
+// rolloutInterval lies between two looks at the listeners.
+const rolloutInterval = 200 * time.Millisecond
 
 func addWait(cmd *cobra.Command) { cli.AddWait(cmd, "every listener holds the new content") }
 
-// arrival is a configuration whose listeners should hold what they are served. Each of grays should reach some.
+// arrival is the last look at the clients of a step.
 type arrival struct {
-	key   apiv1.ConfigKey
-	grays []apiv1.ConfigGray
+	step    apiv1.ConfigStep
+	rollout apiv1.ConfigRollout
+	verdict apiv1.Rollout
 }
 
-// with adds a gray content, unless that is nil.
-func (a arrival) with(gray *apiv1.ConfigGray) arrival {
-	if gray != nil {
-		a.grays = append(a.grays, *gray)
-	}
-	return a
-}
-
-// await does what --wait asks for.
-func (s session) await(ctx context.Context, k apiv1.ConfigKey) error {
-	return s.awaitAll(ctx, []arrival{{key: k}})
-}
-
-func (s session) awaitAll(ctx context.Context, arrivals []arrival) error {
-	keys := make([]apiv1.ConfigKey, len(arrivals))
-	for i, a := range arrivals {
-		keys[i] = a.key
-	}
+// await does what --wait asks for. A step with only a key awaits whatever its listeners are served.
+func (s session) await(ctx context.Context, steps ...apiv1.ConfigStep) error {
 	timeout, wanted := s.Wait()
-	if len(keys) == 0 || !wanted {
+	if len(steps) == 0 || !wanted {
 		return nil
 	}
 	start := time.Now()
-	rollouts := make([]apiv1.ConfigRollout, len(keys))
-	err := api.Each(ctx, keys, func(ctx context.Context, i int, k apiv1.ConfigKey) error {
+	arrivals := make([]arrival, len(steps))
+	err := api.Each(ctx, steps, func(ctx context.Context, i int, step apiv1.ConfigStep) error {
 		for {
-			r, err := s.rollout(ctx, k, maxNamed)
-			arrived := r.Current == r.Total && (len(r.Unanswered) == 0 || time.Since(start) > memberTimeout)
-			if err == nil && arrived && r.Total > len(r.Listeners) { // to see who has a gray content
-				r, err = s.rollout(ctx, k, allListeners)
-				arrived = r.Current == r.Total
+			r, err := s.rollout(ctx, step.ConfigKey, maxNamed)
+			waited := time.Since(start)
+			last := waited > timeout
+			if err == nil && r.Total > len(r.Listeners) && (r.Current == r.Total || last) { // a verdict needs all of them
+				r, err = s.rollout(ctx, step.ConfigKey, allListeners)
 			}
-			if rollouts[i] = r; err != nil || arrived || time.Since(start) > timeout {
+			verdict := s.decide(step, r, last || waited > memberTimeout)
+			arrivals[i] = arrival{step, r, verdict}
+			if err != nil || verdict.Done || verdict.Failure != "" || last {
 				return err
 			}
 			if !api.Pause(ctx, rolloutInterval) {
@@ -76,46 +59,110 @@ func (s session) awaitAll(ctx context.Context, arrivals []arrival) error {
 	} else if err != nil {
 		return err
 	}
-	for i, a := range arrivals {
-		r := rollouts[i]
-		for _, gray := range a.grays {
-			matches := func(l apiv1.ConfigListener) bool { return l.Gray != nil && l.Gray.Name == gray.Name }
-			if r.Total == len(r.Listeners) && !slices.ContainsFunc(r.Listeners, matches) {
-				return cli.Exitf(cli.ExitDiffers, "the gray content %s (%s) reaches no listener: 0 of %d get it, so nobody tries it.\n"+
-					"rollcall configs listeners %s -n %s -o yaml shows their addresses, tags and labels", gray.Name, audience(gray), r.Total, name(a.key), a.key.Namespace)
+	s.noteExcuses(arrivals)
+	err = missed(arrivals, timeout)
+	if err == nil {
+		s.noteArrived(arrivals)
+	}
+	s.noteNearMisses(ctx, unheard(arrivals))
+	return err
+}
+
+// noteExcuses names whom the verdicts leave out.
+func (s session) noteExcuses(arrivals []arrival) {
+	var members []string
+	for _, a := range arrivals {
+		members = append(members, a.verdict.Lost...)
+		for _, excuse := range a.verdict.Warnings {
+			s.warnOnce(subjectOf(a.step, len(arrivals)), a.step.ConfigKey, excuse)
+		}
+	}
+	slices.Sort(members)
+	s.noteUnanswered(slices.Compact(members))
+}
+
+// subjectOf names a step that is one of several.
+func subjectOf(step apiv1.ConfigStep, of int) string {
+	if of == 1 {
+		return ""
+	}
+	return name(step.ConfigKey) + ": "
+}
+
+// missed is nil if all verdicts are successes.
+func missed(arrivals []arrival, timeout time.Duration) error {
+	var causes, behind []string
+	total, current := 0, 0
+	for _, a := range arrivals {
+		if a.verdict.Failure != "" {
+			return cli.Exitf(cli.ExitDiffers, "%s", a.verdict.Failure)
+		}
+		total += a.rollout.Total
+		current += a.rollout.Current
+		for _, cause := range a.verdict.Incomplete {
+			causes = append(causes, output.Escape(subjectOf(a.step, len(arrivals))+cause))
+		}
+		for _, l := range a.rollout.Listeners {
+			if !l.Current {
+				behind = append(behind, output.Escape(fmt.Sprintf("%s on %s holds %s of %s", address(l), l.Node, holds(l), name(a.step.ConfigKey))))
 			}
 		}
 	}
-	return s.reportArrival(keys, rollouts, timeout)
+	if !slices.ContainsFunc(arrivals, func(a arrival) bool { return !a.verdict.Done }) {
+		return nil
+	}
+	var lines []string
+	if current < total {
+		lines = append(lines, fmt.Sprintf("after %s the content has not reached %d of %s:\n  %s",
+			timeout, total-current, output.Count(total, "listener"), cli.SomeOf(behind, total-current, "\n  ")))
+	}
+	if len(causes) > 0 {
+		lines = append(lines, fmt.Sprintf("after %s not all clients that the change is for are known to have it:\n  %s",
+			timeout, cli.SomeOf(causes, len(causes), "\n  ")))
+	}
+	return cli.Exitf(cli.ExitDiffers, "%s", strings.Join(lines, "\n"))
 }
 
-func (s session) reportArrival(keys []apiv1.ConfigKey, rollouts []apiv1.ConfigRollout, timeout time.Duration) error {
-	var behind, unanswered []string
-	total, current, gray := 0, 0, 0
-	for i, r := range rollouts {
-		total, current = total+r.Total, current+r.Current
-		if len(r.Unanswered) > 0 {
-			unanswered = r.Unanswered
+func (s session) noteArrived(arrivals []arrival) {
+	total, gray := 0, 0
+	refused := ""
+	counted := map[apiv1.ConfigKey]bool{} // an import can change several contents of a key
+	for _, a := range arrivals {
+		if counted[a.step.ConfigKey] {
+			continue
 		}
-		for _, l := range r.Listeners {
-			if !l.Current {
-				behind = append(behind, output.Escape(fmt.Sprintf("%s on %s holds %s of %s", address(l), l.Node, holds(l), name(keys[i]))))
-			} else if l.Gray != nil {
+		counted[a.step.ConfigKey] = true
+		total += a.rollout.Total
+		for _, l := range a.rollout.Listeners {
+			if l.Gray != nil {
 				gray++
 			}
 		}
+		if len(a.rollout.Refused) > 0 {
+			refused = " The refused clients get no change until they may listen again."
+		}
 	}
-	s.noteUnanswered(unanswered)
 	switch {
-	case current < total:
-		return cli.Exitf(cli.ExitDiffers, "after %s the content has not reached %d of %s:\n  %s",
-			timeout, total-current, output.Count(total, "listener"), cli.SomeOf(behind, total-current, "\n  "))
 	case total == 0:
-		s.Note("No client listens.")
+		s.Note("No client listens.%s", refused)
 	case gray > 0:
-		s.Note("%d of %s up to date: %d with a gray content, %d without.", current, output.Count(total, "listener"), gray, total-gray)
+		s.Note("%d of %s up to date: %d with a gray content, %d without.%s", total, output.Count(total, "listener"), gray, total-gray, refused)
 	default:
-		s.Note("%d of %s up to date.", current, output.Count(total, "listener"))
+		s.Note("%d of %s up to date.%s", total, output.Count(total, "listener"), refused)
 	}
-	return nil
+}
+
+// unheard are the keys that no client is known to want, the new ones first.
+func unheard(arrivals []arrival) []apiv1.ConfigKey {
+	var created, others []apiv1.ConfigKey
+	for _, a := range arrivals {
+		switch {
+		case a.rollout.Total > 0 || len(a.rollout.Refused) > 0 || a.step.Deletes():
+		case a.step.Outcome == apiv1.StepCreated:
+			created = append(created, a.step.ConfigKey)
+		default:
+			others = append(others, a.step.ConfigKey)
+		}
+	}
+	return append(created, others...)
 }

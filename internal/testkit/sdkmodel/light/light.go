@@ -50,6 +50,8 @@ type LightOptions struct {
 	Application string
 	// Source, if valid, is the address that the client connects from and reports as its own.
 	Source netip.Addr
+	// Reports, unless empty, is the address that it reports instead.
+	Reports string
 	// Timeout bounds each call. The first one, the server check, includes the TCP handshake.
 	Timeout time.Duration
 	// Pushed, unless nil, is called with each push before its acknowledgement. It must not keep body.
@@ -100,6 +102,9 @@ func Dial(ctx context.Context, o LightOptions) (*Light, error) {
 	var clientIP string
 	if o.Source.IsValid() {
 		dialer.LocalAddr, clientIP = net.TCPAddrFromAddrPort(netip.AddrPortFrom(o.Source, 0)), o.Source.String()
+	}
+	if o.Reports != "" {
+		clientIP = o.Reports
 	}
 	conn, err := dialer.DialContext(ctx, "tcp", o.Addr)
 	if timeout := net.Error(nil); errors.As(err, &timeout) && timeout.Timeout() {

@@ -1,0 +1,129 @@
+package configs
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/config/configplan"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+)
+
+// strictUsage is the part of the help of --strict that all commands share.
+const strictUsage = "change nothing and exit with 7 if canaries are lost, or if a client that the change is for cannot get it"
+
+// liveStops are those that a look at the clients decides. The plan's word on them may be old or missing.
+var liveStops = []string{apiv1.WarnLeftoverBeta, apiv1.WarnAbsentAddress, apiv1.WarnRefusedClient, stopAbsentMember}
+
+// stopsAt reports whether --strict does not go on after a warning.
+func (s session) stopsAt(code string) bool { return s.given("strict") && !s.allows(code) }
+
+// checkStrict is the last check before a question or a commit. more are the warnings at which only this command stops.
+// tell prints the plan before a stop.
+func (s session) checkStrict(ctx context.Context, steps []apiv1.ConfigStep, tell func(), more ...string) error {
+	if !s.given("strict") {
+		return nil
+	}
+	found := make([][]apiv1.ConfigWarning, len(steps))
+	start := time.Now()
+	err := api.Each(ctx, steps, func(ctx context.Context, i int, step apiv1.ConfigStep) error {
+		live, err := s.lookForStops(ctx, step, start)
+		found[i] = append(s.plannedStops(step, more), live...)
+		return err
+	})
+	if err != nil || len(slices.Concat(found...)) == 0 {
+		return err
+	}
+	tell()
+	var codes, advice []string
+	for i, step := range steps {
+		for _, w := range found[i] {
+			s.warnOnce(subjectOf(step, len(steps)), step.ConfigKey, w.Text())
+			if !slices.Contains(codes, w.Code) {
+				codes = append(codes, w.Code)
+				advice = append(advice, adviceFor(w.Code, step))
+			}
+		}
+	}
+	goOn := "pass --allow " + strings.Join(codes, ",")
+	if slices.Contains(codes, apiv1.WarnSyntax) || slices.Contains(codes, apiv1.WarnType) {
+		goOn = "leave out --strict"
+	}
+	return cli.Exitf(cli.ExitDiffers, "nothing was changed: --strict does not go on after that warning.\n%s\nTo go on all the same, %s",
+		strings.Join(advice, "\n"), goOn)
+}
+
+// plannedStops are the warnings of a plan at which --strict stops.
+func (s session) plannedStops(step apiv1.ConfigStep, more []string) []apiv1.ConfigWarning {
+	codes := append([]string{apiv1.WarnLostCanary}, more...)
+	if _, waits := s.Wait(); waits && step.Gray != nil && step.Gray.Name != config.BetaName { // a beta's stop is absent-address
+		codes = append(codes, apiv1.WarnNoListener)
+	}
+	return slices.DeleteFunc(slices.Clone(step.Warnings), func(w apiv1.ConfigWarning) bool {
+		return !slices.Contains(codes, w.Code) || !s.stopsAt(w.Code)
+	})
+}
+
+// lookForStops finds what would fail a wait. A member, or a client that renews its token, gets a moment to return.
+func (s session) lookForStops(ctx context.Context, step apiv1.ConfigStep, start time.Time) ([]apiv1.ConfigWarning, error) {
+	_, waits := s.Wait()
+	concerned := step.Changes() || step.Outcome == apiv1.StepUnchanged && (waits || len(step.Stays) > 0)
+	if !concerned || step.Hidden || s.given("draft") { // the approval of a draft is checked
+		return nil, nil
+	}
+	for {
+		r, err := s.rollout(ctx, step.ConfigKey, allListeners)
+		if err != nil {
+			return nil, err
+		}
+		found := configplan.Obstacles(step, r)
+		for _, id := range r.Unanswered {
+			if !slices.Contains(r.Lost, id) {
+				found = append(found, apiv1.ConfigWarning{Code: stopAbsentMember, Message: absentMemberText(id)})
+			}
+		}
+		found = slices.DeleteFunc(found, func(w apiv1.ConfigWarning) bool { return !s.stopsAt(w.Code) })
+		lasting := slices.ContainsFunc(found, func(w apiv1.ConfigWarning) bool { return w.Code == apiv1.WarnLeftoverBeta })
+		if len(found) == 0 || lasting || time.Since(start) > memberTimeout {
+			return found, nil
+		}
+		if !api.Pause(ctx, rolloutInterval) {
+			return nil, ctx.Err()
+		}
+	}
+}
+
+// adviceFor says how to remove the cause of a stop.
+func adviceFor(code string, step apiv1.ConfigStep) string {
+	switch code {
+	case apiv1.WarnLostCanary:
+		return "Check the canaries' logs. Then publish a corrected text, or end the gray release and begin again: " + endingOf(step)
+	case apiv1.WarnLeftoverBeta:
+		return fmt.Sprintf("Finish the gray release first, or end it: rollcall configs delete %s --gray beta -n %s", name(step.ConfigKey), step.Namespace)
+	case apiv1.WarnUntried:
+		return "Begin with as many addresses as the warning says, and then run the pipeline again"
+	case apiv1.WarnLaterChange:
+		return "Add that change to the file, and begin with the first step"
+	case apiv1.WarnAbsentAddress, apiv1.WarnNoListener:
+		return fmt.Sprintf("Choose among those that listen now: rollcall configs listeners %s -n %s", name(step.ConfigKey), step.Namespace)
+	case apiv1.WarnRefusedClient:
+		return "Give the refused clients valid credentials and the permission to read, or restart them so that they log in again"
+	case stopAbsentMember:
+		return "Start the member, or try again in two minutes, when its clients have moved: rollcall status shows it"
+	}
+	return "Correct the change"
+}
+
+// endingOf is the command that ends the gray release whose text a step spreads.
+func endingOf(step apiv1.ConfigStep) string {
+	gray := config.BetaName
+	if step.Action == apiv1.ConfigPromote && step.Source != nil {
+		gray = step.Source.GrayName()
+	}
+	return fmt.Sprintf("rollcall configs delete %s --gray %s -n %s", name(step.ConfigKey), gray, step.Namespace)
+}

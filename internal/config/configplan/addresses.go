@@ -1,0 +1,43 @@
+package configplan
+
+import (
+	"net/netip"
+	"slices"
+
+	"github.com/rollcall-io/rollcall/internal/config"
+)
+
+// A listener has two addresses, and a beta matches either: the one that it reports, and that of its connection. Behind
+// NAT only the first tells listeners apart. With Docker's bridge, which has the same address on every host, only the second does.
+
+// addressesOf holds the reported one first, and leaves out a text that is no IP address.
+func addressesOf(c config.Client) []netip.Addr {
+	both := slices.Compact([]netip.Addr{addressOf(c.Claimed), addressOf(c.Address)})
+	return slices.DeleteFunc(both, func(address netip.Addr) bool { return !address.IsValid() })
+}
+
+// addressOf is the zero value for a text that is no IP address.
+func addressOf(text string) netip.Addr {
+	address, _ := netip.ParseAddr(text)
+	return address.Unmap()
+}
+
+// crowd counts the listeners that a rule with one address would reach.
+type crowd map[netip.Addr]int
+
+func (n crowd) add(c config.Client) {
+	for _, address := range addressesOf(c) {
+		n[address]++
+	}
+}
+
+// narrowest is the reported address, unless it is link-local or fewer listeners have the connection's. It is zero if there is none.
+func (n crowd) narrowest(c config.Client) (best netip.Addr) {
+	for _, address := range addressesOf(c) {
+		fewer := n[address] < n[best]
+		if !best.IsValid() || fewer || best.IsLinkLocalUnicast() && n[address] == n[best] {
+			best = address
+		}
+	}
+	return best
+}

@@ -1,0 +1,155 @@
+package configservice
+
+import (
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/config"
+)
+
+const (
+	// refusedMemory is how long a refused client counts without a connection. One that still runs has asked again by then:
+	// the slowest SDK reconnects after 11 s, and listens within 5 s more.
+	refusedMemory = 20 * time.Second
+	// Anybody can be refused, so only keys that exist are noted, within these bounds. The first client of a key always fits.
+	maxRefusedOfKey, maxRefused = 100, 20_000
+)
+
+// refusal is a client that wants to listen to a key and may not, so that it keeps whatever text it has.
+type refusal struct {
+	address, claimed string
+	at               time.Time
+	// connection, unless nil, keeps the refusal in force. An SDK does not ask again for a name that was dropped from its listen.
+	connection *Listener
+}
+
+// refusals are guarded by the service's lock.
+type refusals struct {
+	byKey map[config.Key][]refusal
+	total int
+	swept time.Time
+}
+
+// add reports whether the refusal is new, and has found room.
+func (t *refusals) add(k config.Key, r refusal) bool {
+	t.sweep(r.at)
+	known := t.byKey[k]
+	for i, other := range known {
+		if other.address == r.address && other.claimed == r.claimed && other.connection == r.connection {
+			known[i].at = r.at
+			return false
+		}
+	}
+	if len(known) >= maxRefusedOfKey || len(known) > 0 && t.total >= maxRefused {
+		return false
+	}
+	if t.byKey == nil {
+		t.byKey = map[config.Key][]refusal{}
+	}
+	t.byKey[k] = append(known, r)
+	t.total++
+	return true
+}
+
+func (t *refusals) drop(k config.Key, ended func(refusal) bool) {
+	known := t.byKey[k]
+	kept := slices.DeleteFunc(known, ended)
+	t.total -= len(known) - len(kept)
+	if len(kept) == 0 {
+		delete(t.byKey, k)
+		return
+	}
+	t.byKey[k] = kept
+}
+
+// sweep drops the expired ones, at most once a second.
+func (t *refusals) sweep(now time.Time) {
+	if now.Sub(t.swept) < time.Second {
+		return
+	}
+	t.swept = now
+	for k := range t.byKey {
+		t.drop(k, func(r refusal) bool { return r.connection == nil && now.Sub(r.at) >= refusedMemory })
+	}
+}
+
+// of lists the refused clients of a key.
+func (t *refusals) of(k config.Key, now time.Time) (found []Listening) {
+	t.sweep(now)
+	for _, r := range t.byKey[k] {
+		l := listening(listenerClient{Client: config.Client{Address: r.address, Claimed: r.claimed}}, Watch{}, nil)
+		l.Refusal = &Refusal{Ago: now.Sub(r.at), Connected: r.connection != nil}
+		found = append(found, l)
+	}
+	return found
+}
+
+// refuse notes a client, with its connection if that stays. It needs the service's lock.
+func (s *Service) refuse(c config.Client, k config.Key, connection *Listener) {
+	view := s.replica.Configs()
+	if view == nil {
+		return
+	}
+	stored := view.Get(k) // whose key does not hold on to the request
+	if !stored.Live() {
+		return
+	}
+	added := s.refused.add(stored.Key, refusal{c.Address, c.Claimed, time.Now(), connection})
+	if !added || connection == nil {
+		return
+	}
+	if connection.refused == nil {
+		connection.refused = map[config.Key]bool{}
+	}
+	connection.refused[stored.Key] = true
+}
+
+// RefusePoll notes a long poll that was refused before it began, for bad credentials such as a token of Nacos.
+func (s *Service) RefusePoll(address string, keys []config.Key) {
+	s.noteLockedOut(address)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, k := range keys {
+		s.refuse(config.Client{Address: address}, k, nil)
+	}
+}
+
+// Refuse notes watches that were refused for the client's credentials or permissions. Those that it has already stay in force.
+func (l *Listener) Refuse(watches []Watch) {
+	if len(watches) == 0 {
+		return
+	}
+	s := l.service
+	s.noteLockedOut(l.client.Address)
+	var connection *Listener
+	if l.connection {
+		connection = l
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, w := range watches[:min(len(watches), s.limits.KeysPerListener)] {
+		if l.watches != nil && l.watches[w.Name] == nil {
+			s.refuse(l.client.Client, w.Key(), connection)
+		}
+	}
+}
+
+// Revoke is Close for a connection that has lost its credentials or a permission. Its client counts as refused until it listens again.
+func (l *Listener) Revoke() {
+	s := l.service
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for name := range l.watches {
+		s.refuse(l.client.Client, name.Key(), nil)
+	}
+	l.close(true)
+}
+
+// endRefusal needs the service's lock.
+func (l *Listener) endRefusal(k config.Key) {
+	if !l.refused[k] {
+		return
+	}
+	delete(l.refused, k)
+	l.service.refused.drop(k, func(r refusal) bool { return r.connection == l })
+}

@@ -36,11 +36,39 @@ func reviewers(action string) account.Permission {
 func richDrafts(t testing.TB) *node {
 	n := richKeys(t)
 	n.time -= second
-	n.Apply(n.entry(command.PermissionAhead{Permission: reviewers("rda")}, outbox.Subscribe{Name: "reviews", Filter: outbox.Filter{Kinds: outbox.NamedKinds}},
+	n.Apply(n.entry(command.PermissionAhead{Permission: reviewers("rda")}, outbox.Subscribe{Name: "reviews", Filter: outbox.Filter{Kinds: outbox.KindsAt(command.LevelDrafts)}},
 		draftOf("ann", putConfig("approved", "1")), draftOf("ann", putConfig("drafted", "1"), deleteConfig("absent"))))
 	n.time -= second
 	n.ok(approvalOf(n.Configs().Drafts[0]))
 	return n
+}
+
+// richDiscards has a repeat under a draft, and the event of a discarded one.
+func richDiscards(t testing.TB) *node {
+	n := richDrafts(t)
+	n.time -= second
+	n.Apply(n.entry(command.FeatureLevel{Level: command.LevelDiscards}, outbox.Subscribe{Name: "reviews", Filter: outbox.Filter{Kinds: outbox.NamedKinds}},
+		discardOf(n.Configs().Drafts[0]), n.draftNow(putConfig("approved", "2")), writeOf(putConfig("approved", "1"))))
+	return n
+}
+
+func discardOf(d *config.Draft) draft.Change {
+	return draft.Change{Discard: d.ID, Draft: config.Draft{Author: registry.Origin{User: "lead", Addr: "10.0.0.2"}, Reason: "too large"}}
+}
+
+// draftNow binds operations to the present state, as a proposer does.
+func (n *node) draftNow(ops ...config.Op) draft.Change { return draftOn(n.Configs(), ops...) }
+
+func draftOn(view *config.View, ops ...config.Op) draft.Change {
+	c := draftOf("ann", ops...)
+	for _, op := range c.Draft.Ops {
+		stored := view.Get(op.Key)
+		c.Draft.AsOf = max(c.Draft.AsOf, stored.LastChange())
+		if present := stored.Content(op.Gray.Name); present != nil {
+			*op.IfRevision = present.Revision
+		}
+	}
+	return c
 }
 
 func genDraftCommands(t *rapid.T, f *FSM) []command.Command {
@@ -52,9 +80,12 @@ func genDraftCommands(t *rapid.T, f *FSM) []command.Command {
 	switch choice := rapid.IntRange(0, 9).Draw(t, "draft command"); {
 	case choice == 9:
 		return []command.Command{draftOf("ann", putConfig(name.Draw(t, "first"), "1")), draftOf("bob", putConfig(name.Draw(t, "second"), "2"))}
+	case choice == 6 && f.Configs() != nil:
+		held := putConfig(name.Draw(t, "repeated"), "1")
+		return []command.Command{draftOn(f.Configs(), putConfig(held.Key.DataID, "2")), writeOf(held)}
 	case choice > 6 && len(all) > 0:
 		d := rapid.SampledFrom(all).Draw(t, "draft")
-		return rapid.Permutation([]command.Command{approvalOf(d), draft.Change{Discard: d.ID}}).Draw(t, "decisions")
+		return rapid.Permutation([]command.Command{approvalOf(d), discardOf(d)}).Draw(t, "decisions")
 	}
 	return nil
 }
@@ -109,6 +140,19 @@ func TestLevels_Drafts(t *testing.T) {
 			t.Errorf("at level %d an approval becomes a publish", level)
 		}
 	}
+}
+
+func TestLevels_Discards(t *testing.T) {
+	named := outbox.Subscribe{Name: "reviews", Filter: outbox.Filter{Kinds: outbox.KindsNamed("config.discarded")}}
+	fromLevel(t, command.LevelDiscards, "a webhook takes only these", func(n *node) bool { return n.do(named).Err == nil })
+	fromLevel(t, command.LevelDiscards, "a discarding makes an event", func(n *node) bool {
+		n.ok(subscribeAll)
+		discard := discardOf(n.store(draftOf("ann", putConfig("a", "1"))))
+		n.ok(discard)
+		n.refused(discard, registry.ErrGuardFailed)
+		n.wantDrafts()
+		return len(backlog(n.FSM, subscribeAll.Name).Events) == 2
+	})
 }
 
 func TestDraftActions_AreOnlyForRoles(t *testing.T) {

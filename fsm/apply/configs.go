@@ -19,7 +19,7 @@ func configWrite(t *txn.Tx, w config.Write) command.Result {
 			return t.Refuse(draft.ErrGone)
 		}
 		for _, change := range draft.Changes(approved) {
-			if err := draft.Stale(approved, change, t.State.Configs.Get(change[0].Key)); err != nil {
+			if err := draft.Stale(approved, change, &t.State.Configs.View); err != nil {
 				return t.Refuse(err)
 			}
 		}

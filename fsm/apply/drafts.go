@@ -7,20 +7,17 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/draft"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // configDraft gives out ids as configWrite gives out revisions, but from a counter of their own: a cluster that has only
 // drafts has never held a configuration, and can still set the hold.
 func configDraft(t *txn.Tx, c draft.Change) command.Result {
-	all := t.State.Configs.Drafts
 	if c.Discard != 0 {
-		if all.Get(c.Discard) == nil {
-			return t.Refuse(draft.ErrGone)
-		}
-		t.State.DropDrafts(func(d *config.Draft) bool { return d.ID == c.Discard })
-		return t.Done(true)
+		return discardDraft(t, c)
 	}
+	all := t.State.Configs.Drafts
 	if err := draft.Validate(&c.Draft); err != nil {
 		return t.Refuse(err)
 	}
@@ -35,17 +32,31 @@ func configDraft(t *txn.Tx, c draft.Change) command.Result {
 	d.Time = t.Now
 	t.State.Globals.LastDraft = d.ID
 	t.State.AddDraft(d)
-	announceDraft(t, d)
+	t.Webhooks.Append(draftEvent(outbox.ConfigDrafted, d, d.Author, d.Reason))
 	return t.Done(true)
 }
 
-// announceDraft names the key only of a draft that has one.
-func announceDraft(t *txn.Tx, d *config.Draft) {
-	event := outbox.Event{Kind: outbox.ConfigDrafted, Namespace: d.Namespace(), Draft: d.ID, User: d.Author.User, Addr: d.Author.Addr, Reason: d.Reason}
+func discardDraft(t *txn.Tx, c draft.Change) command.Result {
+	d := t.State.Configs.Drafts.Get(c.Discard)
+	if d == nil {
+		return t.Refuse(draft.ErrGone)
+	}
+	t.State.DropDrafts(func(other *config.Draft) bool { return other.ID == d.ID })
+	if t.State.Globals.Level >= command.LevelDiscards {
+		event := draftEvent(outbox.ConfigDiscarded, d, c.Draft.Author.Clean(), config.CutReason(c.Draft.Reason))
+		event.Drafter = draft.AuthorOf(d)
+		t.Webhooks.Append(event)
+	}
+	return t.Done(true)
+}
+
+// draftEvent names the key only of a draft that has one.
+func draftEvent(kind outbox.Kind, d *config.Draft, by registry.Origin, reason string) outbox.Event {
+	event := outbox.Event{Kind: kind, Namespace: d.Namespace(), Draft: d.ID, User: by.User, Addr: by.Addr, Reason: reason}
 	if first := d.Ops[0].Key; first == d.Ops[len(d.Ops)-1].Key {
 		event.Group, event.Name = first.Group, first.DataID
 	}
-	t.Webhooks.Append(event)
+	return event
 }
 
 // dropDraftsAfter removes the draft that a write has published, and those that hold texts of the keys which it has purged.

@@ -46,8 +46,9 @@ func (s *State) SettleConfigs() (view *config.View, changed []config.Key) {
 	}
 	g := &s.Globals
 	unused := g.Level >= command.LevelLiveClients && g.ConfigRevision == 0
-	if view := *s.settledConfigs; view.Hold != g.ConfigHold || view.Unused != unused {
+	if view := *s.settledConfigs; view.Hold != g.ConfigHold || view.Unused != unused || view.Level != g.Level {
 		view.Hold, view.Unused = g.ConfigHold, unused
+		view.Level = g.Level
 		s.settledConfigs = new(view)
 	}
 	return s.settledConfigs, changed
@@ -125,11 +126,14 @@ func (b *builder) configVersion(r *codec.ConfigVersion) error {
 	if err := op.Validate(); err != nil {
 		return fmt.Errorf("configuration %s: %w", r.Key, err)
 	}
-	if v.Replaces >= v.Revision || v.Revision > b.state.Globals.ConfigRevision || read.revisions[v.Revision] {
+	if max(v.Replaces, v.UnchangedSince) >= v.Revision || v.Revision > b.state.Globals.ConfigRevision || read.revisions[v.Revision] {
 		return fmt.Errorf("configuration %s has the impossible revision %d", r.Key, v.Revision)
 	}
 	if (v.Reason != "" || v.Cause != config.Cause{}) && b.state.Globals.Level < command.LevelHistory {
 		return fmt.Errorf("configuration %s has a reason or a cause below feature level %d", r.Key, command.LevelHistory)
+	}
+	if v.UnchangedSince != 0 && b.state.Globals.Level < command.LevelRepeats {
+		return fmt.Errorf("configuration %s has a marked repeat below feature level %d", r.Key, command.LevelRepeats)
 	}
 	attributes := v.Each()
 	for _, text := range append(attributes[:], &v.EncryptedDataKey, &v.Gray.Name, &v.Gray.Rule, &v.Reason, &v.Cause.Gray) {

@@ -34,6 +34,7 @@ var entryFiles = map[uint32]string{
 	command.LevelCalls:          "entry-v1-level21.hex",
 	command.LevelKeptMirrors:    "entry-v1-level22.hex",
 	command.LevelKeyRotation:    "entry-v1-level23.hex",
+	command.LevelDiscards:       "entry-v1-level24.hex",
 }
 
 // sampleEntry is an entry of the samples of one level, of all with level 0.
@@ -56,6 +57,7 @@ func sampleEntry(t testing.TB, level uint32) (command.Entry, []byte) {
 		if !reflect.DeepEqual(command.AtLevel(samples[name], command.LevelCalls-1), samples[name]) {
 			needs = command.LevelCalls
 		}
+		needs = max(needs, command.LevelOf(samples[name]))
 		if level == 0 || needs == level {
 			names = append(names, name)
 		}

@@ -6779,9 +6779,10 @@ func (x *SigningKey) GetAt() int64 {
 }
 
 type ConfigDraftChange struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Draft         *ConfigDraft           `protobuf:"bytes,1,opt,name=draft,proto3" json:"draft,omitempty"`      // always there; Apply sets its id and time
-	Discard       uint64                 `protobuf:"varint,2,opt,name=discard,proto3" json:"discard,omitempty"` // the id of a draft to remove instead
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Always there; Apply sets its id and time. From feature level 24 on, that of a discarding has who asks for it, and why.
+	Draft         *ConfigDraft `protobuf:"bytes,1,opt,name=draft,proto3" json:"draft,omitempty"`
+	Discard       uint64       `protobuf:"varint,2,opt,name=discard,proto3" json:"discard,omitempty"` // the id of a draft to remove instead
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

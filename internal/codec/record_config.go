@@ -22,6 +22,8 @@ func AppendConfigVersion(b []byte, k config.Key, v *config.Version) []byte {
 // fieldContentOf holds a reference; see Packer.
 const fieldContentOf = 28
 
+const fieldUnchangedSince = 29
+
 func appendStoredVersion(b []byte, k config.Key, v *config.Version, contentOf uint64) []byte {
 	e := &wire.Encoder{Buf: b}
 	mark := e.Begin(protowire.Number(RecordConfigVersion))
@@ -36,11 +38,19 @@ func appendStoredVersion(b []byte, k config.Key, v *config.Version, contentOf ui
 	e.Str(24, v.Reason)
 	value.WriteCause(e, 25, v.Cause)
 	e.Uint(fieldContentOf, contentOf)
+	e.Uint(fieldUnchangedSince, v.UnchangedSince)
 	e.End(mark)
 	return e.Buf
 }
 
+// readConfigVersion reads a whole record, which has no reference.
 func readConfigVersion(d *wire.Decoder) *ConfigVersion {
+	r := readVersionBeforeReference(d)
+	r.Version.UnchangedSince = d.Uint64(fieldUnchangedSince)
+	return r
+}
+
+func readVersionBeforeReference(d *wire.Decoder) *ConfigVersion {
 	r := new(ConfigVersion)
 	v := &r.Version
 	r.Key, v.Gray, v.Value = value.ReadConfig(d)

@@ -155,6 +155,7 @@ var records = map[string]struct {
 	"mirror":        {codec.AppendMirror(nil, &sampleMirror), codec.Record{Kind: codec.RecordMirror, Mirror: &sampleMirror}},
 	"keep":          {codec.AppendKeep(nil, &sampleKeep), codec.Record{Kind: codec.RecordKeep, Keep: &sampleKeep}},
 	"draft":         {codec.AppendDraft(nil, &sampleDraft), codec.Record{Kind: codec.RecordDraft, Draft: &sampleDraft}},
+	"repeat":        {codec.AppendConfigVersion(nil, sampleRepeat.Key, &sampleRepeat.Version), codec.Record{Kind: codec.RecordConfigVersion, Config: &sampleRepeat}},
 	"draft event":   {codec.AppendOutbox(nil, &sampleDrafted), codec.Record{Kind: codec.RecordWebhookEvent, Outbox: &sampleDrafted}},
 	"key ring":      {codec.AppendKeyRing(nil, &sampleRing), codec.Record{Kind: codec.RecordKeyRing, KeyRing: &sampleRing}},
 	"loan":          {codec.AppendLoan(nil, &sampleLoan), codec.Record{Kind: codec.RecordLoan, Loan: &sampleLoan}},
@@ -194,6 +195,10 @@ var sampleVersion = codec.ConfigVersion{Key: config.NewKey("dev", "shop", "db.ya
 	Value: config.Value{Content: "a: 订单\r\n", EncryptedDataKey: "k", Attributes: config.Attributes{
 		Type: "yaml", AppName: "app", Desc: "d", Use: "u", Effect: "e", Schema: "s", Tags: "x,y",
 	}},
+}}
+
+var sampleRepeat = codec.ConfigVersion{Key: sampleVersion.Key, Version: config.Version{
+	Revision: 9, Replaces: 8, UnchangedSince: 7, Value: config.Value{Content: "a: 1"},
 }}
 
 var sampleQuota = registry.Quota{Namespace: "dev", Limit: registry.Amount{Instances: 1000, Services: 50, Bytes: 1 << 33}}

@@ -25,7 +25,9 @@ func mayRefer[T string | []byte](level uint32, record T) bool {
 func readStoredVersion(record string) (r *ConfigVersion, contentOf uint64) {
 	d := wire.NewDecoder(record)
 	outer, _ := d.Begin(protowire.Number(RecordConfigVersion))
-	r, contentOf = readConfigVersion(d), d.Uint64(fieldContentOf)
+	r = readVersionBeforeReference(d)
+	contentOf = d.Uint64(fieldContentOf)
+	r.Version.UnchangedSince = d.Uint64(fieldUnchangedSince)
 	if d.Finish("Record", outer); d.Err != nil || d.More() {
 		return nil, 0
 	}

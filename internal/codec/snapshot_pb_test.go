@@ -2585,9 +2585,11 @@ type ConfigVersion struct {
 	CauseGray     string `protobuf:"bytes,27,opt,name=cause_gray,json=causeGray,proto3" json:"cause_gray,omitempty"`
 	// From feature level 10 on, in place of content: the revision of an earlier record of this key that holds it.
 	// Digests cover the record with the content and without this field.
-	ContentOf     uint64 `protobuf:"varint,28,opt,name=content_of,json=contentOf,proto3" json:"content_of,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	ContentOf uint64 `protobuf:"varint,28,opt,name=content_of,json=contentOf,proto3" json:"content_of,omitempty"`
+	// From feature level 24 on, in a version that changed nothing: the revision of its key's last change.
+	UnchangedSince uint64 `protobuf:"varint,29,opt,name=unchanged_since,json=unchangedSince,proto3" json:"unchanged_since,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *ConfigVersion) Reset() {
@@ -2812,6 +2814,13 @@ func (x *ConfigVersion) GetCauseGray() string {
 func (x *ConfigVersion) GetContentOf() uint64 {
 	if x != nil {
 		return x.ContentOf
+	}
+	return 0
+}
+
+func (x *ConfigVersion) GetUnchangedSince() uint64 {
+	if x != nil {
+		return x.UnchangedSince
 	}
 	return 0
 }
@@ -3882,7 +3891,7 @@ const file_snapshot_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x12\n" +
 	"\x04data\x18\x03 \x01(\fR\x04data\x12\x17\n" +
-	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\"\xe0\x05\n" +
+	"\atime_ms\x18\x04 \x01(\x03R\x06timeMs\"\x89\x06\n" +
 	"\rConfigVersion\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\tR\x05group\x12\x17\n" +
@@ -3915,7 +3924,8 @@ const file_snapshot_proto_rawDesc = "" +
 	"\n" +
 	"cause_gray\x18\x1b \x01(\tR\tcauseGray\x12\x1d\n" +
 	"\n" +
-	"content_of\x18\x1c \x01(\x04R\tcontentOf\"a\n" +
+	"content_of\x18\x1c \x01(\x04R\tcontentOf\x12'\n" +
+	"\x0funchanged_since\x18\x1d \x01(\x04R\x0eunchangedSince\"a\n" +
 	"\n" +
 	"OutboxHead\x12\x19\n" +
 	"\blast_seq\x18\x01 \x01(\x04R\alastSeq\x128\n" +

@@ -56,6 +56,9 @@ type Version struct {
 	Number uint64
 	// Replaces is the revision that this version replaced or deleted, 0 if it created the content.
 	Replaces uint64
+	// UnchangedSince is the key's LastChange if this version changed nothing, and otherwise 0. It is always 0 below
+	// command.LevelRepeats. The history cannot tell this, since it may have lost a change that was changed back.
+	UnchangedSince uint64
 	// ID and Created are the revision and time of the version that created the content.
 	ID      uint64
 	Created int64

@@ -17,7 +17,7 @@ type Draft struct {
 	Owner  string
 	Author registry.Origin
 	Reason string
-	// AsOf is the newest revision that its keys had when it was made. A later version of any content of one makes it stale.
+	// AsOf is the highest LastChange that its keys had when it was made. A later change of any content of one makes it stale.
 	AsOf uint64
 	// Ops lie in one namespace. Each has an IfRevision, so it does exactly what its author saw, or nothing.
 	Ops []Op
@@ -29,6 +29,31 @@ func (d *Draft) Namespace() string { return d.Ops[0].Key.Namespace }
 // Names reports whether the draft changes a key.
 func (d *Draft) Names(k Key) bool {
 	return slices.ContainsFunc(d.Ops, func(op Op) bool { return op.Key == k })
+}
+
+// Repinned are operations of the draft as they apply to a view. A repeat gives a content a new revision, so those
+// that name the old one name the new one instead.
+func (d *Draft) Repinned(ops []Op, v *View) []Op {
+	ops = slices.Clone(ops)
+	for i := range ops {
+		ops[i].repin(v.Get(ops[i].Key), d.AsOf)
+	}
+	return ops
+}
+
+func (op *Op) repin(c *Config, asOf uint64) {
+	if c.LastChange() > asOf {
+		return
+	}
+	pinned := op.IfRevision != nil && *op.IfRevision != 0
+	present := c.Content(op.Gray.Name)
+	if pinned && present != nil && present.Revision > asOf {
+		op.IfRevision = new(present.Revision)
+	}
+	source := c.Content(op.Cause.Gray)
+	if op.Cause.Kind == Promoted && source != nil && source.Revision > asOf {
+		op.Cause.From = source.Revision
+	}
 }
 
 // Drafts ascend by id. The list is immutable.

@@ -75,6 +75,15 @@ func (c *Config) Before(v *Version) *Version {
 // Repeats reports whether a version changed nothing.
 func (c *Config) Repeats(v *Version) bool { return v.repeats(c.Before(v)) }
 
+// LastChange is the revision of the last write that changed any content of the key, 0 if it holds nothing. That
+// version may be gone. A repeat from below command.LevelRepeats counts as a change.
+func (c *Config) LastChange() uint64 {
+	if c == nil {
+		return 0
+	}
+	return cmp.Or(c.newest().UnchangedSince, c.newest().Revision)
+}
+
 func (v *Version) repeats(before *Version) bool {
 	return before != nil && !v.Deleted() && v.sameText(before) && v.Gray == before.Gray && v.Value == before.Value
 }

@@ -65,6 +65,9 @@ func (s *Store) PlanAt(level uint32, w Write, nowMs int64, lastRevision uint64) 
 	if err := w.Validate(); err != nil {
 		return nil, 0, err
 	}
+	if approved := s.Drafts.Get(w.Draft); approved != nil {
+		w.Ops = approved.Repinned(w.Ops, &s.View)
+	}
 	a := w.Author.Clean()
 	shared := stamp{registry.Origin{User: strings.Clone(a.User), Addr: strings.Clone(a.Addr), Agent: strings.Clone(a.Agent)}, nowMs, lastRevision, strings.Clone(w.Reason), level}
 	var plan []Replacement

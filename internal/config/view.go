@@ -17,6 +17,8 @@ type View struct {
 	Hold Hold
 	// Unused is true while the cluster can set the hold and has never held a configuration.
 	Unused bool
+	// Level is the cluster's feature level.
+	Level uint32
 	// Drafts are no configurations: nothing but this field shows them.
 	Drafts Drafts
 }

@@ -149,6 +149,9 @@ func (c *Config) with(k Key, before *Version, s *stamp, v *Version) *Config {
 	if before != nil {
 		v.Replaces, v.ID, v.Created = before.Revision, before.ID, before.Created
 	}
+	if s.level >= command.LevelRepeats && v.repeats(before) {
+		v.UnchangedSince = c.LastChange()
+	}
 	if c == nil {
 		v.Number = 1
 		v.Share(nil)

@@ -192,6 +192,12 @@ const LevelKeyRotation = 23
 // LevelDrafts is the feature level of drafts of configurations, and of the actions rd and rda.
 const LevelDrafts = 23
 
+// LevelRepeats is the feature level from which a publish that changes nothing leaves a draft ready.
+const LevelRepeats = 24
+
+// LevelDiscards is the feature level from which webhooks hear of a discarded draft.
+const LevelDiscards = 24
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {

@@ -33,7 +33,7 @@ func (h handlers) replay(c *call, ref DraftRef, check configplan.Syntax) (*repla
 	if err != nil {
 		return nil, ref.explain(err)
 	}
-	r := &replaying{planning: p, draft: d, changes: draft.Changes(d)}
+	r := &replaying{planning: p, draft: d, changes: p.state.Changes(d)}
 	for _, ops := range r.changes {
 		entry, err := c.configs.Open(ops[0].Key)
 		if err != nil {
@@ -63,8 +63,9 @@ func (h handlers) reviewDraft(c *call, in *DraftRef) (out apiv1.ConfigDraftRevie
 	out = apiv1.ConfigDraftReview{ConfigDraft: c.describeDraft(r.state, r.draft), ConfigPlan: r.describe(), Texts: r.texts(),
 		Approve: right(reviewer.ToApprove(r.draft)), Discard: right(reviewer.ToDiscard(r.draft))}
 	for _, change := range out.Changes {
-		if change.Stale != "" && out.Approve.Allowed {
+		if change.Stale != "" { // nobody can approve it, so the caller's own right would mislead
 			out.Approve = apiv1.ConfigDraftRight{Cause: apiv1.DraftStale, Message: staleText(in.ID, change.Stale)}
+			break
 		}
 	}
 	return out, nil

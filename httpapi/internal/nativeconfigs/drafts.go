@@ -126,7 +126,7 @@ func (handlers) discardDraft(c *call, in *DraftRef) (apiv1.Result, error) {
 	if err != nil {
 		return apiv1.Result{}, err
 	}
-	result, err := c.configs.Writer().Discard(c, state, in.ID)
+	result, err := c.configs.Writer().Discard(c, state, in.ID, c.Request.Origin, c.Request.Optional("reason", ""))
 	return apiv1.Result{Index: result.Index, Changed: result.Changed}, in.explain(err)
 }
 

@@ -66,7 +66,12 @@ func (v View) Drafted(t Target) bool {
 
 // Stale is draft.Stale for one change of a draft that the caller may see.
 func (v View) Stale(d *config.Draft, change []config.Op) error {
-	return draft.Stale(d, change, v.state.Get(change[0].Key))
+	return draft.Stale(d, change, v.state)
+}
+
+// Changes is draft.Changes with the revisions that an approval would meet now.
+func (v View) Changes(d *config.Draft) [][]config.Op {
+	return draft.Changes(&config.Draft{Ops: d.Repinned(d.Ops, v.state)})
 }
 
 // Drafts reports whether the caller may propose a change of a key.
@@ -83,17 +88,15 @@ func (w Writer) Draft(ctx context.Context, v View, write config.Write) (_ *confi
 		if !w.Drafts(d.Ops[i].Key) {
 			return nil, result, &Denied{d.Ops[i].Key, true, errNotDrafter}
 		}
-		if stored := v.state.Get(d.Ops[i].Key); stored != nil {
-			d.AsOf = max(d.AsOf, stored.Versions[len(stored.Versions)-1].Revision)
-		}
+		d.AsOf = max(d.AsOf, v.state.Get(d.Ops[i].Key).LastChange())
 	}
 	if err := draft.Validate(&d); err != nil {
 		return nil, result, err
 	}
-	if draft.Find(v.state.Drafts, &d) == nil {
-		if err := draft.Room(v.state.Drafts, &d); err != nil { // Apply decides, but a refused draft would fill the log too
-			return nil, result, err
-		}
+	if equal := draft.FindIn(v.state, &d); equal != nil {
+		d.Ops = equal.Ops // so that Apply finds it too
+	} else if err := draft.Room(v.state.Drafts, &d); err != nil { // Apply decides, but a refused draft would fill the log too
+		return nil, result, err
 	}
 	s := w.access.gate.service
 	result, err = s.inLane(ctx, w.access.gate.via, draft.Change{Draft: d}, write.Size())
@@ -128,7 +131,7 @@ func (w Writer) Approve(ctx context.Context, v View, id uint64, approver registr
 
 // Discard removes a draft of a confirmed view. Its author may do so without any permission. Errors: ErrNoDraft,
 // *draft.Refusal and those of the proposer.
-func (w Writer) Discard(ctx context.Context, v View, id uint64) (none command.Result, _ error) {
+func (w Writer) Discard(ctx context.Context, v View, id uint64, by registry.Origin, reason string) (none command.Result, _ error) {
 	d := v.state.Drafts.Get(id)
 	if d == nil {
 		return none, ErrNoDraft
@@ -140,7 +143,8 @@ func (w Writer) Discard(ctx context.Context, v View, id uint64) (none command.Re
 	if refusal := r.ToDiscard(d); refusal != nil {
 		return none, refusal
 	}
-	result, err := w.access.gate.via.Propose(ctx, draft.Change{Discard: id})
+	discard := draft.Change{Discard: id, Draft: config.Draft{Author: by.Clean(), Reason: config.CutReason(reason)}}
+	result, err := w.access.gate.via.Propose(ctx, discard.AtLevel(v.state.Level))
 	return result, unlessGone(err)
 }
 

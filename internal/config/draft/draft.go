@@ -29,7 +29,8 @@ const draftBytes, opBytes = 2560, 400
 
 // Change is the command that stores a draft, or discards one.
 type Change struct {
-	// Draft is stored unless Discard is set. Apply gives it its ID and Time.
+	// Draft is stored unless Discard is set. Apply gives it its ID and Time. With Discard it has only an Author and a
+	// Reason, those of the discarding.
 	Draft config.Draft
 	// Discard is the id of a draft. If that is gone, the command is refused with ErrGone.
 	Discard uint64
@@ -37,6 +38,26 @@ type Change struct {
 
 // CommandKind is command.KindConfigDraft.
 func (Change) CommandKind() command.Kind { return command.KindConfigDraft }
+
+// Extended is false: no field has been added.
+func (Change) Extended() bool { return false }
+
+// Level is command.LevelDiscards for a discarding that says who asks for it or why.
+func (c Change) Level() uint32 {
+	explained := c.Draft.Author != registry.Origin{} || c.Draft.Reason != ""
+	if c.Discard != 0 && explained {
+		return command.LevelDiscards
+	}
+	return command.LevelDrafts
+}
+
+// AtLevel leaves only the id of a discarding below its Level.
+func (c Change) AtLevel(level uint32) command.Command {
+	if c.Discard != 0 && level < command.LevelDiscards {
+		return Change{Discard: c.Discard}
+	}
+	return c
+}
 
 // ErrGone refuses the approval or the discarding of a draft that another command has removed first.
 var ErrGone = registry.ErrGuardFailed.Because("the draft has been approved or discarded")
@@ -73,23 +94,28 @@ func Validate(d *config.Draft) error {
 	return nil
 }
 
-// Stale says why the change of one key no longer applies to what that key holds, with a registry.ErrGuardFailed. c may be nil. Every
+// Stale says why the change of one key no longer applies to what that key holds, with a registry.ErrGuardFailed. Every
 // content of the key counts: a gray text that was drafted before the formal one got a new password would bring the old one back.
-func Stale(d *config.Draft, change []config.Op, c *config.Config) error {
+func Stale(d *config.Draft, change []config.Op, view *config.View) error {
 	key := change[0].Key
-	if c != nil && c.Versions[len(c.Versions)-1].Revision > d.AsOf {
-		return changedBy(key, c.Versions[len(c.Versions)-1])
+	c := view.Get(key)
+	if c.LastChange() > d.AsOf {
+		return changedBy(key, c.Version(c.LastChange()))
 	}
-	for i := range change {
-		if change[i].Refusal(c) != nil { // the history has lost the version that deleted it
+	for _, op := range d.Repinned(change, view) {
+		if op.Refusal(c) != nil { // the history has lost the version that deleted it
 			return registry.ErrGuardFailed.Because("configuration " + key.String() + " has been deleted since the draft was made")
 		}
 	}
 	return nil
 }
 
+// changedBy takes nil for a version that the history has lost.
 func changedBy(key config.Key, v *config.Version) error {
 	what := "configuration " + key.String()
+	if v == nil {
+		return registry.ErrGuardFailed.Because(what + " has changed since the draft was made")
+	}
 	if v.Gray.Name != "" {
 		what = "the gray content " + v.Gray.Name + " of " + key.String()
 	}
@@ -125,11 +151,25 @@ func sameAuthor(a, b *config.Draft) bool {
 // Find is the stored draft that repeats d, or nil. A request whose response was lost can thus be sent again.
 func Find(all config.Drafts, d *config.Draft) *config.Draft {
 	for _, stored := range all {
-		if sameAuthor(stored, d) && stored.Reason == d.Reason && stored.AsOf == d.AsOf && slices.EqualFunc(stored.Ops, d.Ops, sameOp) {
+		if sameButForOps(stored, d) && slices.EqualFunc(stored.Ops, d.Ops, sameOp) {
 			return stored
 		}
 	}
 	return nil
+}
+
+// FindIn is Find for a draft that was planned on a view, where repeats may have come since the stored one.
+func FindIn(view *config.View, d *config.Draft) *config.Draft {
+	for _, stored := range view.Drafts {
+		if sameButForOps(stored, d) && slices.EqualFunc(stored.Repinned(stored.Ops, view), d.Ops, sameOp) {
+			return stored
+		}
+	}
+	return nil
+}
+
+func sameButForOps(a, b *config.Draft) bool {
+	return sameAuthor(a, b) && a.Reason == b.Reason && a.AsOf == b.AsOf
 }
 
 // sameOp compares the operations of valid drafts.

@@ -79,12 +79,10 @@ func (d *Dispatcher) Unstored() (commands []command.Command) {
 	return commands
 }
 
-// subscription leaves out the kind that the cluster's feature level does not have yet, so that the webhook gets the others.
+// subscription leaves out the kinds that the cluster's feature level does not have yet, so that the webhook gets the others.
 func (d *Dispatcher) subscription(t *target) outbox.Subscribe {
 	c := outbox.Subscribe{Name: t.Name, Filter: t.Filter()}
-	if c.Level() > d.opts.State.FeatureLevel() {
-		c.Kinds &= outbox.AllKinds
-	}
+	c.Kinds &= outbox.KindsAt(d.opts.State.FeatureLevel())
 	return c
 }
 

@@ -233,7 +233,7 @@ func TestSender_DeliversTheOtherKindsBelowTheLevelOfDrafts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, webhook.Standard)
 		hook := w.hook(webhook.Standard)
-		hook.Events = []string{"config.changed", "config.drafted"}
+		hook.Events = []string{"config.changed", "config.drafted", "config.discarded"}
 		w.start("n2", hook)
 		w.elect("n2")
 		happenBoth := func() int {

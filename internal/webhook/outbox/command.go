@@ -30,6 +30,9 @@ func (Subscribe) Extended() bool { return false }
 
 // Level is the feature level that knows all kinds of the filter.
 func (s Subscribe) Level() uint32 {
+	if s.Kinds.Has(ConfigDiscarded) {
+		return command.LevelDiscards
+	}
 	if s.Kinds.Has(ConfigDrafted) {
 		return command.LevelDrafts
 	}

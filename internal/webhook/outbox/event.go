@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Kind is what happened. The numbers are stored.
@@ -29,6 +30,8 @@ const (
 	// ConfigDrafted goes to those that have AllKinds, and to those that have its own bit, which needs command.LevelDrafts.
 	// A receiver that has asked for changes of configurations may act on every message, and a draft is no change.
 	ConfigDrafted
+	// ConfigDiscarded is filtered in the same way. Its bit needs command.LevelDiscards.
+	ConfigDiscarded
 	// KindEnd is above all kinds.
 	KindEnd
 )
@@ -39,7 +42,7 @@ var kindNames = [KindEnd]string{
 	InstanceDrained: "instance.drained", InstanceUndrained: "instance.undrained",
 	MemberLost: "member.lost", MemberBack: "member.back",
 	BackupRestored: "backup.restored", ServiceSwitched: "service.switched",
-	ConfigDrafted: "config.drafted",
+	ConfigDrafted: "config.drafted", ConfigDiscarded: "config.discarded",
 }
 
 // String is the kind's name in settings and messages.
@@ -51,14 +54,30 @@ type Kinds uint32
 // AllKinds gets every kind, at every feature level.
 const AllKinds Kinds = 1<<ServiceSwitched - 2
 
+// draftKinds belong to no family.
+const draftKinds Kinds = 1<<ConfigDrafted | 1<<ConfigDiscarded
+
 // NamedKinds are those that a filter can have.
-const NamedKinds = AllKinds | 1<<ConfigDrafted
+const NamedKinds = AllKinds | draftKinds
+
+// KindsAt are the NamedKinds that a feature level knows.
+func KindsAt(level uint32) Kinds {
+	switch {
+	case level >= command.LevelDiscards:
+		return NamedKinds
+	case level >= command.LevelDrafts:
+		return AllKinds | 1<<ConfigDrafted
+	}
+	return AllKinds
+}
 
 // KindsNamed is the kind of a name such as service.down, or all kinds of a family such as service. It is
 // empty for any other word.
 func KindsNamed(name string) (set Kinds) {
-	if name == ConfigDrafted.String() {
-		return 1 << ConfigDrafted
+	for k := ConfigDrafted; k <= ConfigDiscarded; k++ {
+		if k.String() == name {
+			return 1 << k
+		}
 	}
 	for k := ConfigChanged; k < ServiceSwitched; k++ {
 		if k.String() == name || strings.HasPrefix(k.String(), name+".") {
@@ -93,7 +112,7 @@ func (f Filter) Wants(k Kind, namespace string) bool {
 	if k == ServiceSwitched {
 		return f.Wants(ServiceDown, namespace) && f.Kinds.Has(ServiceUp)
 	}
-	if k == ConfigDrafted && f.Kinds == AllKinds {
+	if draftKinds.Has(k) && f.Kinds&AllKinds == AllKinds {
 		return f.Wants(ConfigChanged, namespace)
 	}
 	return f.Kinds.Has(k) && (k >= MemberLost && k <= BackupRestored || len(f.Namespaces) == 0 || slices.Contains(f.Namespaces, namespace))
@@ -131,7 +150,7 @@ type Event struct {
 	// Gray names a gray content, Revision the version of a configuration.
 	Gray     string
 	Revision uint64
-	// Draft is the id of a new draft, or of the one that a change came from. Drafter is then its author, and User has approved it.
+	// Draft is the id of a new draft, or of one that User has approved or discarded. Drafter is then its author.
 	Draft   uint64
 	Drafter string
 	// Instance is what was drained, Until when that ends; 0 is never.

@@ -189,6 +189,19 @@ func TestSubscribe_AnotherFilterCountsWhatItDropsAndReplaysNothing(t *testing.T)
 	}
 }
 
+func TestFilter_DiscardsGoToThoseWithAllKindsOrByName(t *testing.T) {
+	drafted, discarded := KindsNamed("config.drafted"), KindsNamed("config.discarded")
+	for kinds, wanted := range map[Kinds]bool{AllKinds: true, AllKinds | drafted: true, discarded: true, drafted: false, KindsNamed("config"): false} {
+		f := Filter{kinds, []string{"prod"}}
+		if f.Wants(ConfigDiscarded, "prod") != wanted || f.Wants(ConfigDiscarded, "dev") {
+			t.Errorf("the filter %s is wrong about discards", kinds.Names())
+		}
+	}
+	if !(Filter{Kinds: AllKinds | discarded}).Wants(ConfigDrafted, "prod") {
+		t.Error("naming discards takes the drafts away")
+	}
+}
+
 func TestFilter_DraftsGoToThoseWithAllKindsOrByName(t *testing.T) {
 	for kinds, wanted := range map[Kinds]bool{AllKinds: true, KindsNamed("config.drafted"): true, KindsNamed("config"): false, KindsNamed("service"): false} {
 		f := Filter{kinds, []string{"prod"}}

@@ -67,6 +67,7 @@ var predicates = [outbox.KindEnd]string{
 	outbox.ConfigChanged:     "Configuration %s was changed",
 	outbox.ConfigDeleted:     "Configuration %s was deleted",
 	outbox.ConfigDrafted:     "The %s was proposed for approval",
+	outbox.ConfigDiscarded:   "The %s was discarded",
 	outbox.ServiceDown:       "Service %s has no healthy instance",
 	outbox.ServiceUp:         "Service %s has a healthy instance again",
 	outbox.InstanceDrained:   "Instance %s was drained",
@@ -86,7 +87,11 @@ func sentence(e *outbox.Event) string {
 	if e.Selector != "" {
 		predicate = standingPredicates[e.Kind]
 	}
-	text := fmt.Sprintf(predicate, subject(e))
+	name := subject(e)
+	if e.Kind == outbox.ConfigDiscarded {
+		name += " that " + plain(e.Drafter, maxName) + " proposed"
+	}
+	text := fmt.Sprintf(predicate, name)
 	if e.Kind == outbox.ServiceSwitched {
 		text = switchSentence(e)
 	} else if e.To != "" {
@@ -135,7 +140,7 @@ func Subject(e *outbox.Event) string {
 	}
 	name := e.Namespace + "/" + e.Group + "/" + e.Name
 	switch {
-	case e.Kind == outbox.ConfigDrafted:
+	case e.Kind == outbox.ConfigDrafted, e.Kind == outbox.ConfigDiscarded:
 		name = fmt.Sprintf("draft %d of %s", e.Draft, strings.TrimRight(name, "/"))
 	case e.Selector != "":
 		name = "standing drain " + e.Selector + " of " + strings.TrimRight(name, "/")

@@ -71,7 +71,7 @@ func (s Source) Event(e *outbox.Event) Message {
 		Draft: e.Draft, DraftedBy: e.Drafter,
 	}
 	switch e.Kind {
-	case outbox.ConfigChanged, outbox.ConfigDeleted, outbox.ConfigDrafted:
+	case outbox.ConfigChanged, outbox.ConfigDeleted, outbox.ConfigDrafted, outbox.ConfigDiscarded:
 		d.DataID = e.Name
 	case outbox.ServiceDown, outbox.ServiceUp, outbox.ServiceSwitched:
 		d.Service, d.From, d.To = e.Name, e.From, e.To
@@ -125,6 +125,8 @@ func (s Source) link(e *outbox.Event) string {
 		return s.page("config?" + query.Encode())
 	case outbox.ConfigDrafted:
 		return s.page(fmt.Sprintf("configs?namespace=%s&draft=%d", url.QueryEscape(e.Namespace), e.Draft))
+	case outbox.ConfigDiscarded: // its review is gone
+		return s.page("configs?namespace=" + url.QueryEscape(e.Namespace))
 	case outbox.MemberLost, outbox.MemberBack:
 		return s.page("nodes")
 	case outbox.BackupRestored:

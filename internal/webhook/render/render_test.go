@@ -84,6 +84,7 @@ func TestChat_UsersTextIsInertAndFits(t *testing.T) {
 		for range rapid.IntRange(1, 40).Draw(t, "events") {
 			e := service(outbox.Kind(rapid.IntRange(1, int(outbox.KindEnd-1)).Draw(t, "kind")), text.Draw(t, "name"))
 			e.User, e.Reason = text.Draw(t, "user"), text.Draw(t, "reason")
+			e.Drafter = text.Draw(t, "drafter")
 			b.Events = append(b.Events, e)
 		}
 		body := source.Chat(b).Body
@@ -123,5 +124,19 @@ func TestDraft_LinksToItsReviewAndHidesNoChange(t *testing.T) {
 		if got := source.Chat(outbox.Backlog{Events: events[:n]}).Body; !strings.Contains(got, want) {
 			t.Errorf("%s\nwant %s", got, want)
 		}
+	}
+}
+
+func TestDiscard_NamesBothPeopleAndTheReason(t *testing.T) {
+	e := &outbox.Event{Stamp: noon, Kind: outbox.ConfigDiscarded, Namespace: "prod", Group: "G", Name: "a", Draft: 400, Drafter: "ann", User: "bob", Reason: "ask @all"}
+	wantBody(t, source.Event(e), `{"type":"config.discarded","timestamp":"2027-01-15T12:00:00.000Z","cluster":"c1","data":{"namespace":"prod","group":"G",`+
+		`"dataId":"a","draft":400,"draftedBy":"ann","user":"bob","reason":"ask @all","link":"https://rc.example.com/ui/configs?namespace=prod"}}`)
+	wantBody(t, Message{Body: sentence(e)}, `The draft 400 of prod/G/a that ann proposed was discarded by bob: "ask ＠all"`)
+
+	drafted := *e
+	drafted.Kind = outbox.ConfigDrafted
+	summary := source.summary(outbox.Backlog{Events: []*outbox.Event{&drafted, e}}, summaryNameBytes).Body
+	if !strings.Contains(summary, "Drafts discarded: 1 (draft 400 of prod/G/a)") || strings.Contains(summary, "proposed") {
+		t.Error(summary)
 	}
 }

@@ -28,6 +28,7 @@ var headings = []struct {
 	{outbox.ConfigChanged, "Configurations changed"},
 	{outbox.ConfigDeleted, "Configurations deleted"},
 	{outbox.ConfigDrafted, "Drafts proposed for approval"},
+	{outbox.ConfigDiscarded, "Drafts discarded"},
 }
 
 // summary counts what the events are about, and names as much as fits into room bytes.
@@ -68,7 +69,7 @@ func latestByKind(events []*outbox.Event) map[outbox.Kind][]*outbox.Event {
 		if e.Kind == outbox.ServiceSwitched { // it must not hide the outage that caused it
 			family = "fallback"
 		}
-		if e.Kind == outbox.ConfigDrafted { // each is a thing of its own, and hides no change
+		if e.Kind == outbox.ConfigDrafted || e.Kind == outbox.ConfigDiscarded { // each draft is a thing of its own, and hides no change
 			family = fmt.Sprint("draft ", e.Draft)
 		}
 		if t := (thing{family, e.Namespace, e.Group, e.Name, e.Gray, e.Selector, e.Instance}); !seen[t] || e.Kind == outbox.BackupRestored {

@@ -179,3 +179,39 @@ func TestDrafts_WebhooksNameBothPeopleButNoContent(t *testing.T) {
 		}
 	})
 }
+
+func TestDrafts_WebhooksTellOfADiscardOnce(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		all, everything := receiver(t)
+		m := teamOf(t, 1, func(o *server.Options) { o.Webhooks.Hooks = []webhook.Hook{all} })
+		id := m.dev.draft(setting("a.yaml", "password: "+secret))
+		m.reader.discard(id+"&reason=refused").has(403, "")
+		m.lead.discard(id+"&reason=too+large").has(200, "")
+		m.lead.discard(id+"&reason=again").has(404, "")
+		m.admin.put("last", "x")
+		m.nodes.Until("the last message", func() bool { return strings.Contains(everything.String(), `"last"`) })
+		lines := strings.Split(strings.TrimSpace(everything.String()), "\n")
+		if len(lines) != 4 || strings.Contains(everything.String(), secret) {
+			t.Fatalf("the webhook got %s", everything)
+		}
+		response{cluster.Answer{Status: 200, Body: lines[2]}, t, "message"}.shows("type", "config.discarded", "data.draft", id,
+			"data.dataId", "a.yaml", "data.draftedBy", "dev", "data.user", "lead", "data.reason", "too large")
+	})
+}
+
+func TestDrafts_ADiscardMakesNoEventBelowItsLevel(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		only, discards := receiver(t, "config.discarded")
+		both, decisions := receiver(t, "config.drafted", "config.discarded")
+		m := teamOf(t, 1, func(o *server.Options) {
+			o.MaxFeatureLevel = command.LevelDrafts
+			o.Webhooks.Hooks = []webhook.Hook{only, both}
+		})
+		m.lead.discard(m.dev.draft(setting("first", "x"))+"&reason=no").shows("changed", "true")
+		m.dev.draft(setting("last", "x"))
+		m.nodes.Until("the last message", func() bool { return strings.Contains(decisions.String(), `"last"`) })
+		if strings.Count(decisions.String(), "\n") != 2 || discards.String() != "" {
+			t.Errorf("the webhooks got %s and %s", decisions, discards)
+		}
+	})
+}

@@ -3,6 +3,7 @@ package admin
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -202,7 +203,7 @@ func newPermission(verb, method, short, done, unchanged string) *cobra.Command {
 		var result apiv1.Granted
 		r := write(method, "permission", nil, "role", args[0], "resource", args[1], "action", args[2], "reason", s.Reason())
 		if err := s.API.Do(ctx, r, &result); err != nil {
-			return err
+			return withBindHint(s, err, args[0])
 		}
 		if result.Warning != "" {
 			defer s.Note("Warning: %s", result.Warning)
@@ -218,6 +219,14 @@ func newPermission(verb, method, short, done, unchanged string) *cobra.Command {
 		}
 		return s.Done(result, done, args[2], args[1], args[0])
 	})
+}
+
+// withBindHint adds the next step to the refusal of an unknown role, which has no code of its own.
+func withBindHint(s *cli.Session, err error, role string) error {
+	if !strings.HasSuffix(err.Error(), "no such role") {
+		return err
+	}
+	return fmt.Errorf("%w. A role exists once a user has it, so first run: %s", err, s.CommandLine("accounts", "bind", "USER", role))
 }
 
 // noteBypasses names the users whom a role should make draft, or lets publish what they should draft.

@@ -29,3 +29,10 @@ func TestBindings_WarnOfAMisspeltAdministratorRole(t *testing.T) {
 		}
 	})
 }
+
+func TestGrant_NamesBindForAnUnknownRole(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		s, _ := clitest.Live(t, Commands, nil)
+		s.Fails("accounts grant leads public:*:config/* rw", cli.ExitUsage, "rollcall accounts bind USER leads")
+	})
+}

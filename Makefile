@@ -64,8 +64,8 @@ churn-test: ## the live heap levels off under churn; VIRTUAL=6h
 	GOMAXPROCS=1 scripts/test.sh ./test/perf -count 1 -v -run 'TestSoak$$' -timeout 0 -virtual -soak $(VIRTUAL) -sample-every 5m $(FLAGS)
 
 plan-model: SEEDS ?= 100
-plan-model: ## plans of configuration changes against a model; SEEDS=20
-	scripts/test.sh ./test/integration/configsgrpc -run TestPlans -plan-seeds $(SEEDS)
+plan-model: ## plans and whole histories of configuration changes against a model; SEEDS=20
+	scripts/test.sh ./test/integration/configsgrpc ./cmd/rollcall/internal/configs -run 'TestPlans|TestHistories' -plan-seeds $(SEEDS)
 
 route-memory: ## every HTTP route with the costliest bodies at its size limit
 	ROLLCALL_E2E=long scripts/test.sh ./server -run '^TestEveryRoute_Reserves'

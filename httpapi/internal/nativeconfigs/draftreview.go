@@ -63,9 +63,8 @@ func (h handlers) reviewDraft(c *call, in *DraftRef) (out apiv1.ConfigDraftRevie
 	out = apiv1.ConfigDraftReview{ConfigDraft: c.describeDraft(r.state, r.draft), ConfigPlan: r.describe(), Texts: r.texts(),
 		Approve: right(reviewer.ToApprove(r.draft)), Discard: right(reviewer.ToDiscard(r.draft))}
 	for _, change := range out.Changes {
-		if change.Stale != "" { // nobody can approve it, so the caller's own right would mislead
+		if change.Stale != "" && out.Approve.Allowed {
 			out.Approve = apiv1.ConfigDraftRight{Cause: apiv1.DraftStale, Message: staleText(in.ID, change.Stale)}
-			break
 		}
 	}
 	return out, nil

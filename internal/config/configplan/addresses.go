@@ -31,13 +31,23 @@ func (n crowd) add(c config.Client) {
 	}
 }
 
-// narrowest is the reported address, unless it is link-local or fewer listeners have the connection's. It is zero if there is none.
+// narrowest is the reported address, unless fewer listeners have the connection's, or as many and the next host may well
+// report the same. It is zero if there is none.
 func (n crowd) narrowest(c config.Client) (best netip.Addr) {
 	for _, address := range addressesOf(c) {
 		fewer := n[address] < n[best]
-		if !best.IsValid() || fewer || best.IsLinkLocalUnicast() && n[address] == n[best] {
+		if !best.IsValid() || fewer || hostLocal(best) && n[address] == n[best] {
 			best = address
 		}
 	}
 	return best
+}
+
+// Docker's default network, and the range of its further ones.
+var dockerBridge, dockerNetworks = netip.MustParsePrefix("172.17.0.0/16"), netip.MustParsePrefix("172.16.0.0/12")
+
+// hostLocal recognizes the addresses that mean nothing outside their host.
+func hostLocal(address netip.Addr) bool {
+	dockerGateway := dockerNetworks.Contains(address) && address.As4()[3] == 1
+	return dockerGateway || dockerBridge.Contains(address) || address.IsLinkLocalUnicast() || address.IsLoopback()
 }

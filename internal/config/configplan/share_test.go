@@ -30,6 +30,14 @@ func TestShare_Choose(t *testing.T) {
 			{Address: "10.0.0.1"}, {Address: "10.0.0.2", Current: true, Returned: true}, three, {Address: "10.0.0.4", Current: true, Disconnected: true}}},
 		"a gateway last": {share: "2", want: "10.0.0.2,10.0.0.3", listeners: listeners{
 			one, {Address: "10.0.0.2", Via: "10.0.0.1"}, {Address: "10.0.0.3", Via: "10.0.0.1"}}},
+		"the connection's if fewer have it": {share: "100%", want: "10.0.0.1,10.0.0.2", listeners: listeners{
+			{Address: "10.8.0.5", Via: "10.0.0.1"}, {Address: "10.8.0.5", Via: "10.0.0.2"}}},
+		"no bridge that later hosts have too": {share: "100%", want: "10.0.0.1,10.0.0.2,10.8.0.5", listeners: listeners{
+			{Address: "172.17.0.2", Via: "10.0.0.1"}, {Address: "172.18.0.1", Via: "10.0.0.2"}, {Address: "10.8.0.5", Via: "10.0.0.3"}}},
+		"no proxy": {share: "1", want: "every listener", listeners: listeners{
+			{Address: "172.17.0.1", Via: "10.0.0.1", Proxied: true}, {Address: "172.17.0.1", Via: "10.0.0.2", Proxied: true}}},
+		"keeps the connection's of a rule": {share: "1", present: "10.0.0.1", want: "10.0.0.1", listeners: listeners{
+			{Address: "10.8.0.5", Via: "10.0.0.1"}, two}},
 		"a shared address last":          {share: "1", listeners: listeners{one, one, two, three, three}, want: "10.0.0.2"},
 		"not another gray's address":     {share: "100%", listeners: listeners{one, two, tagged, three, at("pod-7")}, want: "10.0.0.1,10.0.0.3"},
 		"all that it can is no trial":    {share: "2", listeners: listeners{one, tagged, three}, want: "every listener"},

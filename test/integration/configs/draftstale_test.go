@@ -65,16 +65,3 @@ func TestDrafts_AreStaleAfterARepeatBelowItsLevel(t *testing.T) {
 		m.lead.approve(m.dev.draft(setting("a.yaml", "pool: 2"))).has(200, "")
 	})
 }
-
-func TestDrafts_TheReviewSaysStaleToEverybody(t *testing.T) {
-	memnet.Test(t, func(t *testing.T) {
-		m := smallTeam(t)
-		id := m.lead.draft(setting("a.yaml", "pool: 2"))
-		m.admin.put("a.yaml", "pool: 3")
-		for _, c := range []client{m.lead, m.peer, m.dev, m.reader} {
-			c.review(id).shows("approve.allowed", "false", "approve.cause", "stale")
-		}
-		m.lead.review(id).shows("discard.allowed", "true")
-		m.reader.review(id).shows("discard.cause", "permission")
-	})
-}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
@@ -59,9 +58,6 @@ func (s session) noteStep(subject string, step apiv1.ConfigStep) {
 		s.Note("%sThe gray text is held by %s.", subject, output.Count(step.Canaries.Holders, "listener"))
 	}
 	for _, stay := range step.Stays {
-		if stay.Name == config.BetaName && warningOf(step, apiv1.WarnLeftoverBeta) != "" {
-			continue
-		}
 		whom := "its clients"
 		if step.Listeners != nil {
 			whom = "its " + output.Count(stay.Listeners, "listener")

@@ -3,7 +3,6 @@ import { useSnapshot } from '../api/configs';
 import { maxRows, requestDeadline, slowPollMs, useApi } from '../api/queries';
 import { useMayUseConfigs, useMayUseServices } from '../api/session';
 import { serviceKey, serviceLink, serviceTabLink, useParam } from '../app/location';
-import { t } from '../i18n';
 import { formatCount } from '../i18n/format';
 import { ApplicationAnchor, Several } from '../ui/anchors';
 import { DataTable, type Column } from '../ui/DataTable';
@@ -17,6 +16,7 @@ import { InstanceTable } from './instances/InstanceTable';
 import { Switches } from './service/borrowed';
 import { Incomplete, Subscriptions } from './service/consumers';
 import { emptiedBy } from './service/verdicts';
+import { t } from './applications/words';
 
 type ServicePlan = Schemas['ServicePlan'];
 

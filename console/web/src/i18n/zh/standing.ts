@@ -1,6 +1,5 @@
 /** Texts about standing drains. */
 export default {
-  'Standing drains': '下线规则',
   'Standing drain': '下线规则',
   'standing drain': '下线规则',
   'standing-drain': '下线规则',
@@ -10,27 +9,13 @@ export default {
   Selector: '选择器',
   Scope: '范围',
   'Instances held': '当前下线实例',
-  'Drain by selector': '按选择器下线',
   'End drain': '解除下线',
-  'Until it is ended': '直到手动解除',
-  'Consumers stop receiving all matching instances, also those that start or restart later.':
-    '消费者将不再获取到任何匹配的实例，包括之后启动或重启的实例。',
-  'One term a line: metadata.zone=a, cluster=east or network=10.1.0.0/16, each also with !=; or all. All terms must hold, but values of one field are alternatives.':
-    '每行一个条件：metadata.zone=a、cluster=east 或 network=10.1.0.0/16，均可改用 !=；all 表示全部。所有条件须同时满足，同一字段的多个值满足其一即可。',
-  'Matching instances: {n}. Services: {total}.': '匹配 {total} 个服务的 {n} 个实例。',
-  'Services that lose their last instance: {n}.': '{n} 个服务将没有可用实例。',
-  'This standing drain exists already. It gets the new reason and time limit.':
-    '该下线规则已存在，其原因和有效期将被替换。',
   'It will end earlier than it would now.': '该规则将比原定时间更早结束。',
   'You may not read all that the selector covers, so other services may lose their last instance.':
     '您无权读取选择器涵盖的全部服务，其他服务也可能失去最后一个实例。',
-  'You may not change all that this standing drain can cover.': '您无权修改该下线规则可能涵盖的全部服务。',
   'No instance matches “{term}”: the instances have values such as {found}.':
     '没有实例匹配“{term}”：现有的值包括 {found}。',
   'No instance matches “{term}”: check the selector, the namespace and the service.':
     '没有实例匹配“{term}”：请检查选择器、命名空间和服务。',
   'No instance matches all terms of the selector together.': '没有实例同时满足选择器的全部条件。',
-  'Drain despite these warnings': '已了解以上警告，仍然下线',
-  'A term holds no instance, so a wait would prove nothing.': '有条件未匹配任何实例，因此等待的结果不可信。',
-  'Matching instances that are still disabled: {n}': '仍有 {n} 个匹配的实例处于禁用状态',
 };

@@ -4,7 +4,6 @@ import { useCaller } from '../../api/session';
 import { useNamespaceLabel } from '../../app/namespaces';
 import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
 import { reportRemoval } from '../../change/removal';
-import { t } from '../../i18n';
 import { DataTable, type Column } from '../../ui/DataTable';
 import { Page, Panel } from '../../ui/layout';
 import { ListPanel, Truncation } from '../../ui/ListPanel';
@@ -15,6 +14,7 @@ import { actionNames, RoleDialog, UserDialog } from './dialogs';
 import { PermissionDialog } from './PermissionDialog';
 import { Tokens } from './Tokens';
 import { userColumns } from './users';
+import { t } from './words';
 
 function Resource({ resource }: { resource: string }) {
   const [id = ''] = resource.split(':');

@@ -7,10 +7,10 @@ import { useNamespaceLabel, useNamespaces } from '../../app/namespaces';
 import { ChangeDialog } from '../../change/ChangeDialog';
 import { useFields } from '../../change/fields';
 import { SuggestInput } from '../../change/SuggestInput';
-import { t } from '../../i18n';
 import { revealControls } from '../../i18n/format';
 import { UserText } from '../../ui/text';
 import { actionNames, adminRole } from './dialogs';
+import { t } from './words';
 
 type Parts = { namespace: string; kind: '' | 'naming' | 'config' | 'ai'; group: string; name: string };
 type Bind = (name: keyof Parts) => {

@@ -17,13 +17,13 @@ import { useNamespaceLabel, useNamespaces } from '../../app/namespaces';
 import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
 import { ChangeDialog, closeDialog } from '../../change/ChangeDialog';
 import { useFields } from '../../change/fields';
-import { t } from '../../i18n';
 import { formatTime } from '../../i18n/format';
 import type { Column } from '../../ui/DataTable';
 import { ListPanel } from '../../ui/ListPanel';
 import { Notice, Status } from '../../ui/status';
 import { Captioned, UserText } from '../../ui/text';
 import { tokenActionNames } from './dialogs';
+import { t } from './words';
 
 type Token = Schemas['APIToken'];
 

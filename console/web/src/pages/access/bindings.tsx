@@ -1,9 +1,9 @@
 import type { Schemas } from '../../api/client';
 import { ConfirmButton } from '../../change/ChangeButton';
-import { t } from '../../i18n';
 import type { Column } from '../../ui/DataTable';
 import { Captioned } from '../../ui/text';
 import { reportKept, revoke } from './revoke';
+import { t } from './words';
 
 /** One way in which a role is held. Only a bound one can be revoked here. */
 interface Binding {

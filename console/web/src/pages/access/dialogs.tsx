@@ -4,7 +4,7 @@ import { usePasswordRule, useSignIn } from '../../api/signin';
 import { ChangeDialog } from '../../change/ChangeDialog';
 import { useFields } from '../../change/fields';
 import { SuggestInput } from '../../change/SuggestInput';
-import { t } from '../../i18n';
+import { t } from './words';
 
 export const adminRole = 'ROLE_ADMIN';
 

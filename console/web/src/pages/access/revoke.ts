@@ -1,7 +1,7 @@
 import { api, hasStatus, withQuery } from '../../api/client';
 import type { Report } from '../../change/announce';
 import { reportRemoval, type Removal } from '../../change/removal';
-import { t } from '../../i18n';
+import { t } from './words';
 
 /** Removes a binding, and says whether a group still gives the role. The node reports that as a 400, after the removal. */
 export async function revoke(role: string, user: string, reason: string): Promise<Removal | 'kept'> {

@@ -5,11 +5,11 @@ import { sourceNames, useSignIn } from '../../api/signin';
 import { PasswordDialog } from '../../app/PasswordDialog';
 import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
 import { reportRemoval } from '../../change/removal';
-import { t } from '../../i18n';
 import type { Column } from '../../ui/DataTable';
 import { Captioned } from '../../ui/text';
 import { adminRole, UserDialog } from './dialogs';
 import { reportKept, revoke } from './revoke';
+import { t } from './words';
 
 type User = Schemas['User'];
 

@@ -5,7 +5,6 @@ import { maxRows, slowPollMs, useApi } from '../../api/queries';
 import { useMayUseServices } from '../../api/session';
 import { configLink, useParam } from '../../app/location';
 import { useNamespaceLabel } from '../../app/namespaces';
-import { t } from '../../i18n';
 import { formatCount } from '../../i18n/format';
 import { HostAnchor, Several } from '../../ui/anchors';
 import { DataTable, type Column } from '../../ui/DataTable';
@@ -19,6 +18,7 @@ import { ClientTable } from '../clients/ClientTable';
 import { InstanceTable } from '../instances/InstanceTable';
 import { ApplicationStatus, protocolsOf } from './ApplicationTable';
 import { UseTable } from './uses';
+import { t } from './words';
 
 type Application = Schemas['ApplicationDetail'];
 

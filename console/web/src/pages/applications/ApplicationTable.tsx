@@ -1,12 +1,13 @@
 import type { Schemas } from '../../api/client';
 import { applicationLink } from '../../app/location';
 import { useNamespaceLabel } from '../../app/namespaces';
-import { t, term } from '../../i18n';
+import { term } from '../../i18n';
 import { ApplicationAnchor, HostAnchor, Several } from '../../ui/anchors';
 import { DataTable, type Column } from '../../ui/DataTable';
 import { ProblemStatus } from '../../ui/problems';
 import { Status } from '../../ui/status';
 import { Hint, UserText } from '../../ui/text';
+import { t } from './words';
 
 type Application = Schemas['Application'];
 

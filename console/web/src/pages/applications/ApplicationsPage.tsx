@@ -2,7 +2,6 @@ import { Group } from '@mantine/core';
 import { Redirect } from 'wouter';
 import { maxRows, slowPollMs, useApi } from '../../api/queries';
 import { applicationLink, useParam } from '../../app/location';
-import { t } from '../../i18n';
 import { formatCount } from '../../i18n/format';
 import { ScopeFilter, SearchFilter, useSlowSearchText } from '../../ui/filters';
 import { Empty, Page, Panel } from '../../ui/layout';
@@ -12,6 +11,7 @@ import { Loaded } from '../../ui/status';
 import { Suggestion } from '../../ui/Suggestion';
 import { Hint } from '../../ui/text';
 import { ApplicationTable } from './ApplicationTable';
+import { t } from './words';
 
 export function ApplicationsPage() {
   const query = useApi(

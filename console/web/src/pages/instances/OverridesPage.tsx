@@ -1,7 +1,6 @@
 import type { Schemas } from '../../api/client';
 import { maxRows, useApi } from '../../api/queries';
 import { useParam } from '../../app/location';
-import { t } from '../../i18n';
 import { formatAddress, formatTime } from '../../i18n/format';
 import { HostAnchor } from '../../ui/anchors';
 import type { Column } from '../../ui/DataTable';
@@ -11,6 +10,7 @@ import { ListPanel } from '../../ui/ListPanel';
 import { PlacedService } from '../../ui/registry';
 import { Ago, Captioned } from '../../ui/text';
 import { StandingDrains } from './StandingDrains';
+import { t } from './words';
 
 type Override = Schemas['Override'];
 

@@ -3,13 +3,13 @@ import { maxRows, useApi } from '../../api/queries';
 import { useMayUseServices } from '../../api/session';
 import { useParam } from '../../app/location';
 import { ChangeButton } from '../../change/ChangeButton';
-import { t } from '../../i18n';
 import { formatCount, formatTime } from '../../i18n/format';
 import type { Column } from '../../ui/DataTable';
 import { ListPanel } from '../../ui/ListPanel';
 import { Place, PlacedService } from '../../ui/registry';
 import { Ago, Captioned, UserText } from '../../ui/text';
 import { EndDialog, SetDialog } from './standingDialogs';
+import { t } from './words';
 
 type Rule = Schemas['CountedDrain'];
 

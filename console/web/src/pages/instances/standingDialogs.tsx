@@ -5,7 +5,6 @@ import { api, bodyOf, hasStatus, serverNow, withQuery, type Schemas } from '../.
 import { defaultGroup, serviceLink } from '../../app/location';
 import { ChangeDialog } from '../../change/ChangeDialog';
 import { useFields } from '../../change/fields';
-import { t } from '../../i18n';
 import { formatCount, parseDuration } from '../../i18n/format';
 import { ruleText, sentence } from '../../i18n/sentences';
 import { NamespaceSelect } from '../../ui/filters';
@@ -19,6 +18,7 @@ import { useExpiry } from '../service/OverrideButtons';
 import { ServicePlan, useConsent, useEmptyConsent, usePlan } from '../service/TrafficDialog';
 import { emptiedBy } from '../service/verdicts';
 import { doubtsAbout, misses } from './doubts';
+import { t } from './words';
 
 export function SetDialog({ namespace }: { namespace: string }) {
   const [scope, bind] = useFields({ namespace, group: '', service: '' });

@@ -5,7 +5,6 @@ import { useParam } from '../../app/location';
 import { ChangeButton } from '../../change/ChangeButton';
 import { ChangeDialog } from '../../change/ChangeDialog';
 import { useFields } from '../../change/fields';
-import { t } from '../../i18n';
 import { formatCount } from '../../i18n/format';
 import { DataTable, type Column } from '../../ui/DataTable';
 import { NamespaceSelect } from '../../ui/filters';
@@ -17,6 +16,7 @@ import { Switches } from '../service/borrowed';
 import { ConsumerProgress } from '../service/ConsumerProgress';
 import { Incomplete } from '../service/consumers';
 import { useConsent, useEmptyConsent, usePlan } from '../service/TrafficDialog';
+import { t } from './words';
 
 type Rule = Required<Schemas['Fallback']> & { namespace: string };
 

@@ -8,7 +8,6 @@ import { useNamespaceLabel } from '../../app/namespaces';
 import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
 import { ChangeDialog } from '../../change/ChangeDialog';
 import { useFields } from '../../change/fields';
-import { t } from '../../i18n';
 import { formatBytes, formatCount } from '../../i18n/format';
 import type { Column } from '../../ui/DataTable';
 import { Page } from '../../ui/layout';
@@ -20,6 +19,7 @@ import { Hint, maxName, UserText } from '../../ui/text';
 import { Fallbacks } from './Fallbacks';
 import { Mirrors } from './Mirrors';
 import { QuotaDialog, Usage } from './quotas';
+import { t } from './words';
 
 type Namespace = Schemas['Namespace'];
 

@@ -2,9 +2,9 @@ import { TextInput } from '@mantine/core';
 import { api, withQuery, type Schemas } from '../../api/client';
 import { ChangeDialog } from '../../change/ChangeDialog';
 import { useFields } from '../../change/fields';
-import { t } from '../../i18n';
 import { formatCount } from '../../i18n/format';
 import { Status } from '../../ui/status';
+import { t } from './words';
 
 const mebibyte = 2 ** 20;
 

@@ -8,13 +8,17 @@ import { formatCount } from '../../i18n/format';
 import { ApplicationAnchor, Several } from '../../ui/anchors';
 import { DataTable, type Column } from '../../ui/DataTable';
 import { Empty, Panel } from '../../ui/layout';
+import { OnDemand } from '../../ui/OnDemand';
 import { Doubts, ProblemStatus } from '../../ui/problems';
 import { Loaded } from '../../ui/status';
 import { Hint } from '../../ui/text';
 import { UseTable } from '../applications/uses';
-import { GraphPicture, listIds } from './GraphPicture';
+import './graph.css';
 
 type Graph = Schemas['Graph'];
+
+/** The ids of the panels that list what a box for several stands for. */
+export const listIds = { dependents: 'dependents', dependencies: 'dependencies' };
 
 /** The graph is read seldom, but at once when a problem of the service begins or ends. */
 function useGraph(name: ServiceKey, problems?: string) {
@@ -59,7 +63,9 @@ function GraphPanels({ graph }: { graph: Graph }) {
     <>
       <Doubts {...graph} />
       <Panel title={t('Dependencies')} note={note.filter(Boolean).join(' ')}>
-        <GraphPicture graph={graph} />
+        <OnDemand name="graph" load={() => import('./GraphPicture')}>
+          {({ GraphPicture }) => <GraphPicture graph={graph} />}
+        </OnDemand>
       </Panel>
       <SimpleGrid cols={{ base: 1, lg: 2 }} style={{ alignItems: 'start' }}>
         <Panel id={listIds.dependents} title={t('Applications that depend on it')} actions={<Hint>{counts}</Hint>}>

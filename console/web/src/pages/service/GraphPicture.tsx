@@ -6,31 +6,19 @@ import type { Schemas } from '../../api/client';
 import { applicationLink, serviceTabLink } from '../../app/location';
 import { t, term } from '../../i18n';
 import { formatCount, revealControls } from '../../i18n/format';
-import { OnDemand } from '../../ui/OnDemand';
 import { problemTone } from '../../ui/problems';
 import { toneIcons } from '../../ui/status';
 import { UserText } from '../../ui/text';
 import { SourceOf } from './borrowed';
-import './graph.css';
-import type { place } from './layout';
+import { listIds } from './Dependencies';
+import { place } from './layout';
 
 type Graph = Schemas['Graph'];
 type Node = Schemas['GraphNode'];
 
-/** The ids of the panels that list what a box for several stands for. */
-export const listIds = { dependents: 'dependents', dependencies: 'dependencies' };
-
 export function GraphPicture({ graph }: { graph: Graph }) {
-  return (
-    <OnDemand name="layout" load={() => import('./layout')}>
-      {(script) => <Drawing graph={graph} arrange={script.place} />}
-    </OnDemand>
-  );
-}
-
-function Drawing({ graph, arrange }: { graph: Graph; arrange: typeof place }) {
   const { nodes, edges } = graph;
-  const { width, height, boxes, curves } = useMemo(() => arrange({ nodes, edges }), [arrange, nodes, edges]);
+  const { width, height, boxes, curves } = useMemo(() => place({ nodes, edges }), [nodes, edges]);
   const [pointed, setPointed] = useState<string>();
   const { ref: scroller, width: room } = useElementSize<HTMLDivElement>();
   // A narrow screen starts at the chosen service.

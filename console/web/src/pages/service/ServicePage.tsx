@@ -16,8 +16,7 @@ import { CompleteSince, Place, ServiceAnchor, Timeline } from '../../ui/registry
 import { Loaded, Notice } from '../../ui/status';
 import { Absent } from './Absent';
 import { Consumers, CurrentConsumers } from './consumers';
-import { Dependencies } from './Dependencies';
-import { listIds } from './GraphPicture';
+import { Dependencies, listIds } from './Dependencies';
 import { Instances } from './Instances';
 import { MinimumDialog, ServiceDialog } from './settings';
 

@@ -1,0 +1,36 @@
+/** Texts of the page Access. The first script does not carry them. */
+export default {
+  'Read and write': '读写',
+  'Read and draft': '读取和起草',
+  'Read, draft and approve': '读取、起草和审批',
+  'Withdraw admin': '取消管理员',
+  'No password yet': '尚未设置密码',
+  'The user keeps all other roles. The last administrator cannot be withdrawn.':
+    '该用户的其他角色保持不变。不能取消最后一名管理员。',
+  'An administrator may read and change everything, including accounts.': '管理员可以读取和修改所有内容，包括账号。',
+  'Grant permission': '添加权限',
+  'Access key (AK/SK)': '访问密钥（AK/SK）',
+  'Valid for days': '有效天数',
+  'Allow services or configurations.': '请至少允许访问服务或配置。',
+  'Programs that use this token lose their access at once.': '使用此令牌的程序将立即失去访问权限。',
+  'Copy the secret now. It is not shown again.': '请立即复制密钥，之后不会再显示。',
+  'The name is the access key (AK), and this is the secret key (SK).':
+    '名称即 AccessKey（AK），以下为 SecretKey（SK）。',
+  'Users have roles, and roles have permissions.': '用户拥有角色，角色拥有权限。',
+  'Accounts take effect when the nodes run with --auth.': '节点以 --auth 运行时账号才会生效。',
+  'Choose a role, or type the name of a new one.': '选择一个角色，或输入新角色的名称。',
+  'Assign a role to a user first.': '请先为用户绑定角色。',
+  'In a group or a name, * matches any text.': '分组和名称中的 * 匹配任意文本。',
+  'Type the resource': '手动输入资源',
+  'NAMESPACE:GROUP:naming/SERVICE, NAMESPACE:GROUP:config/DATAID or NAMESPACE:*:ai/NAME, with the id of the namespace':
+    '命名空间ID:分组:naming/服务名、命名空间ID:分组:config/DataID 或 命名空间ID:*:ai/名称',
+  'For a person who has not signed in yet: {names}': '尚未登录过的人员请填写：{names}',
+  'The id of the person at the provider: the claim sub.': '该人员在身份提供方的 ID，即 sub 声明。',
+  'LDAP, not signed in yet': 'LDAP，尚未登录',
+  'From groups: {roles}': '来自用户组：{roles}',
+  'Through a group': '通过用户组获得',
+  'A group, mapped in the settings': '用户组（在节点设置中映射）',
+  'A group also gives this role, so the user keeps it.': '用户组也授予了此角色，因此该用户仍会保留它。',
+  'Their logins end and their bound roles go. They can sign in again while a group gives them a role.':
+    '其登录将失效，绑定的角色将被移除。只要用户组仍授予角色，该人员就可以再次登录。',
+};

@@ -50,7 +50,7 @@ test('a configuration is edited, reaches a listener, is rolled back, released gr
   expect(await contentOf(cluster, key)).toBe('pool:\n  size: 1\n');
   await ui.change('Promote');
   await expect(ui.editor).toContainText('size: 15');
-  await expect(ui.panel('Gray releases')).toHaveCount(0);
+  await expect(ui.panel('Gray release beta')).toHaveCount(0);
 
   await ui.button('Delete').click();
   await expect(ui.dialog).toContainText('Listeners that lose this content: 1 of 1.');

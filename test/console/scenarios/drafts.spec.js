@@ -57,6 +57,7 @@ const en = {
   save: 'Save draft',
   nothing: 'A draft publishes nothing until it is approved.',
   list: 'Drafts that wait for an approval',
+  waits: '1 draft waits',
   review: 'Review',
   own: 'This is your own draft, so another person must approve it.',
   reach: 'Listeners that get this change: 1 of 1.',
@@ -75,6 +76,7 @@ const zh = {
   save: '保存草稿',
   nothing: '草稿在批准之前不会发布任何内容。',
   list: '待审批的草稿',
+  waits: '1 个草稿待处理',
   review: '审阅',
   own: '这是您自己的草稿，必须由他人批准。',
   reach: '1 个监听者中有 1 个将收到此变更。',
@@ -162,6 +164,7 @@ for (const [mine, theirs, details] of [
       await bo.shoot(`draft-gone-${theirs.locale}`);
       await bo.dialog.getByRole('button').click();
       await expect(bo.page).not.toHaveURL(/draft=/);
+      await bo.button(theirs.waits).click();
       await bo.shoot(`draft-list-${theirs.locale}`);
       await bo.button(theirs.review, bo.row('larger still')).click();
       await expect(bo.dialog).toContainText(theirs.stale);

@@ -4,8 +4,10 @@ import { daily, expect, test } from '../kit/fixtures.js';
 // An option gives this file a cluster of its own. For 90 s after a crash, no wait for consumers succeeds.
 test.use({ clusterOptions: { size: 3 } });
 
-test('a downloaded backup verifies', async ({ ui, page }) => {
+test('a backup says what it holds, and its download verifies', async ({ ui, page }) => {
   await ui.open('/nodes');
+  await expect(ui.panel('Backup')).toContainText(/not encrypted.*every configuration.*key that signs in as anybody/);
+  await ui.shoot('backup');
   const download = page.waitForEvent('download');
   await ui.button('Download backup').click();
   execFileSync(process.env.ROLLCALL_BINARY, ['backup', 'verify', await (await download).path()]);

@@ -21,8 +21,7 @@ test('secrets stay off the screen until asked for, and are published as they are
   await ui.button('Review and publish').click();
   await expect(ui.plan).toContainText('url=mysql://shop:••••••@db/shop');
   expect(await page.content()).not.toContain('hunter');
-  await ui.button('Show secrets', ui.dialog).click();
-  await expect(ui.plan).toContainText('password=hunter2');
+  await expect(ui.button('Show secrets', ui.dialog), 'no changed line has a secret').toHaveCount(0);
   await ui.confirm();
   expect(await contentOf(cluster, key)).toBe(content.replace('size=1', 'size=10'));
 

@@ -19,7 +19,7 @@ export function useIsAdmin() {
   return admin || !auth;
 }
 
-const matches = (pattern: string, text: string) =>
+export const matches = (pattern: string, text: string) =>
   new RegExp(`^${pattern.replace(/[^\w*]/g, '\\$&').replace(/\*+/g, '.*')}$`).test(text);
 
 /**

@@ -4,10 +4,11 @@ import { Notifications } from '@mantine/notifications';
 import { useEffect } from 'react';
 import { Redirect, Route, Switch } from 'wouter';
 import { Link, useLocation } from 'wouter';
+import { useMayUseConfigs } from '../api/session';
 import { closeDialog, DialogOutlet } from '../change/ChangeDialog';
 import { t } from '../i18n';
 import { ConfigPage } from '../pages/config/ConfigPage';
-import { InstancesPage } from '../pages/instances/InstancesPage';
+import { DraftCount } from '../pages/drafts/Drafts';
 import { ServicePage } from '../pages/service/ServicePage';
 import { Empty, Page } from '../ui/layout';
 import { pageOnDemand } from '../ui/OnDemand';
@@ -68,6 +69,10 @@ const ApplicationPage = pageOnDemand(
 );
 const ClientPage = pageOnDemand('client', async () => (await import('../pages/clients/ClientPage')).ClientPage);
 const HostPage = pageOnDemand('host', async () => (await import('../pages/HostPage')).HostPage);
+const InstancesPage = pageOnDemand(
+  'instances',
+  async () => (await import('../pages/instances/InstancesPage')).InstancesPage,
+);
 const OverridesPage = pageOnDemand(
   'overrides',
   async () => (await import('../pages/instances/OverridesPage')).OverridesPage,
@@ -87,6 +92,7 @@ const subpages = [
 function Navigation({ onNavigate }: { onNavigate: () => void }) {
   const [here] = useLocation();
   const section = subpages.find(({ path }) => path === here)?.section ?? here;
+  const readsConfigs = useMayUseConfigs('r');
   useEffect(() => {
     if (!location.hash) scrollTo(0, 0);
     return closeDialog;
@@ -100,6 +106,7 @@ function Navigation({ onNavigate }: { onNavigate: () => void }) {
           href={href}
           label={t(title)}
           leftSection={<Icon size={17} />}
+          rightSection={path === '/configs' && readsConfigs && <DraftCount />}
           aria-current={path === section ? 'page' : undefined}
           py={6}
           bdrs="md"

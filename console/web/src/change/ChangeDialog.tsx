@@ -8,6 +8,7 @@ import { createStore } from '../store';
 import { ErrorNotice } from '../ui/status';
 import { Hint, UserText } from '../ui/text';
 import { announce, type Report } from './announce';
+import { guardEnter } from './enter';
 
 const current = createStore<ReactNode>(null);
 
@@ -49,8 +50,10 @@ interface Props<Result> {
   withoutReason?: boolean;
   /** Makes room for a diff or a table. */
   wide?: boolean;
-  /** A button for another way out than the change or Cancel. */
-  alternative?: ReactNode;
+  /** The reason that was typed in the dialog before. */
+  typedReason?: string;
+  /** Buttons for other outcomes than the change or Cancel. With them, Enter chooses none. */
+  alternative?: (reason: string) => ReactNode;
   children?: ReactNode;
 }
 
@@ -58,7 +61,7 @@ interface Props<Result> {
 export function ChangeDialog<Result>(props: Props<Result>) {
   const { action, subject, effect, danger, invalid, apply, undo, next, withoutReason, wide, alternative, children } =
     props;
-  const [reason, setReason] = useState('');
+  const [reason, setReason] = useState(props.typedReason ?? '');
   const change = useMutation({
     mutationFn: () => apply(reason.trim()),
     onSuccess: async (result) => {
@@ -68,6 +71,7 @@ export function ChangeDialog<Result>(props: Props<Result>) {
       announce(action, subject, { undo: undo && (async () => void (await undo(result))), ...props.report?.(result) });
     },
   });
+  const maySubmit = (field: HTMLInputElement) => !alternative && (withoutReason || field.name === 'reason');
   const title = (
     <>
       <b>
@@ -95,6 +99,7 @@ export function ChangeDialog<Result>(props: Props<Result>) {
       <Stack
         component="form"
         onChange={() => change.isError && change.reset()}
+        onKeyDown={(event) => guardEnter(event, maySubmit)}
         onSubmit={(event) => {
           event.preventDefault();
           change.mutate();
@@ -108,7 +113,7 @@ export function ChangeDialog<Result>(props: Props<Result>) {
           <Button variant="default" onClick={closeDialog}>
             {t('Cancel')}
           </Button>
-          {alternative}
+          {alternative?.(reason)}
           <Button type="submit" color={danger ? 'red.9' : undefined} disabled={invalid} loading={change.isPending}>
             {action}
           </Button>
@@ -124,6 +129,8 @@ function ReasonField({ value, onChange }: { value: string; onChange: (reason: st
     <Stack gap={4}>
       <TextInput
         label={t('Reason')}
+        name="reason"
+        autoComplete="off"
         required
         pattern=".*\S.*"
         data-autofocus

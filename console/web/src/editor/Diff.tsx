@@ -1,5 +1,5 @@
 import { Button, Group } from '@mantine/core';
-import { useMemo, useState } from 'react';
+import { createContext, use, useEffect, useMemo, useState } from 'react';
 import { t } from '../i18n';
 import { formatCount, revealControls } from '../i18n/format';
 import { Empty } from '../ui/layout';
@@ -76,6 +76,11 @@ function withMasks(row: Row): Row {
   return { ...row, text: masked(text, secrets), other: masked(other, otherSecrets), secretChanged };
 }
 
+const hidesChange = ({ kind, secrets }: Row) => kind !== 'same' && secrets !== undefined;
+
+/** Tells the dialog around a diff how many of its changed lines are masked. */
+export const MaskedLines = createContext<(count: number) => void>(() => {});
+
 const startOf = (text: string) => (text.length > contextCharacters ? `${text.slice(0, contextCharacters)}…` : text);
 const endOf = (text: string) => (text.length > contextCharacters ? `…${text.slice(-contextCharacters)}` : text);
 
@@ -112,7 +117,7 @@ interface Props {
   afterLabel: string;
 }
 
-/** The lines in which two texts differ. */
+/** The lines in which two texts differ. The secrets of unchanged lines always stay masked. */
 export function Diff({ groups, before, after, beforeLabel, afterLabel }: Props) {
   const inBefore = useSecrets(before, groups);
   const inAfter = useSecrets(after, groups);
@@ -122,6 +127,12 @@ export function Diff({ groups, before, after, beforeLabel, afterLabel }: Props) 
   );
   const [shown, setShown] = useState(rowsAtOnce);
   const [revealed, setRevealed] = useState(false);
+  const report = use(MaskedLines);
+  const maskedLines = rows?.filter(hidesChange).length ?? 0;
+  useEffect(() => {
+    report(revealed ? 0 : maskedLines);
+    return () => report(0);
+  }, [report, revealed, maskedLines]);
   if (!rows) return <Loading />;
   const count = (kind: Row['kind']) => formatCount(rows.filter((row) => row.kind === kind).length);
   return (
@@ -129,9 +140,7 @@ export function Diff({ groups, before, after, beforeLabel, afterLabel }: Props) 
       <Group className="legend" gap="4px 20px">
         <span data-tone="bad">{`− ${beforeLabel} (${count('removed')})`}</span>
         <span data-tone="good">{`+ ${afterLabel} (${count('added')})`}</span>
-        {rows.some(({ secrets }) => secrets) && (
-          <SecretsButton size="compact-xs" revealed={revealed} onChange={setRevealed} />
-        )}
+        {maskedLines > 0 && <SecretsButton size="compact-xs" revealed={revealed} onChange={setRevealed} />}
       </Group>
       {before === after ? (
         <Empty>{t('The contents are equal.')}</Empty>
@@ -143,7 +152,7 @@ export function Diff({ groups, before, after, beforeLabel, afterLabel }: Props) 
               <span>{row.after}</span>
               <span>{signs[row.kind]}</span>
               <code>
-                <Line {...(revealed ? row : withMasks(row))} />
+                <Line {...(revealed && hidesChange(row) ? row : withMasks(row))} />
               </code>
             </div>
           ))}

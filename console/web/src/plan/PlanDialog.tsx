@@ -4,15 +4,16 @@ import { useState, type ComponentProps } from 'react';
 import { hasStatus } from '../api/client';
 import { useMayUseConfigs } from '../api/session';
 import { ChangeDialog } from '../change/ChangeDialog';
-import { t } from '../i18n';
-import { revealControls } from '../i18n/format';
+import { MaskedLines } from '../editor/Diff';
+import { t, type Message } from '../i18n';
+import { formatCount, revealControls } from '../i18n/format';
 import { ErrorNotice, Loaded, Notice } from '../ui/status';
 import type { Entry, Planner } from './planner';
 import { PlanView } from './PlanView';
 import { reportOf, reportOfDraft } from './report';
 import { copiesTooMuch, isApprovalNote, maxWriteMiB, overwriteOf, questionsOf, stopping } from './steps';
 
-const answers = {
+const answers: Record<string, Message> = {
   syntax: 'Publish although applications may fail to load it',
   type: 'Publish with a type that contradicts the name',
   'later-change': 'Undo the later change',
@@ -20,7 +21,9 @@ const answers = {
   'no-listener': 'Publish although no listener gets it',
   'lost-canary': 'Go on although the canaries do not show that the text works',
   untried: 'Go on although the canaries do not show that the text works',
-} as const;
+  'absent-address': 'Go on although some addresses do not listen',
+  'refused-client': 'Go on although refused clients do not get it',
+};
 
 type Frame = Omit<ComponentProps<typeof ChangeDialog>, 'apply' | 'undo' | 'next' | 'report' | 'invalid'>;
 
@@ -55,6 +58,7 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
   const tooLarge = copiesTooMuch(steps);
   const idle = chosen.every(({ outcome, step }) => outcome === 'unchanged' && step?.action !== 'promote');
   const [wantsDraft, setWantsDraft] = useState(false);
+  const [maskedLines, setMaskedLines] = useState(0);
   const writes = useMayUseConfigs('w');
   const draft = planner.data?.draft;
   const needsApproval = draft && (!writes || steps.some(({ warnings }) => warnings?.some(isApprovalNote)));
@@ -99,11 +103,13 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
           {(plan) =>
             plan && (
               <Stack role="group" aria-label={t('Plan')} aria-busy={!planner.current} gap="sm">
-                <PlanView
-                  plan={plan}
-                  list={list}
-                  overwrite={(entry) => (needsTick(entry) ? tick(overwriteId(entry)) : undefined)}
-                />
+                <MaskedLines value={setMaskedLines}>
+                  <PlanView
+                    plan={plan}
+                    list={list}
+                    overwrite={(entry) => (needsTick(entry) ? tick(overwriteId(entry)) : undefined)}
+                  />
+                </MaskedLines>
                 {tooLarge && !idle && (
                   <Notice tone="bad">
                     {t(
@@ -113,7 +119,7 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
                   </Notice>
                 )}
                 {questions.map(({ code, id }) => (
-                  <Checkbox key={code} label={t(answers[code])} {...tick(id)} />
+                  <Checkbox key={code} label={t(answers[code] ?? 'Go on despite the warning')} {...tick(id)} />
                 ))}
               </Stack>
             )
@@ -134,6 +140,13 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
         <Notice tone="plain">
           {needsApproval && t('This change needs an approval by another person.')}{' '}
           {t('A draft publishes nothing until it is approved.')}
+        </Notice>
+      )}
+      {maskedLines > 0 && (
+        <Notice tone="warn">
+          {t('Changed lines that are masked in the diff above: {n}. “Show secrets” reveals them.', {
+            n: formatCount(maskedLines),
+          })}
         </Notice>
       )}
     </ChangeDialog>

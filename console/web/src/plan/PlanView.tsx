@@ -11,8 +11,8 @@ import { DataTable, type Column } from '../ui/DataTable';
 import { Loaded, Notice, Status } from '../ui/status';
 import { Ago, Hint, maxName, UserText } from '../ui/text';
 import { readReplaced, type Entry, type Plan } from './planner';
-import { isApprovalNote, type Step, type Warning } from './steps';
-import { endOf, outcomes, reachOf, stayOf, warningOf } from './words';
+import { isApprovalNote, repeatsStay, widens, type Step, type Warning } from './steps';
+import { endOf, movesOf, outcomes, reachOf, stayOf, warningOf } from './words';
 
 interface Tick {
   checked: boolean;
@@ -55,8 +55,9 @@ function NewNamespace({ id, similarTo }: Schemas['ConfigTarget']) {
   );
 }
 
-/** The dialog shows the other warnings once for all entries. */
-const isOfEntry = (warning: Warning) => warning.code !== 'similar-namespace' && !isApprovalNote(warning);
+/** The dialog shows the other warnings once for all entries, or as the gray contents that stay. */
+const isOfEntry = (warning: Warning) =>
+  warning.code !== 'similar-namespace' && !isApprovalNote(warning) && !repeatsStay(warning.code);
 
 /** All that a plan says about one configuration. */
 function Details({ entry }: { entry: Entry }) {
@@ -73,6 +74,11 @@ function Details({ entry }: { entry: Entry }) {
       {step && !reason && (
         <Stack gap={2}>
           <UserText text={replacementOf(step)} max={maxName} />
+          {movesOf(step).map((text) => (
+            <b key={text}>
+              <UserText text={text} max={20_000} />
+            </b>
+          ))}
           {reach && <b>{reach}</b>}
           {step.canaries && (
             <b>{t('Listeners that hold the gray text: {n}.', { n: formatCount(step.canaries.holders) })}</b>
@@ -119,7 +125,9 @@ function replacementOf({ replaces, hidden, outcome, gray }: Step) {
 function Difference({ step, read, readOld }: Entry & Required<Pick<Entry, 'step' | 'read'>>) {
   const { namespace, group, dataId, gray, replaces, source, md5 } = step;
   const name = ['difference', namespace, group, dataId, Boolean(gray), replaces?.revision, source?.revision, md5];
-  const pair = useSnapshot(name, () => Promise.all([readOld ? readOld() : readReplaced(step), read()]));
+  const pair = useSnapshot([...name, widens(step)], () =>
+    Promise.all([readOld ? readOld() : readReplaced(step), read()]),
+  );
   return (
     <Loaded query={pair}>{([before, after]) => <Comparison group={group} before={before} after={after} />}</Loaded>
   );

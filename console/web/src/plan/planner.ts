@@ -2,7 +2,7 @@ import { useDebouncedValue } from '@mantine/hooks';
 import { api, ApiError, bodyOf, changedMeanwhile, withQuery, type Schemas } from '../api/client';
 import { configKey, readConfig, readRevision, useSnapshot, type Version } from '../api/configs';
 import { t } from '../i18n';
-import { canariesWorsened, collisions, pinned, stopping, syntaxRefusal, type Change, type Step } from './steps';
+import { canariesWorsened, collisions, pinned, stopping, syntaxRefusal, widens, type Change, type Step } from './steps';
 
 /** A text to compare. One that is not stored yet has no version. */
 export interface Content {
@@ -60,9 +60,9 @@ async function readNew(change: Change, step: Step): Promise<Content> {
   return readRevision(configKey({ ...step, ...change.from }), step.source.revision);
 }
 
-/** What the clients of a step hold now. A new gray content takes the place of the formal one. */
+/** What the clients of a step hold now. For those who join a gray release, its text takes the place of the formal one. */
 export async function readReplaced(step: Step): Promise<Content | undefined> {
-  if (step.replaces) return readRevision(configKey(step), step.replaces.revision);
+  if (step.replaces && !widens(step)) return readRevision(configKey(step), step.replaces.revision);
   return step.gray && (await readConfig(configKey(step), '')).live;
 }
 

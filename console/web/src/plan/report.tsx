@@ -9,6 +9,7 @@ import { formatCount } from '../i18n/format';
 import { Place } from '../ui/registry';
 import { maxName, UserText } from '../ui/text';
 import type { Entry } from './planner';
+import type { Step } from './steps';
 import { outcomes, stayOf } from './words';
 
 const leftOut = ({ name, reason }: Entry) => `${name}: ${reason ?? t('not overwritten')}`;
@@ -34,6 +35,13 @@ export const reportOfDraft = (draft: Schemas['ConfigDraft'], planned: Entry[], c
     planned.filter((entry) => !chosen.includes(entry)).map(leftOut),
   );
 
+function doneBy({ gray, outcome }: Step) {
+  const done = t(outcomes[outcome].done);
+  if (!gray) return done;
+  if (outcome === 'deleted') return t('Gray release {name} ended', { name: gray.name });
+  return `${t('Gray content {name}', { name: gray.name })} ${done}`;
+}
+
 /** What a commit really did, with every entry that it left out and every gray content that stays. */
 export function reportOf(entries: Entry[]): Report {
   const counts = Object.entries(outcomes).flatMap(([outcome, { done }]) => {
@@ -48,7 +56,7 @@ export function reportOf(entries: Entry[]): Report {
   );
   const summary = only ? (
     <span>
-      <Place of={only} /> / <UserText text={only.dataId} />: {t(outcomes[only.outcome].done)}
+      <Place of={only} /> / <UserText text={only.dataId} />: <UserText text={doneBy(only)} max={maxName} />
     </span>
   ) : (
     counts.join(' · ')

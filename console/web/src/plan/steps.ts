@@ -26,6 +26,17 @@ export function syntaxRefusal({ error }: Step): Warning | undefined {
 export const isApprovalNote = ({ code, message }: Warning) =>
   code === 'note' && message.startsWith('this change needs an approval');
 
+/** For information only, or said by the gray contents that stay: such a warning asks no question. */
+const informs = (code: string) => code === 'note' || repeatsStay(code);
+
+export const repeatsStay = (code: string) => code === 'leftover-beta';
+
+/** Whether a step keeps the text of a gray content and changes its rule. */
+export function widens({ gray, replaces, md5 }: Step) {
+  if (!gray || !replaces?.gray) return false;
+  return replaces.md5 === md5 && replaces.gray.rule !== gray.rule;
+}
+
 /** Whether the canaries of a step now show less than they did in its plan. */
 export function canariesWorsened({ canaries: seen }: Step, { canaries: now }: Step) {
   if (!seen || !now) return false;
@@ -56,7 +67,7 @@ export function copiesTooMuch(steps: Step[]) {
 }
 
 export interface Question {
-  code: Exclude<Warning['code'], 'note'>;
+  code: Warning['code'];
   /** Differs whenever the warnings or the contents do, so that an answer never carries over to others. */
   id: string;
 }
@@ -66,7 +77,7 @@ export function questionsOf(steps: Step[]): Question[] {
   const about = new Map<Question['code'], unknown[]>();
   for (const { namespace, group, dataId, gray, replaces, md5, warnings = [] } of steps)
     for (const { code, message, line, column } of warnings) {
-      if (code === 'note') continue;
+      if (informs(code)) continue;
       if (!about.has(code)) about.set(code, []);
       const against = code === 'no-listener' ? gray : replaces?.revision;
       about.get(code)!.push([namespace, group, dataId, md5, message, line, column, against]);

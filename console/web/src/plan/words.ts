@@ -1,8 +1,9 @@
 import type { Schemas } from '../api/client';
-import { t } from '../i18n';
+import { language, t, type Message } from '../i18n';
 import { formatCount } from '../i18n/format';
-import { audienceOf, authorOf, typeOfName } from '../pages/config/words';
-import type { Step, Warning } from './steps';
+import { itemsBeyond } from '../pages/config/rules';
+import { audienceOf, authorOf, grayKind, typeOfName } from '../pages/config/words';
+import { widens, type Step, type Warning } from './steps';
 
 /** In the order in which a plan lists them. */
 export const outcomes = {
@@ -26,6 +27,21 @@ export function reachOf({ listeners, outcome }: Step) {
   );
 }
 
+/** Who joins and who leaves a gray release whose text stays. */
+export function movesOf(step: Step): string[] {
+  if (!widens(step)) return [];
+  const { name, rule = '' } = step.gray!;
+  const before = step.replaces!.gray!.rule ?? '';
+  if (grayKind(name) !== 'addresses')
+    return [t('Clients with {rule} get the gray text, in place of those with {before}.', { rule, before })];
+  const joining = itemsBeyond(rule, before).join(', ');
+  const leaving = itemsBeyond(before, rule).join(', ');
+  return [
+    joining && t('These addresses join the gray release: {addresses}.', { addresses: joining }),
+    leaving && t('These addresses leave it: {addresses}.', { addresses: leaving }),
+  ].filter(Boolean);
+}
+
 /** Only a plan has counted the listeners. */
 export function stayOf(stay: Schemas['ConfigStay'], counted: boolean) {
   const values = { name: stay.name, audience: audienceOf(stay), n: formatCount(stay.listeners) };
@@ -45,11 +61,17 @@ const lossPhrases = {
   instance: '{address} has lost its instance of {service}.',
 } as const;
 
-function lossesOf({ lost, losses = [] }: Schemas['ConfigCanaries']) {
+export function lossesOf({ lost, losses = [] }: Schemas['ConfigCanaries']) {
   if (lost === 0) return t('No listener holds the gray text, so nothing shows that it works.');
   const named = losses.map(({ cause, address, service = '' }) => t(lossPhrases[cause], { address, service }));
   return [t('Lost canaries: {n}. The gray text may be the cause.', { n: formatCount(lost) }), ...named].join(' ');
 }
+
+/** Only the English message of these warnings names the clients, so in Chinese it follows what the warning means. */
+const meanings: Record<string, Message> = {
+  'absent-address': 'An address that joins the gray release does not listen.',
+  'refused-client': 'A client that was refused for this configuration will not get the change.',
+};
 
 /** A warning in the user's language, as far as the step has the facts. */
 export function warningOf(warning: Warning, { action, dataId, replaces, canaries }: Step) {
@@ -69,6 +91,8 @@ export function warningOf(warning: Warning, { action, dataId, replaces, canaries
       user: authorOf(replaces),
       n: replaces.revision,
     });
+  const meaning = meanings[code];
+  if (meaning && language.get() !== 'en') return `${t(meaning)} ${warning.message}`;
   return positioned(warning);
 }
 

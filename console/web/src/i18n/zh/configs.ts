@@ -59,6 +59,8 @@ export default {
   'Take theirs': '采用对方的内容',
   '{user} published revision {n} while you were editing. Your text does not include that change.':
     '在您编辑期间，{user} 发布了版本 {n}。您的内容不包含该修改。',
+  'Your text comes from a stale draft, and does not include what was changed after it.':
+    '您的内容来自已过时的草稿，不包含其后的修改。',
   'Someone deleted this content while you were editing.': '在您编辑期间，有人删除了此内容。',
   'Either way nothing is lost: theirs stays in the history, yours on this page.':
     '两种选择都不会丢失内容：对方的保留在历史版本中，您的保留在本页面。',
@@ -82,7 +84,17 @@ export default {
   'This name is reserved.': '该名称为保留名称。',
   'This replaces the gray content {name} and its rule.': '这将替换灰度内容 {name} 及其规则。',
   'Gray release': '灰度发布',
-  'Gray releases': '灰度发布',
+  'Gray release {name}': '灰度发布 {name}',
+  'Gray content': '灰度内容',
+  Widen: '扩大灰度',
+  'The gray text stays as it is. Choose the clients that get it too.': '灰度内容保持不变，请选择要加入的客户端。',
+  'These addresses join the gray release: {addresses}.': '以下地址将加入灰度：{addresses}。',
+  'These addresses leave it: {addresses}.': '以下地址将退出灰度：{addresses}。',
+  'Clients with {rule} get the gray text, in place of those with {before}.':
+    '灰度内容将发给带有 {rule} 的客户端，原规则为 {before}。',
+  'No canary is lost.': '没有失去灰度实例。',
+  'Checking the canaries…': '正在检查灰度实例…',
+  'The canaries could not be checked. {error}': '无法检查灰度实例。{error}',
   'Gray release {name} ended': '灰度发布 {name} 已结束',
   'Gray release {name} ({audience}) ends too.': '灰度发布 {name}（{audience}）也将结束。',
   Promote: '全量发布',
@@ -152,6 +164,8 @@ export default {
     '节点无法识别此文本中的敏感值，因此已隐藏全部内容。',
   'Show secrets': '显示敏感值',
   'Hide secrets': '隐藏敏感值',
+  'Changed lines that are masked in the diff above: {n}. “Show secrets” reveals them.':
+    '上方差异中有 {n} 行变更被遮盖，点击“显示敏感值”可查看。',
   'secret differs': '敏感值不同',
   'Tab indents. Esc, then Tab leaves the editor.': 'Tab 缩进；先按 Esc 再按 Tab 可离开编辑器。',
   'The name says {type}': '扩展名为 {type}',
@@ -198,6 +212,12 @@ export default {
   'Publish with a type that contradicts the name': '即使格式与扩展名不符，仍然发布',
   'Publish although no listener gets it': '即使没有监听者收到，仍然发布',
   'Go on although the canaries do not show that the text works': '即使灰度实例未能验证该内容，仍然继续',
+  'Go on although some addresses do not listen': '即使部分地址未在监听，仍然继续',
+  'Go on although refused clients do not get it': '即使被拒绝的客户端收不到，仍然继续',
+  'Go on despite the warning': '已知悉警告，仍然继续',
+  'An address that joins the gray release does not listen.': '将加入灰度的地址中，有的未在监听。',
+  'A client that was refused for this configuration will not get the change.':
+    '有客户端访问此配置时被拒绝，将收不到此变更。',
   'Choose a share': '按比例选择',
   'One listener': '1 个监听者',
   'Listeners that hold the gray text: {n}.': '{n} 个监听者持有该灰度内容。',
@@ -221,6 +241,7 @@ export default {
 
   Draft: '草稿',
   'Draft: {change}': '草稿：{change}',
+  'Waiting drafts: {n}': '{n} 个草稿待处理',
   'Save draft': '保存草稿',
   'Review and draft': '对比并存为草稿',
   'Save as a draft instead of publishing': '存为草稿，暂不发布',
@@ -233,8 +254,6 @@ export default {
   Changes: '变更记录',
   'Changes of configurations': '配置变更记录',
   'As far back as their histories go.': '范围以各配置保留的历史版本为限。',
-  'Configurations in MiB, with their history': '配置及其历史版本（MiB）',
-  'history {size}': '历史版本 {size}',
   'Rolled back to {n}': '回滚到版本 {n}',
   'Restored from {n}': '从版本 {n} 恢复',
   'Cloned from {n}': '克隆自版本 {n}',

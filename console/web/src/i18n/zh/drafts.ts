@@ -3,6 +3,9 @@ export default {
   'Draft {id}': '草稿 {id}',
   'Drafts that wait for an approval': '待审批的草稿',
   '{change}, and {n} more': '{change}，另有 {n} 项',
+  '1 draft waits': '1 个草稿待处理',
+  '{n} drafts wait': '{n} 个草稿待处理',
+  'Drafts in other namespaces:': '其他命名空间的草稿：',
   Review: '审阅',
   'awaits approval': '待批准',
   stale: '已过时',
@@ -20,7 +23,8 @@ export default {
   'Approve and publish': '批准并发布',
   'Discard draft': '废弃草稿',
   'Discard draft {id}': '废弃草稿 {id}',
-  'The draft and its texts are removed for good. No configuration changes.': '草稿及其内容将被永久删除，配置不受影响。',
+  'The draft and its texts are removed for good. No configuration changes. Webhooks for discarded drafts get the reason.':
+    '草稿及其内容将被永久删除，配置不受影响。原因会发送给订阅了草稿废弃事件的 Webhook。',
   'You may not approve this draft: that needs the permission rda or rw for each of its configurations.':
     '您无权批准此草稿：需要对其中每个配置拥有 rda 或 rw 权限。',
   'This is your own draft, so another person must approve it.': '这是您自己的草稿，必须由他人批准。',

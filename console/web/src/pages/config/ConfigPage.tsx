@@ -11,10 +11,11 @@ import { UserText } from '../../ui/text';
 import { explainOutage } from '../configs/outage';
 import { Drafts } from '../drafts/Drafts';
 import { CloneDialog, DeleteDialog } from './dialogs';
-import { Grays } from './Grays';
+import { GrayStrip } from './GrayStrip';
 import { History } from './History';
 import { ListenerMistakes } from '../clients/Mistakes';
-import { Rollout } from './Rollout';
+import { useReleases } from './releases';
+import { Rollout, useRollout } from './Rollout';
 import { Workbench } from './Workbench';
 
 export function ConfigPage() {
@@ -26,10 +27,6 @@ export function ConfigPage() {
 function ConfigView({ name, gray }: { name: ConfigKey; gray: string }) {
   const query = explainOutage(useConfig(name, gray));
   const summary = query.data?.summary;
-  const mayCreate = useMayUseConfigs('w', name.namespace);
-  const writable = summary?.writable ?? mayCreate;
-  const mayBegin = useMayChangeConfigs(name.namespace);
-  const changeable = summary ? mayChange(summary) : mayBegin;
   const subtitle = (
     <>
       <Place of={name} />
@@ -42,19 +39,30 @@ function ConfigView({ name, gray }: { name: ConfigKey; gray: string }) {
   );
   return (
     <Page title={name.dataId} subtitle={subtitle} actions={query.data && <Actions name={name} {...query.data} />}>
-      <Loaded query={query}>
-        {(state) => (
-          <>
-            <Drafts of={name} />
-            <Workbench name={name} gray={gray} state={state} changeable={changeable} writable={writable} />
-            <Grays name={name} grays={summary?.grays ?? []} changeable={changeable} />
-            <Rollout name={name} />
-            <ListenerMistakes {...name} />
-            <History name={name} state={state} />
-          </>
-        )}
-      </Loaded>
+      <Loaded query={query}>{(state) => <Sections name={name} gray={gray} state={state} />}</Loaded>
     </Page>
+  );
+}
+
+function Sections({ name, gray, state }: { name: ConfigKey; gray: string; state: ConfigState }) {
+  const { summary } = state;
+  const mayCreate = useMayUseConfigs('w', name.namespace);
+  const writable = summary?.writable ?? mayCreate;
+  const mayBegin = useMayChangeConfigs(name.namespace);
+  const changeable = summary ? mayChange(summary) : mayBegin;
+  const rollout = useRollout(name);
+  const releases = useReleases(name, summary?.grays ?? [], rollout.data?.listeners ?? []);
+  return (
+    <>
+      {releases.map((release) => (
+        <GrayStrip key={release.gray.name} name={name} changeable={changeable} {...release} />
+      ))}
+      <Drafts of={name} />
+      <Workbench name={name} gray={gray} state={state} changeable={changeable} writable={writable} />
+      <Rollout query={rollout} releases={releases} />
+      <ListenerMistakes {...name} />
+      <History name={name} state={state} />
+    </>
   );
 }
 

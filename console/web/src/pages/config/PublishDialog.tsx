@@ -12,10 +12,16 @@ import { Hint } from '../../ui/text';
 import { useAudience } from './audience';
 import { AttributeChange } from './Comparison';
 import { about } from './dialogs';
-import { changedAttributes, type Edit } from './edits';
+import { changedAttributes, staleBase, type Edit } from './edits';
 import { authorOf } from './words';
 
-export function ConflictNotice({ theirs }: { theirs?: Version }) {
+export function ConflictNotice({ mine, theirs }: { mine: Edit; theirs?: Version }) {
+  if (mine.base === staleBase)
+    return (
+      <Notice tone="warn">
+        {t('Your text comes from a stale draft, and does not include what was changed after it.')}
+      </Notice>
+    );
   return (
     <Notice tone="warn">
       {theirs
@@ -72,6 +78,11 @@ export function PublishDialog({ name, gray, rule = '', mine, onFault, onSetAside
     closeDialog();
     void refresh();
   };
+  const takeTheirsButton = () => (
+    <Button variant="default" onClick={takeTheirs}>
+      {t('Take theirs')}
+    </Button>
+  );
   return (
     <PlanDialog
       action={conflict && step?.replaces ? t('Publish over revision {n}', { n: step.replaces.revision }) : t('Publish')}
@@ -80,16 +91,10 @@ export function PublishDialog({ name, gray, rule = '', mine, onFault, onSetAside
       planner={{ ...planner, current: planner.current && snapshot.isSuccess }}
       onConflict={snapshot.refetch}
       onDone={done}
-      alternative={
-        conflict && (
-          <Button variant="default" onClick={takeTheirs}>
-            {t('Take theirs')}
-          </Button>
-        )
-      }
+      alternative={conflict ? takeTheirsButton : undefined}
     >
       <ErrorNotice error={snapshot.error} />
-      {conflict && <ConflictNotice theirs={theirs} />}
+      {conflict && <ConflictNotice mine={mine} theirs={theirs} />}
       {conflict && <Hint>{t('Either way nothing is lost: theirs stays in the history, yours on this page.')}</Hint>}
       {inputs}
       {step?.gray && step.replaces && !inPlace && (

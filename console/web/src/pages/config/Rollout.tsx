@@ -9,7 +9,8 @@ import { DataTable, type Column } from '../../ui/DataTable';
 import { Panel } from '../../ui/layout';
 import { Truncation } from '../../ui/ListPanel';
 import { Loaded, Notice, Status } from '../../ui/status';
-import { Hint, UserText } from '../../ui/text';
+import { Hint, maxName, UserText } from '../../ui/text';
+import type { Release } from './releases';
 import { audienceOf } from './words';
 
 /** Someone who has just published watches this. */
@@ -56,35 +57,34 @@ export function Unanswered({ members }: { members?: string[] }) {
   );
 }
 
+export const useRollout = (name: ConfigKey) => useApi('/config/rollout', { ...name, limit: maxRows }, rolloutPollMs);
+
 /** Which client holds which revision. Those that are behind come first. */
-export function Rollout({ name }: { name: ConfigKey }) {
-  const query = useApi('/config/rollout', { ...name, limit: maxRows }, rolloutPollMs);
+export function Rollout({ query, releases }: { query: ReturnType<typeof useRollout>; releases: Release[] }) {
   const { total = 0, current = 0 } = query.data ?? {};
   const label = t('{n} of {total} current', { n: formatCount(current), total: formatCount(total) });
-  const listed = query.data?.listeners ?? [];
-  const grays = Map.groupBy(
-    listed.flatMap(({ gray }) => gray?.name ?? []),
-    (gray) => gray,
-  );
+  // A canary that dies leaves the list, and all who remain are current.
+  const doubted = releases.filter(({ verdict }) => verdict.tone === 'warn' || verdict.tone === 'bad');
+  const proven = releases.every(({ verdict }) => verdict.tone === 'good');
+  const color = proven ? 'var(--good)' : 'var(--warn)';
   const progress = total > 0 && !query.data?.missing && (
     <>
-      <Progress w={140} color="var(--good)" value={(100 * current) / total} aria-label={label} />
+      <Progress w={140} color={color} value={(100 * current) / total} aria-label={label} />
       <span role="status">{label}</span>
-      {[...grays].map(([gray, { length }]) => (
-        <Status key={gray} tone="warn">
-          <UserText
-            max={80}
-            text={t('{n} on gray content {name}', {
-              n: formatCount(length) + (listed.length < total ? '+' : ''),
-              name: gray,
-            })}
-          />
+      {releases.map(({ gray: { name }, verdict }) => (
+        <Status key={name} tone={verdict.tone === 'bad' ? 'bad' : 'warn'}>
+          <UserText max={80} text={t('{n} on gray content {name}', { n: verdict.holders ?? '?', name })} />
         </Status>
       ))}
     </>
   );
   return (
     <Panel title={t('Rollout')} actions={progress}>
+      {doubted.map(({ gray, verdict }) => (
+        <Notice key={gray.name} tone={verdict.tone}>
+          <UserText text={`${gray.name}: ${verdict.text}`} max={2 * maxName} />
+        </Notice>
+      ))}
       <Loaded query={query}>
         {({ listeners, unanswered, missing }) => (
           <>

@@ -1,6 +1,6 @@
 import { Box, Button, Grid, Group, Stack } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
-import { useMemo, useState } from 'react';
+import { useEffect, useMemo, useState } from 'react';
 import { Link } from 'wouter';
 import type { ConfigKey, ConfigState } from '../../api/configs';
 import { configLink } from '../../app/location';
@@ -21,7 +21,7 @@ import { Notice, Status } from '../../ui/status';
 import { Ago, Hint, UserText } from '../../ui/text';
 import { AttributesPanel } from './AttributesPanel';
 import { RollbackDialog } from './dialogs';
-import { changedAttributes, useEdits, type Edit } from './edits';
+import { changedAttributes, handedOver, useEdits, type Edit } from './edits';
 import { ConflictNotice, PublishDialog } from './PublishDialog';
 import { authorOf, isEncrypted, revisionLabel, typeOfName } from './words';
 
@@ -61,12 +61,22 @@ export function Workbench(props: Props) {
     change({ editing: differs(next) ? next : undefined });
   };
   const setAside = () => change({ editing: undefined, aside: dirty ? [mine, ...aside] : aside });
+  const resume = (earlier: Edit, others: Edit[]) =>
+    change({ editing: earlier, aside: dirty ? [mine, ...others] : others });
+  const arriving = handedOver.use();
+  useEffect(() => {
+    if (arriving?.link !== configLink(name, gray)) return;
+    handedOver.set(undefined);
+    const others = aside.filter(({ content }) => content !== arriving.edit.content);
+    resume(arriving.edit, others);
+  });
+  const lastRule = state.history.find((version) => !version.deleted && version.gray?.name === gray)?.gray?.rule;
   const review = () =>
     openDialog(
       <PublishDialog
         name={name}
         gray={gray}
-        rule={state.history.find((version) => !version.deleted && version.gray?.name === gray)?.gray?.rule}
+        rule={mine.rule ?? lastRule}
         mine={mine}
         onFault={setFault}
         onSetAside={setAside}
@@ -88,7 +98,7 @@ export function Workbench(props: Props) {
         </Button>
       )}
       {!readOnly && (
-        <Button size="xs" aria-haspopup="dialog" disabled={!dirty && !(gray && live)} onClick={review}>
+        <Button size="xs" aria-haspopup="dialog" disabled={!dirty} onClick={review}>
           {writable ? t('Review and publish') : t('Review and draft')}
         </Button>
       )}
@@ -98,7 +108,7 @@ export function Workbench(props: Props) {
   return (
     <>
       <Condition {...props} />
-      {dirty && mine.base !== published.base && <ConflictNotice theirs={live?.version} />}
+      {dirty && mine.base !== published.base && <ConflictNotice mine={mine} theirs={live?.version} />}
       {!stored && <Notice tone="warn">{t('The browser has no room for this text: a reload would lose it.')}</Notice>}
       {secrets?.failed && !revealed && (
         <Notice tone="warn">{t('The node could not search this text for secrets, so all of it is masked.')}</Notice>
@@ -134,6 +144,7 @@ export function Workbench(props: Props) {
         </Grid.Col>
       </Grid>
       {aside.map((earlier, i) => {
+        if (!differs(earlier)) return null;
         const others = aside.toSpliced(i, 1);
         return (
           <EarlierText
@@ -141,7 +152,7 @@ export function Workbench(props: Props) {
             group={name.group}
             mine={earlier}
             live={live}
-            onResume={() => change({ editing: earlier, aside: dirty ? [mine, ...others] : others })}
+            onResume={() => resume(earlier, others)}
             onForget={() => update({ aside: others })}
           />
         );

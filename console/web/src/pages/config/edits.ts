@@ -2,6 +2,7 @@ import { useState } from 'react';
 import type { ConfigKey, Version } from '../../api/configs';
 import { useCaller } from '../../api/session';
 import { editKind, storedEdits } from '../../app/unsaved';
+import { createStore } from '../../store';
 
 export const attributeLabels = {
   type: 'Type',
@@ -23,7 +24,15 @@ export interface Edit {
   content: string;
   /** Only those that were edited. */
   attributes: Attributes;
+  /** That of the gray draft which they come from. */
+  rule?: string;
 }
+
+/** The base of a text from a stale draft. No content has it, so publishing the text is always a conflict. */
+export const staleBase = -1;
+
+/** An edit on its way into the editor of the page with that link. */
+export const handedOver = createStore<{ link: string; edit: Edit } | undefined>(undefined);
 
 /** The attributes that differ from those of a version. */
 export const changedAttributes = (attributes: Attributes, version?: Version) =>

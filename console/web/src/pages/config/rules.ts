@@ -22,3 +22,11 @@ export const spellLabels = (text: string) =>
     .map((label) => label.replace(/[=＝]/, '=').trim())
     .filter(Boolean)
     .join(',');
+
+/** The addresses or labels that a rule in the server's spelling has, and another lacks. */
+export function itemsBeyond(rule: string, other: string) {
+  const known = new Set(other.split(','));
+  return rule.split(',').filter((item) => !known.has(item));
+}
+
+export const sameItems = (a: string, b: string) => itemsBeyond(a, b).length + itemsBeyond(b, a).length === 0;

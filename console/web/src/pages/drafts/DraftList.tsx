@@ -1,21 +1,21 @@
 import { Anchor } from '@mantine/core';
 import { useEffect, useEffectEvent, useLayoutEffect, useRef, type RefObject } from 'react';
 import { Link } from 'wouter';
+import { matches } from '../../api/session';
 import { draftLink, useParam } from '../../app/location';
-import { useNamespaceLabel } from '../../app/namespaces';
 import { ChangeButton } from '../../change/ChangeButton';
 import { openDialog } from '../../change/ChangeDialog';
 import { DataTable, type Column } from '../../ui/DataTable';
+import { useSearchText } from '../../ui/filters';
 import { Panel } from '../../ui/layout';
 import { Ago, Captioned, UserText } from '../../ui/text';
 import { authorOf } from '../config/words';
 import type { Draft } from './review';
 import { DraftStatus, ReviewDialog } from './ReviewDialog';
+import { WaitingHere } from './Waiting';
 import { summaryOf, t } from './words';
 
-function Summary(draft: Draft) {
-  return <Captioned text={summaryOf(draft)} caption={useNamespaceLabel()(draft.namespace)} />;
-}
+export { WaitingEverywhere } from './Waiting';
 
 const columns: Column<Draft>[] = [
   {
@@ -27,7 +27,11 @@ const columns: Column<Draft>[] = [
       </Anchor>
     ),
   },
-  { title: 'Change', brief: true, cell: (draft) => <Summary {...draft} /> },
+  {
+    title: 'Change',
+    brief: true,
+    cell: (draft) => <Captioned text={summaryOf(draft)} caption={draft.changes[0]!.group} />,
+  },
   { title: 'Reason', cell: ({ reason }) => <UserText text={reason} max={200} /> },
   { title: 'User', brief: true, cell: (draft) => <UserText text={authorOf(draft)} /> },
   { title: 'Time', brief: true, width: 90, cell: ({ time }) => <Ago time={time} /> },
@@ -56,7 +60,32 @@ function LinkedReview({ id, pageShown }: { id: string; pageShown: RefObject<bool
   return <ReviewDialog id={Number(id)} />;
 }
 
-export function DraftList({ drafts, linked }: { drafts: Draft[]; linked: string }) {
+function DraftTable({ drafts }: { drafts: Draft[] }) {
+  return (
+    <Panel title={t('Drafts that wait for an approval')}>
+      <DataTable rows={drafts} columns={columns} rowKey={({ id }) => String(id)} empty="Nothing matches." />
+    </Panel>
+  );
+}
+
+/** One line, and on demand the drafts of the namespace whose data ID or group the search finds. */
+function Folded({ drafts }: { drafts: Draft[] }) {
+  const [namespace] = useParam('namespace');
+  const [open] = useParam('drafts');
+  const search = useSearchText('q').toLowerCase();
+  const pattern = search.includes('*') ? search : `*${search}*`;
+  const isFound = (name: string) => matches(pattern, name.toLowerCase());
+  const here = drafts.filter((draft) => draft.namespace === namespace);
+  const found = here.filter(({ changes }) => changes.some(({ dataId, group }) => isFound(dataId) || isFound(group)));
+  return (
+    <>
+      <WaitingHere here={here} elsewhere={drafts.filter((draft) => draft.namespace !== namespace)} />
+      {open && here.length > 0 && <DraftTable drafts={found} />}
+    </>
+  );
+}
+
+export function DraftList({ drafts, linked, folded }: { drafts: Draft[]; linked: string; folded: boolean }) {
   const shown = useRef(false);
   // A layout effect ends before the effects of the dialog do.
   useLayoutEffect(() => {
@@ -68,11 +97,6 @@ export function DraftList({ drafts, linked }: { drafts: Draft[]; linked: string 
   useEffect(() => {
     if (linked) openDialog(<LinkedReview key={linked} id={linked} pageShown={shown} />);
   }, [linked]);
-  return (
-    drafts.length > 0 && (
-      <Panel title={t('Drafts that wait for an approval')}>
-        <DataTable rows={drafts} columns={columns} rowKey={({ id }) => String(id)} />
-      </Panel>
-    )
-  );
+  if (drafts.length === 0) return null;
+  return folded ? <Folded drafts={drafts} /> : <DraftTable drafts={drafts} />;
 }

@@ -2,6 +2,7 @@ import { Anchor, Button, Modal, Stack } from '@mantine/core';
 import { Link, useLocation } from 'wouter';
 import { hasStatus } from '../../api/client';
 import { useSnapshot } from '../../api/configs';
+import { refresh } from '../../api/queries';
 import { configLink, link, useParam } from '../../app/location';
 import { useNamespaceLabel } from '../../app/namespaces';
 import { ChangeDialog, closeDialog, openDialog } from '../../change/ChangeDialog';
@@ -12,12 +13,14 @@ import { Facts } from '../../ui/layout';
 import { Place } from '../../ui/registry';
 import { Notice, Status } from '../../ui/status';
 import { Ago, maxName, UserText } from '../../ui/text';
+import { handedOver } from '../config/edits';
 import { audienceOf, authorOf, isEncrypted, typeOfName } from '../config/words';
+import { editOf } from './resume';
 import { discard, planOf, readReview, type Draft, type Review } from './review';
 import { goneText, refusals, summaryOf, t } from './words';
 
 export const DraftStatus = ({ stale }: Draft) => (
-  <Status tone={stale ? 'bad' : 'good'}>{stale ? t('stale') : t('awaits approval')}</Status>
+  <Status tone={stale ? 'bad' : 'warn'}>{stale ? t('stale') : t('awaits approval')}</Status>
 );
 
 /** Shows a draft as the plan of its approval, also to those who may not approve it. */
@@ -43,16 +46,39 @@ export function ReviewDialog({ id }: { id: number }) {
       withoutReason={blocked}
       planner={{ data: review && planOf(review), error, current: isSuccess && !isFetching, refetch }}
       onDone={showRollout}
-      alternative={
-        review?.discard.allowed && (
-          <Button variant="default" aria-haspopup="dialog" onClick={() => openDialog(<DiscardDialog {...review} />)}>
-            {t('Discard draft')}
-          </Button>
-        )
-      }
+      alternative={(reason) => review && <Alternatives review={review} reason={reason} />}
     >
       {review && <About {...review} />}
     </PlanDialog>
+  );
+}
+
+/** What can become of a draft besides its approval. */
+function Alternatives({ review, reason }: { review: Review; reason: string }) {
+  const [, navigate] = useLocation();
+  const edit = editOf(review);
+  const resume = () => {
+    const change = review.changes[0]!;
+    const editor = configLink(change, change.gray?.name);
+    handedOver.set({ link: editor, edit: edit! });
+    closeDialog();
+    navigate(editor);
+    void refresh();
+  };
+  const askToDiscard = () => openDialog(<DiscardDialog draft={review} typedReason={reason} />);
+  return (
+    <>
+      {edit && (
+        <Button variant="default" onClick={resume}>
+          {t('Back into the editor')}
+        </Button>
+      )}
+      {review.discard.allowed && (
+        <Button variant="default" aria-haspopup="dialog" onClick={askToDiscard}>
+          {t('Discard draft')}
+        </Button>
+      )}
+    </>
   );
 }
 
@@ -73,9 +99,16 @@ function syntaxOf({ stale, steps, texts }: Review) {
   return n > 0 ? t('no findings, but {n} not checked', { n }) : t('no findings');
 }
 
+/** The server names a missing permission first, which would not help with a stale draft or one's own. */
+function obstacleOf({ stale, own, approve }: Review) {
+  if (stale) return 'stale';
+  return own && approve.cause ? 'own-draft' : approve.cause;
+}
+
 /** Who wants the change and why, whom a gray content is for, and what keeps the caller from approving. */
 function About(review: Review) {
-  const { cause, message } = review.approve;
+  const { message } = review.approve;
+  const cause = obstacleOf(review);
   return (
     <>
       <Facts
@@ -129,7 +162,7 @@ function BeyondText(step: Step & Review['texts'][number]) {
   );
 }
 
-function DiscardDialog(draft: Draft) {
+function DiscardDialog({ draft, typedReason }: { draft: Draft; typedReason: string }) {
   const name = t('Draft {id}', { id: draft.id });
   return (
     <ChangeDialog
@@ -138,7 +171,10 @@ function DiscardDialog(draft: Draft) {
       subject={name}
       title={t('Discard draft {id}', { id: draft.id })}
       place={<UserText text={summaryOf(draft)} max={maxName} />}
-      effect={t('The draft and its texts are removed for good. No configuration changes.')}
+      effect={t(
+        'The draft and its texts are removed for good. No configuration changes. Webhooks for discarded drafts get the reason.',
+      )}
+      typedReason={typedReason}
       apply={(reason) => discard(draft.id, reason)}
     />
   );

@@ -105,7 +105,12 @@ function Backup() {
   return (
     <Panel title={t('Backup')}>
       <Stack p="md" align="start">
-        {t('One file with the whole registry, including password hashes. Restore it with rollcall backup restore.')}
+        {t('One file with the whole registry. Restore it with rollcall backup restore.')}
+        <Notice tone="warn">
+          {t(
+            'The file is not encrypted. It holds every configuration with its secrets, the password hashes, and the key that signs in as anybody.',
+          )}
+        </Notice>
         <ErrorNotice error={backup.error} />
         <Button loading={backup.isPending} onClick={() => backup.mutate()}>
           {t('Download backup')}

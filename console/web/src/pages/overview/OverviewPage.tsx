@@ -3,7 +3,7 @@ import { Link } from 'wouter';
 import type { Schemas } from '../../api/client';
 import { contextPath, prefix } from '../../api/paths';
 import { useApi } from '../../api/queries';
-import { useCaller } from '../../api/session';
+import { useCaller, useMayUseConfigs } from '../../api/session';
 import { useLink } from '../../app/location';
 import { t } from '../../i18n';
 import { formatCount } from '../../i18n/format';
@@ -11,6 +11,7 @@ import { Empty, Page, Panel } from '../../ui/layout';
 import { Loaded, Status } from '../../ui/status';
 import { Hint, UserText } from '../../ui/text';
 import { ChangeList } from '../changes/ChangeList';
+import { AllDrafts } from '../drafts/Drafts';
 import { NodeState } from '../nodes/ClusterPicture';
 import { Problems } from './Problems';
 import { Tiles } from './Tiles';
@@ -23,6 +24,7 @@ export function OverviewPage() {
   return (
     <Page title={t('Overview')} subtitle={data?.partial && t('Figures cover the services that your account may read.')}>
       <Problems cluster={cluster} />
+      {useMayUseConfigs('r') && <AllDrafts />}
       {data?.services === 0 && <FirstSteps />}
       <RecentChanges />
       {data && <Tiles {...data} />}

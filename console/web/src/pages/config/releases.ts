@@ -1,0 +1,61 @@
+// The open gray releases of a configuration, each with the verdict on its canaries from the plan of its promotion.
+import { useQueries } from '@tanstack/react-query';
+import { useEffect } from 'react';
+import { api, bodyOf, type Schemas } from '../../api/client';
+import type { ConfigKey, Version } from '../../api/configs';
+import { pace, queryClient, requestDeadline } from '../../api/queries';
+import { t } from '../../i18n';
+import { sentence } from '../../i18n/sentences';
+import { lossesOf } from '../../plan/words';
+import type { Tone } from '../../ui/status';
+
+export interface Verdict {
+  tone: Tone;
+  text: string;
+  /** The listeners that hold the gray text, if that is known. */
+  holders?: number;
+}
+
+export interface Release {
+  gray: Schemas['ConfigGray'];
+  version: Version;
+  verdict: Verdict;
+}
+
+/** For what the list of listeners does not show, such as a restart or a lost instance. */
+const verdictPollMs = 10_000;
+
+async function askForCanaries(key: ConfigKey, name: string) {
+  const body = { changes: [{ action: 'promote' as const, ...key, gray: { name } }], allow: ['later-change'] };
+  const { steps } = await bodyOf(api.POST('/configs/plan', { body, signal: requestDeadline() }));
+  const { canaries, error } = steps[0]!;
+  return canaries ?? new Error(error?.message);
+}
+
+function verdictOn(canaries?: Schemas['ConfigCanaries'] | Error): Verdict {
+  if (!canaries) return { tone: 'plain', text: t('Checking the canaries…') };
+  if (canaries instanceof Error)
+    return {
+      tone: 'warn',
+      text: t('The canaries could not be checked. {error}', { error: sentence(canaries.message) }),
+    };
+  const { holders, lost } = canaries;
+  if (lost > 0) return { tone: 'bad', text: lossesOf(canaries), holders };
+  if (holders === 0) return { tone: 'warn', text: lossesOf(canaries), holders };
+  return { tone: 'good', text: t('No canary is lost.'), holders };
+}
+
+/** The verdicts are asked for again as soon as the number of listeners that hold a gray text changes. */
+export function useReleases(key: ConfigKey, versions: Version[], listeners: Schemas['ConfigListener'][]): Release[] {
+  const holders = listeners.filter(({ current, gray }) => current && gray).length;
+  useEffect(() => void queryClient.invalidateQueries({ queryKey: ['canaries'] }), [holders]);
+  const queries = versions.map(({ gray, revision }) => ({
+    queryKey: ['canaries', key, revision],
+    // A failure takes the place of the last verdict.
+    queryFn: () => askForCanaries(key, gray!.name).catch((error: Error) => error),
+    gcTime: 0,
+    ...pace(verdictPollMs),
+  }));
+  const answers = useQueries({ queries });
+  return versions.map((version, i) => ({ gray: version.gray!, version, verdict: verdictOn(answers[i]!.data) }));
+}

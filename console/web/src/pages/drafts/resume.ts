@@ -1,0 +1,21 @@
+import { widens } from '../../plan/steps';
+import { attributeLabels, changedAttributes, staleBase, type Attribute, type Edit } from '../config/edits';
+import { isEncrypted } from '../config/words';
+import type { Review } from './review';
+
+/** The edit that the caller's own draft of one text was made from. Other drafts have none. */
+export function editOf({ own, stale, changes, steps, texts }: Review): Edit | undefined {
+  const { action, dataId, gray } = changes[0]!;
+  const step = steps[0]!;
+  if (!own || changes.length > 1 || action !== 'publish') return undefined;
+  if (isEncrypted(dataId) || widens(step)) return undefined;
+  const { newText = '', newAttributes, old } = texts[0]!;
+  const names = gray ? [] : (Object.keys(attributeLabels) as Attribute[]);
+  const attributes = Object.fromEntries(names.map((name) => [name, newAttributes?.[name] ?? '']));
+  return {
+    base: stale ? staleBase : (step.replaces?.revision ?? 0),
+    content: newText,
+    attributes: Object.fromEntries(changedAttributes(attributes, old)),
+    rule: gray?.rule,
+  };
+}

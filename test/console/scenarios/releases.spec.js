@@ -1,0 +1,302 @@
+// A change from its draft through a gray release to all clients.
+import { expectAccessible } from '../kit/axe.js';
+import { daily, expect, test } from '../kit/fixtures.js';
+import { at, phone } from '../kit/pages.js';
+
+test.use({ clusterOptions: { size: 1 } });
+
+const en = {
+  locale: 'en-US',
+  login: ['User', 'Password', 'Log in'],
+  reason: 'Reason',
+  propose: 'Review and draft',
+  review: 'Review',
+  discard: 'Discard draft',
+  drafts: 'Drafts that wait for an approval',
+  resume: 'Back into the editor',
+  stale: 'This draft is stale',
+  forbidden: 'You may not approve',
+  fromStale: 'Your text comes from a stale draft',
+  audience: 'Publish to',
+  addresses: 'IP addresses',
+  strip: 'Gray release beta',
+  rollout: 'Rollout',
+  holders: (n) => `Listeners that hold the gray text: ${n}.`,
+  well: 'No canary is lost.',
+  lost: '127.0.0.11 does not listen any more.',
+  end: 'End',
+  ended: 'orders.yaml: Gray release beta ended',
+  widen: 'Widen',
+  joins: 'These addresses join the gray release: 127.0.0.13.',
+  promote: 'Promote',
+};
+const zh = {
+  locale: 'zh-CN',
+  login: ['用户', '密码', '登录'],
+  reason: '原因',
+  propose: '对比并存为草稿',
+  review: '审阅',
+  discard: '废弃草稿',
+  drafts: '待审批的草稿',
+  resume: '放回编辑器',
+  stale: '此草稿已过时',
+  forbidden: '您无权批准',
+  fromStale: '您的内容来自已过时的草稿',
+  audience: '发布范围',
+  addresses: 'IP 地址',
+  strip: '灰度发布 beta',
+  rollout: '推送进度',
+  holders: (n) => `${n} 个监听者持有该灰度内容。`,
+  well: '没有失去灰度实例。',
+  lost: '127.0.0.11 已不再监听。',
+  end: '停止灰度',
+  ended: 'orders.yaml: 灰度发布 beta 已结束',
+  widen: '扩大灰度',
+  joins: '以下地址将加入灰度：127.0.0.13。',
+  promote: '全量发布',
+};
+
+/** Opens the page of a configuration in a browser of its own, as a new account with a permission for its namespace. */
+async function visit({ browser, watch, cluster }, key, action, words) {
+  const account = await cluster.createUser(`${action}-${key.namespace}`, `${key.namespace}:*:config/*`, action);
+  const person = watch(await browser.newPage({ locale: words.locale }));
+  await person.page.goto(`${cluster.nodes[0].url}/ui${at('/config', key)}`);
+  await person.field(words.login[0]).fill(account.user);
+  await person.field(words.login[1]).fill(account.password);
+  await person.button(words.login[2]).click();
+  return person;
+}
+
+async function submit(person, words, reason) {
+  await person.field(words.reason, person.dialog).fill(reason);
+  await expect(person.dialog.locator('[aria-busy=true], .mantine-Loader-root')).toHaveCount(0);
+  await person.submitButton.click();
+  await expect(person.dialog).toHaveText([]);
+}
+
+async function append(person, line, text) {
+  await person.page.locator('.cm-line', { hasText: line }).click();
+  await person.page.keyboard.press('End');
+  await person.page.keyboard.type(text);
+}
+
+for (const [words, details] of [
+  [en, {}],
+  [zh, daily],
+])
+  test(
+    `two people take a change to all clients in ${words.locale}`,
+    details,
+    async ({ browser, watch, cluster, listen }) => {
+      const key = { namespace: words.locale, dataId: 'orders.yaml' };
+      const text = (size, queue = 1) => `size: ${size}\nqueue: ${queue}\npassword: hunter2\n`;
+      await cluster.publish({ ...key, content: text(5) });
+      const held = await listen(key, 4);
+      const ann = await visit({ browser, watch, cluster }, key, 'rd', words);
+      const bo = await visit({ browser, watch, cluster }, key, 'rda', words);
+      const shoot = (person, name) => person.shoot(`story-${words.locale}-${name}`);
+      const review = (person, reason) =>
+        person.openDialog(words.review, person.row(reason, person.panel(words.drafts)));
+      const approve = async (reason) => {
+        await review(bo, reason);
+        await submit(bo, words, 'fine');
+      };
+      const share = async (address, reason) => {
+        await ann.openDialog(words.propose);
+        await ann.field(words.audience).selectOption('addresses');
+        await ann.field(words.addresses).fill(address);
+        await submit(ann, words, reason);
+        await approve(reason);
+      };
+      const strip = ann.panel(words.strip);
+
+      await append(ann, 'size', '000');
+      await ann.openDialog(words.propose);
+      await submit(ann, words, 'much larger');
+      await review(bo, 'much larger');
+      await bo.field(words.reason).fill('5000 is far too large');
+      await expect(bo.submitButton).toBeEnabled();
+      await bo.page.keyboard.press('Enter');
+      await shoot(bo, '01-objection');
+      await bo.button(words.discard).click();
+      await expect(bo.field(words.reason)).toHaveValue('5000 is far too large');
+      await shoot(bo, '02-discard');
+      await bo.submitButton.click();
+      await expect(ann.panel(words.drafts)).toHaveCount(0);
+
+      await ann.button(words.resume).click();
+      await append(ann, 'size', '');
+      for (const key of ['Backspace', 'Backspace']) await ann.page.keyboard.press(key);
+      await ann.openDialog(words.propose);
+      await submit(ann, words, 'a little larger');
+      await cluster.publish({ ...key, content: text(5, 2) });
+      await review(ann, 'a little larger');
+      await expect(ann.dialog).toContainText(words.stale);
+      await shoot(ann, '03-stale');
+      await ann.button(words.resume, ann.dialog).click();
+      await append(ann, 'queue: 1', '');
+      await shoot(ann, '04-resumed');
+      await ann.page.keyboard.press('Backspace');
+      await ann.page.keyboard.type('2');
+      await ann.openDialog(words.propose);
+      await expect(ann.diff).toHaveText(['size: 5', 'size: 50']);
+      await shoot(ann, '05-redraft');
+      await submit(ann, words, 'with the new queue');
+      await approve('with the new queue');
+      await expect.poll(held).toEqual(Array(4).fill(text(50, 2)));
+      await review(ann, 'a little larger');
+      await ann.button(words.discard).click();
+      await submit(ann, words, 'drafted again');
+
+      await append(ann, 'size: 50', '0');
+      await share('127.0.0.11', 'one canary');
+      await expect(strip).toContainText(words.holders(1));
+      await expect(strip).toContainText(words.well);
+      await shoot(ann, '06-shared');
+      held.close(0);
+      await expect(strip.getByRole('alert')).toContainText(words.lost);
+      await ann.shoot(`story-${words.locale}-07-lost`, { fullPage: true });
+      await expectAccessible(ann.page, 'lost canary');
+      await ann.openDialog(words.end);
+      await submit(ann, words, 'the canary died');
+      await approve('the canary died');
+      await expect(bo.result.last()).toContainText(words.ended);
+      await shoot(bo, '08-ended');
+      await expect(strip).toHaveCount(0);
+
+      await append(ann, 'size: 50', '1');
+      await share('127.0.0.12', 'another canary');
+      await expect(strip).toContainText(words.well);
+      await ann.openDialog(words.widen);
+      await shoot(ann, '09-widen-opened');
+      await ann.dialog.getByText('127.0.0.13 shop-3').click();
+      await expect(ann.dialog).toContainText(words.joins);
+      await expect(ann.diff).toHaveText(['size: 50', 'size: 501']);
+      await shoot(ann, '10-widen');
+      await submit(ann, words, 'one more');
+      await review(bo, 'one more');
+      await expect(bo.dialog).toContainText(words.joins);
+      await shoot(bo, '11-widen-review');
+      await submit(bo, words, 'fine');
+      await expect(strip).toContainText(words.holders(2));
+
+      await ann.openDialog(words.promote);
+      await submit(ann, words, 'for all');
+      await review(bo, 'for all');
+      await shoot(bo, '12-promote-review');
+      await submit(bo, words, 'fine');
+      await expect.poll(() => held().slice(1)).toEqual(Array(3).fill(text(501, 2)));
+      await expect(bo.panel(words.strip)).toHaveCount(0);
+      await shoot(bo, '13-promoted');
+      await Promise.all([ann.page.close(), bo.page.close()]);
+    },
+  );
+
+async function startRelease({ cluster, listen }, namespace) {
+  const key = { namespace, dataId: 'orders.yaml' };
+  await cluster.publish({ ...key, content: 'size: 1\n' });
+  const held = await listen(key, 3);
+  await cluster.publish({ ...key, content: 'size: 2\n', gray: { name: 'beta', rule: '127.0.0.11' } });
+  return { key, held };
+}
+
+test('a reader sees a dead canary in red, and is told if nothing is known', async ({
+  browser,
+  watch,
+  cluster,
+  listen,
+}) => {
+  const { key, held } = await startRelease({ cluster, listen }, 'watched');
+  const reader = await visit({ browser, watch, cluster }, key, 'r', en);
+  const rollout = reader.panel('Rollout');
+  await expect(rollout).toContainText('3 of 3 current1 on gray content beta');
+  held.close(0);
+  await expect(rollout.getByRole('alert')).toContainText(en.lost);
+  await expect(rollout.locator('.status[data-tone=bad]')).toHaveText('0 on gray content beta');
+  await expect(reader.panel(en.strip).getByRole('alert')).toContainText(en.lost);
+  await expect(reader.panel(en.strip).getByRole('button')).toHaveCount(0);
+
+  await reader.page.route('**/configs/plan', (route) => route.abort());
+  await reader.page.reload();
+  for (const panel of [rollout, reader.panel(en.strip)])
+    await expect(panel.locator('.notice[data-tone=warn]')).toContainText('The canaries could not be checked.');
+  await reader.page.close();
+});
+
+test('a release is widened from the top of its page, but never with a text that has been replaced', async ({
+  ui,
+  page,
+  cluster,
+  listen,
+}) => {
+  const { key, held } = await startRelease({ cluster, listen }, 'widened');
+  await cluster.publish({ ...key, content: 'size: [', force: true, gray: { name: 'east', rule: 'zone=east' } });
+  await ui.open(at('/config', key));
+  await expect(ui.main.getByRole('heading', { level: 2 }).first()).toHaveText(en.strip);
+  await expect(ui.panel('Gray release east')).toContainText('No listener holds the gray text');
+  await page.setViewportSize(phone);
+  await ui.shoot('strips-phone');
+  await page.setViewportSize({ width: 1366, height: 860 });
+  await ui.openDialog('Widen', ui.panel(en.strip));
+  await expect(ui.submitButton).toBeDisabled();
+  await ui.field('IP addresses').fill('127.0.0.11, 127.0.0.13');
+  await expect(ui.plan).toContainText(en.joins);
+  await expect(ui.diff).toHaveText(['size: 1', 'size: 2']);
+  await ui.confirm();
+  await expect.poll(held).toEqual(['size: 2\n', 'size: 1\n', 'size: 2\n']);
+  await expect(ui.panel(en.strip)).toContainText(en.holders(2));
+
+  await ui.openDialog('Widen', ui.panel(en.strip));
+  await cluster.publish({ ...key, content: 'size: 3\n', gray: { name: 'beta', rule: '127.0.0.11' } });
+  await ui.field('IP addresses').fill('127.0.0.11, 127.0.0.12');
+  await expect(ui.dialog.getByRole('alert')).toBeVisible();
+  await expect(ui.submitButton).toBeDisabled();
+  await ui.shoot('widen-replaced');
+});
+
+test('the end of a release names its gray content', async ({ ui, cluster, listen }) => {
+  const { key } = await startRelease({ cluster, listen }, 'ended');
+  await ui.open(at('/config', key));
+  await ui.change('End');
+  await expect(ui.result).toContainText(en.ended);
+});
+
+test('an own draft goes back into the editor, and a stale one overwrites nothing unseen', async ({
+  browser,
+  watch,
+  cluster,
+}) => {
+  const key = { namespace: 'resumed', dataId: 'orders.yaml' };
+  await cluster.publish({ ...key, content: 'size: 1\nqueue: 1\n' });
+  const ann = await visit({ browser, watch, cluster }, key, 'rd', en);
+  await append(ann, 'size', '0');
+  await ann.field('Application').fill('shop');
+  await ann.change(en.propose);
+  await ann.button('Forget').click();
+  await cluster.publish({ ...key, content: 'size: 1\nqueue: 2\n' });
+  await ann.openDialog('Review');
+  await expect.soft(ann.dialog).toContainText(en.stale);
+  await expect.soft(ann.dialog).not.toContainText(en.forbidden);
+  await ann.button(en.resume).click();
+  await expect(ann.field('Application')).toHaveValue('shop');
+  await ann.openDialog(en.propose);
+  await expect(ann.dialog).toContainText(en.fromStale);
+  await expect(ann.diff).toHaveText(['size: 1', 'queue: 2', 'size: 10', 'queue: 1']);
+
+  // A ready draft for a share, opened from the list of configurations, stays one for that share.
+  await ann.field('Publish to').selectOption('addresses');
+  await ann.field('IP addresses').fill('127.0.0.99');
+  await ann.field('Publish although no listener gets it').waitFor();
+  for (const question of await ann.plan.getByRole('checkbox').all()) await question.check();
+  await ann.confirm({ Reason: 'a share' });
+  await ann.result.getByRole('link').click();
+  await expect(ann.dialog).toContainText('This is your own draft');
+  await ann.button(en.resume).click();
+  await ann.openDialog(en.propose);
+  await expect(ann.field('IP addresses')).toHaveValue('127.0.0.99');
+  await expect(ann.diff).toHaveText(['size: 1', 'queue: 2', 'size: 10', 'queue: 1']);
+  await expect(ann.button('Take theirs')).toHaveCount(0);
+  await ann.page.keyboard.press('Escape');
+  await ann.shoot('resumed-share');
+  await ann.page.close();
+});

@@ -45,12 +45,12 @@ func (s *Step) Trial() *config.Version {
 		return s.Source
 	}
 	beta := s.before.Content(config.BetaName)
-	if beta == nil || beta.MD5 != s.MD5 {
+	if beta == nil || beta.MD5 != s.MD5 || s.Outcome == apiv1.StepDeleted {
 		return nil
 	}
-	widens := s.Action == apiv1.ConfigPublish && s.Gray.Name == config.BetaName
+	widens := s.Gray.Name == config.BetaName
 	forAll := s.Gray.Name == "" && (s.Replaces == nil || s.Replaces.MD5 != s.MD5)
-	if widens || forAll && s.Action != apiv1.ConfigRollback { // a rollback is a repair, with a text that all have had
+	if widens || forAll && s.Action != apiv1.ConfigRollback { // that rollback is a repair, with a text that all have had
 		return beta
 	}
 	return nil

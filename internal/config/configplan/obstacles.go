@@ -21,22 +21,24 @@ func Obstacles(step apiv1.ConfigStep, r apiv1.ConfigRollout) (found []apiv1.Conf
 			found = append(found, apiv1.ConfigWarning{Code: code, Message: fmt.Sprintf(format, someOf(addresses))})
 		}
 	}
-	warn(apiv1.WarnLeftoverBeta, keptByBeta(step, r), "the gray content beta keeps the new formal text from the listeners at %s")
+	warn(apiv1.WarnLeftoverBeta, keptByBeta(step, r), "the gray content beta keeps the new text from the listeners at %s")
 	warn(apiv1.WarnAbsentAddress, absentAddresses(step, r), "the text is meant for %s, where no client listens")
 	warn(apiv1.WarnRefusedClient, r.Refused, "clients at %s are refused for their credentials or permissions, and keep the text that they have")
 	return found
 }
 
-// keptByBeta spares tags and labels, which are meant to last.
+// keptByBeta has no counterpart for tags and labels, which are meant to last.
 func keptByBeta(step apiv1.ConfigStep, r apiv1.ConfigRollout) (addresses []string) {
 	outdated := slices.ContainsFunc(step.Stays, func(stay apiv1.ConfigStay) bool { return stay.Outdated })
 	newText := step.Changes() && (step.Replaces == nil || step.Replaces.MD5 != step.MD5)
 	endsBeta := step.Action == apiv1.ConfigPromote && step.Source != nil && step.Source.GrayName() == config.BetaName
-	if step.Gray != nil || step.Deletes() || endsBeta || !newText && !outdated {
+	gray := grayOf(step)
+	if gray.Name == config.BetaName || step.Deletes() || endsBeta || !newText && !outdated {
 		return nil
 	}
 	for _, l := range r.Listeners {
-		if l.Gray != nil && l.Gray.Name == config.BetaName && l.MD5 != step.MD5 {
+		kept := l.Gray != nil && l.Gray.Name == config.BetaName && l.MD5 != step.MD5
+		if kept && (gray.Name == "" || gray.Matches(new(clientOf(l)))) {
 			addresses = append(addresses, l.Client())
 		}
 	}
@@ -46,7 +48,7 @@ func keptByBeta(step apiv1.ConfigStep, r apiv1.ConfigRollout) (addresses []strin
 
 // absentAddresses are only among those that the step adds. One that was there before must not block a corrected text.
 func absentAddresses(step apiv1.ConfigStep, r apiv1.ConfigRollout) (addresses []string) {
-	if step.Gray == nil || step.Deletes() {
+	if grayOf(step).Name != config.BetaName || step.Deletes() {
 		return nil
 	}
 	accounted := map[netip.Addr]bool{}
@@ -61,7 +63,7 @@ func absentAddresses(step apiv1.ConfigStep, r apiv1.ConfigRollout) (addresses []
 			accounted[addressOf(l.Via)] = true
 		}
 	}
-	for _, address := range config.Gray(*step.Gray).Addresses() {
+	for _, address := range grayOf(step).Addresses() {
 		if !accounted[address] {
 			addresses = append(addresses, address.String())
 		}
@@ -75,10 +77,7 @@ func Overtaken(step apiv1.ConfigStep, r apiv1.ConfigRollout) bool {
 	if step.Action == "" {
 		return false
 	}
-	var gray config.Gray
-	if step.Gray != nil {
-		gray = config.Gray(*step.Gray)
-	}
+	gray := grayOf(step)
 	return slices.ContainsFunc(r.Listeners, func(l apiv1.ConfigListener) bool {
 		served := ""
 		if l.Gray != nil {
@@ -95,6 +94,14 @@ func Overtaken(step apiv1.ConfigStep, r apiv1.ConfigRollout) bool {
 		outranked := served != "" && gray.Name != config.BetaName
 		return !outranked && gray.Matches(new(clientOf(l)))
 	})
+}
+
+// grayOf is zero for a step of the formal content.
+func grayOf(step apiv1.ConfigStep) config.Gray {
+	if step.Gray == nil {
+		return config.Gray{}
+	}
+	return config.Gray(*step.Gray)
 }
 
 func clientOf(l apiv1.ConfigListener) config.Client {

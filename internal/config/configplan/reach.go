@@ -31,7 +31,8 @@ func (s *Step) Count(listeners []config.Client) {
 			s.kept[served.Gray.Name]++
 		}
 	}
-	if s.Outcome == apiv1.StepUnchanged && s.Gray.Name == "" && s.kept[config.BetaName] > 0 {
+	sameText := s.Replaces != nil && s.Replaces.MD5 == s.MD5
+	if sameText && s.Gray.Name == "" && s.before.Content(config.BetaName) != nil && s.kept[config.BetaName] > 0 {
 		s.outdatedBeta = laterChange(s.before, s.before.Content(config.BetaName)) != nil
 	}
 	if put && s.Gray.Name != "" && s.listeners.Reached == 0 {

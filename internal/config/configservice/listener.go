@@ -89,8 +89,9 @@ type Listener struct {
 	// resumed is Span.Resumed, under the service's lock.
 	resumed bool
 	memory  listenerMemory
-	// refused are the keys for which the service's refusals name this connection, under the service's lock.
-	refused map[config.Key]bool
+	// refused are the keys for which the service's refusals name this connection, under the service's lock. Each has its own
+	// copy as the value, since a map would otherwise take over the caller's texts, and with them the request.
+	refused map[config.Key]config.Key
 }
 
 // listenerClient is who listens. Only app changes, under the service's lock.

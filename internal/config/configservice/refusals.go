@@ -2,6 +2,7 @@ package configservice
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/config"
@@ -11,7 +12,8 @@ const (
 	// refusedMemory is how long a refused client counts without a connection. One that still runs has asked again by then:
 	// the slowest SDK reconnects after 11 s, and listens within 5 s more.
 	refusedMemory = 20 * time.Second
-	// Anybody can be refused, so only keys that exist are noted, within these bounds. The first client of a key always fits.
+	// Anybody can be refused, so the refusals have these bounds. The first client of a stored key always fits, and keys that
+	// have never existed get only half of the room.
 	maxRefusedOfKey, maxRefused = 100, 20_000
 )
 
@@ -31,7 +33,7 @@ type refusals struct {
 }
 
 // add reports whether the refusal is new, and has found room.
-func (t *refusals) add(k config.Key, r refusal) bool {
+func (t *refusals) add(k config.Key, stored bool, r refusal) bool {
 	t.sweep(r.at)
 	known := t.byKey[k]
 	for i, other := range known {
@@ -40,7 +42,8 @@ func (t *refusals) add(k config.Key, r refusal) bool {
 			return false
 		}
 	}
-	if len(known) >= maxRefusedOfKey || len(known) > 0 && t.total >= maxRefused {
+	switch {
+	case len(known) >= maxRefusedOfKey, len(known) > 0 && t.total >= maxRefused, !stored && t.total >= maxRefused/2:
 		return false
 	}
 	if t.byKey == nil {
@@ -87,21 +90,18 @@ func (t *refusals) of(k config.Key, now time.Time) (found []Listening) {
 // refuse notes a client, with its connection if that stays. It needs the service's lock.
 func (s *Service) refuse(c config.Client, k config.Key, connection *Listener) {
 	view := s.replica.Configs()
-	if view == nil {
+	if view == nil || k.Validate() != nil {
 		return
 	}
-	stored := view.Get(k) // whose key does not hold on to the request
-	if !stored.Live() {
-		return
-	}
-	added := s.refused.add(stored.Key, refusal{c.Address, c.Claimed, time.Now(), connection})
+	k = config.Key{Namespace: strings.Clone(k.Namespace), Group: strings.Clone(k.Group), DataID: strings.Clone(k.DataID)}
+	added := s.refused.add(k, view.Get(k) != nil, refusal{c.Address, c.Claimed, time.Now(), connection})
 	if !added || connection == nil {
 		return
 	}
 	if connection.refused == nil {
-		connection.refused = map[config.Key]bool{}
+		connection.refused = map[config.Key]config.Key{}
 	}
-	connection.refused[stored.Key] = true
+	connection.refused[k] = k
 }
 
 // RefusePoll notes a long poll that was refused before it began, for bad credentials such as a token of Nacos.
@@ -110,7 +110,7 @@ func (s *Service) RefusePoll(address string, keys []config.Key) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, k := range keys {
-		s.refuse(config.Client{Address: address}, k, nil)
+		s.refuse(config.Client{Address: strings.Clone(address)}, k, nil)
 	}
 }
 
@@ -147,7 +147,8 @@ func (l *Listener) Revoke() {
 
 // endRefusal needs the service's lock.
 func (l *Listener) endRefusal(k config.Key) {
-	if !l.refused[k] {
+	k, refused := l.refused[k]
+	if !refused {
 		return
 	}
 	delete(l.refused, k)

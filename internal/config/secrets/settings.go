@@ -11,11 +11,11 @@ import (
 const (
 	plainWord  = `(?:[A-Za-z][a-z]{0,14}(?:[A-Z][a-z]{2,14})*|[A-Z]{1,12}|[a-z]{1,3}\d[a-z]?|oauth2)`
 	plainWords = plainWord + `(?:[-_.]` + plainWord + `)*`
-	plainPath  = `(?:/[*{.]*(?:` + plainWords + `)?[*}]*)+`
+	plainPath  = `(?:/[*{.:]*(?:` + plainWords + `|i18n|l10n|\d{1,3})?[*}]*)+`
 	unit       = ` ?(?i:[smhdkw]|ms|min|[kmg]b|(?:second|minute|hour|day)s?)?`
 	network    = `\d{1,3}(?:\.\d{1,3}){3}(?:/\d\d?)?`
-	label      = `(?:[a-z]{1,15}\d{0,3}|\d{1,3}|k8s)`
-	host       = label + `(?:[-.]` + label + `)*(?::\d{1,5})?`
+	label      = `(?:[a-z]{1,15}\d{0,3}|\d{1,3}|k8s|b2[bc])`
+	host       = label + `(?:[-._]` + label + `)*(?::\d{1,5})?`
 	origin     = `(?:[a-z]{2,5}://` + host + `|\$\{[\w.-]+\})`
 	endpoint   = `/(?:api|v\d|oauth2?|auth|authorize|login|tokens?|check_token|introspect|refresh|revoke|verify|validate)`
 	address    = origin + `(?:(?:` + plainPath + `)?` + endpoint + `)?/?|(?:` + label + `-)*` + label + `\.` + host + `|localhost(?::\d{1,5})?`
@@ -24,7 +24,7 @@ const (
 // quantityKey is how the key of an amount or a duration ends.
 const quantityKey = `(?:ttl|timeout|expires?(?:-in)?|expiry|expiration|validity|interval|duration|(?:expire|expiration|lock|life)-?time)(?:-ms)?|` +
 	`max-age|(?:milli)?seconds|millis|minutes|hours|days|length|size|count|limit|budget|capacity|rate|attempts|retries|` +
-	`(?:max|min|num|total|budget)-?(?:[a-z]+-)?tokens|tokens-per-[a-z]+`
+	`(?:max|min|num|total|budget)-?(?:[a-z]+-)?tokens|max-?token|tokens-per-[a-z]+`
 
 type matcher = func(string) bool
 
@@ -44,17 +44,18 @@ var settings = []setting{
 	{ending(quantityKey), whole(`-?\d[\d_.]{0,10}` + unit + `|PT?\d{1,5}[DHMS]`)},
 	{ending(`(?:url|uri|endpoint|host|address|addr)(?:e?s)?`), whole(address)},
 	{ending(`port`), whole(`\d{1,5}`)},
-	{ending(`paths|urls|uris|patterns|excludes|whitelist|bypass`), whole(plainPath + `|` + network)},
+	{ending(`paths|urls|uris|patterns|excludes|whitelist|bypass`), whole(plainPath + `|\*+|` + network)},
 	{ending(`name|header|prefix|type|style|encoder`), whole(`(?i:authorization|bearer|basic|x-(?:[a-z]{1,10}-)?token|jwt|uuid|none|noop|bcrypt)`)},
-	{ending(`enabled?`), isBoolean},
+	{ending(`enabled?`), whole(`(?i:true|false|yes|no|on|off)`)},
 	{isOrdinaryKey, whole(plainWords + `|-?\d[\d.]{0,4}` + unit + `|` + network + `|` + origin + `?` + plainPath)},
 }
 
 var (
 	isBoolean    = whole(`(?i:true|false)`)
 	ordinaryWord = regexp.MustCompile(`\b(?:(?:by|com|sur|over)pass(?:e[sd]|ing)?|pass-?thr(?:ough|u)|pass(?:ive|ed|ing|(?:enger|port|age)s?)|tokeni[sz](?:e[rd]?|ers|ation))\b`)
-	// mayAdmit finds the keys whose value may let someone in, as a bypass code does.
-	mayAdmit = ending(`bypass|passport|(?:code|value|pin|otp|pw|salt|auth|sign|signature|header|cookie|phrase|word|id)s?`)
+	// mayAdmit finds the keys whose value may let someone in, as a bypass code does, unless they end as a choice does.
+	mayAdmit = lazy(`-(?:bypass[a-z]*|passports?|(?:code|value|pin|otp|pw|salt|auth|sign|signature|header|cookie|phrase|word|id)s?)-`)
+	isChoice = ending(`(?:mode|method|user|role|group|service|region|type|level|reason|route|path|url|ip)s?|strategy|policy|cidrs?|networks?`)
 )
 
 // isOrdinaryKey reports whether a key looks secret only because of a word such as "passenger".
@@ -63,7 +64,7 @@ func isOrdinaryKey(words string) bool {
 	if IsKey(rest) || strings.Contains(rest, "key") {
 		return false
 	}
-	return ordinaryWord.MatchString(words) && !mayAdmit(words)
+	return ordinaryWord.MatchString(words) && (!mayAdmit(words) || isChoice(words))
 }
 
 var (

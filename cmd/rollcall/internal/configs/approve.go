@@ -74,11 +74,8 @@ func (s session) recheckDraft(ctx context.Context, shown apiv1.ConfigDraftReview
 	return s.checkDraft(ctx, now)
 }
 
-// checkDraft lets --strict stop at every warning, and at a promotion whose canaries the node had no time to judge.
+// checkDraft lets --strict stop at every warning.
 func (s session) checkDraft(ctx context.Context, r apiv1.ConfigDraftReview) error {
-	unjudged := func(step apiv1.ConfigStep) bool {
-		return step.Action == apiv1.ConfigPromote && step.Outcome != apiv1.StepRefused && step.Canaries == nil
-	}
 	var more []string
 	for _, step := range r.Steps {
 		for _, w := range step.Warnings {
@@ -88,9 +85,6 @@ func (s session) checkDraft(ctx context.Context, r apiv1.ConfigDraftReview) erro
 		}
 	}
 	err := s.checkStrict(ctx, r.Steps, func() {}, more...)
-	if err == nil && s.stopsAt(apiv1.WarnLostCanary) && slices.ContainsFunc(r.Steps, unjudged) {
-		err = cli.Exitf(cli.ExitDiffers, "nothing was changed: the node had no time to check the canaries. Try again, or pass --allow %s", apiv1.WarnLostCanary)
-	}
 	if err != nil {
 		return fmt.Errorf("%w\nDraft %d still waits. To discard it: rollcall configs discard %[2]d -n %s", err, r.ID, r.Namespace)
 	}

@@ -56,7 +56,7 @@ func (s session) publishShare(ctx context.Context, c apiv1.ConfigChange, share c
 // lost canary, even without --strict: each retry of a pipeline's step would otherwise try the text on one more replica.
 func (o *single) checkWidening(before, after config.Gray) error {
 	lost, err := o.checkCanaries()
-	if err != nil || o.allows(apiv1.WarnLostCanary) {
+	if err != nil {
 		return err
 	}
 	old, chosen := before.Addresses(), after.Addresses()
@@ -76,8 +76,7 @@ func (o *single) checkWidening(before, after config.Gray) error {
 	return nil
 }
 
-// checkCanaries prints the plan, and reports whether it warns of the canaries of a gray content. With --strict, a plan
-// that has not judged them is an error.
+// checkCanaries prints the plan, and reports whether it warns of the canaries of a gray content.
 func (o *single) checkCanaries() (lost bool, err error) {
 	step := o.step()
 	switch {
@@ -88,11 +87,7 @@ func (o *single) checkCanaries() (lost bool, err error) {
 	}
 	o.tell()
 	lost = warningOf(step, apiv1.WarnLostCanary) != ""
-	switch {
-	case step.Canaries == nil && o.stopsAt(apiv1.WarnLostCanary):
-		return false, cli.Exitf(cli.ExitDiffers, "the node runs a release that cannot check canaries, so nothing was changed. "+
-			"Upgrade it, or check them with rollcall configs listeners and leave out --strict")
-	case step.Canaries == nil:
+	if step.Canaries == nil {
 		o.Note("Warning: the node runs a release that cannot check canaries. rollcall configs listeners shows who holds the gray content.")
 	}
 	return lost, nil

@@ -15,17 +15,22 @@ import (
 
 // noteNearMisses names, for the first of some keys without listeners, a similar one that has some. That is only advice, so
 // a failure is ignored.
-func (s session) noteNearMisses(ctx context.Context, unheard []apiv1.ConfigKey) {
+func (s session) noteNearMisses(ctx context.Context, unheard []apiv1.ConfigStep) {
 	list := func(filter ...string) []apiv1.ConfigSummary {
 		found, _ := api.List[apiv1.ConfigSummary](ctx, s.API, api.Path("configs"), api.Query(filter...))
 		return found
 	}
 	neighbours := map[string][]apiv1.ConfigSummary{}
-	for _, k := range unheard[:min(len(unheard), maxNamed)] {
+	for _, step := range unheard[:min(len(unheard), maxNamed)] {
+		k := step.ConfigKey
 		if _, listed := neighbours[k.Namespace]; !listed {
 			neighbours[k.Namespace] = list("namespace", k.Namespace)
 		}
-		for _, other := range similarKeys(k, neighbours[k.Namespace], list("search", stem(k.DataID))) {
+		var elsewhere []apiv1.ConfigSummary
+		if step.Replaces == nil { // each stage of an application has the same keys, and some stages are idle
+			elsewhere = list("search", stem(k.DataID))
+		}
+		for _, other := range similarKeys(k, neighbours[k.Namespace], elsewhere) {
 			r, err := s.rollout(ctx, other, 1)
 			if err == nil && r.Total > 0 {
 				s.Note("Warning: no client listens to %s, but the similar %s in namespace %s has %s. Did you mean that one?",

@@ -48,7 +48,11 @@ func (n *olderNode) plan(ctx context.Context, r apiv1.ConfigChanges) (plan apiv1
 		if target := (apiv1.ConfigTarget{ID: c.Namespace}); !slices.Contains(plan.Namespaces, target) {
 			plan.Namespaces = append(plan.Namespaces, target)
 		}
-		plan.Steps = append(plan.Steps, step.Describe(n))
+		described := step.Describe(n)
+		if described.Source != nil { // the planner has hashed the stand-in for its text
+			described.MD5 = described.Source.MD5
+		}
+		plan.Steps = append(plan.Steps, described)
 	}
 	return plan, nil
 }

@@ -88,13 +88,14 @@ func (o *single) run(ctx context.Context) (_ apiv1.ConfigResult, err error) {
 		done := &result.Steps[0]
 		done.Listeners, done.Warnings, result.Unanswered = planned.Listeners, planned.Warnings, o.planned.Unanswered
 		done.Canaries = planned.Canaries
-		if done.Gray != nil || !done.Changes() {
+		if done.Gray != nil {
 			done.Stays = planned.Stays
 		}
 		for i := range done.Stays {
 			for _, counted := range planned.Stays {
 				if counted.Name == done.Stays[i].Name {
 					done.Stays[i].Listeners = counted.Listeners
+					done.Stays[i].Outdated = counted.Outdated
 				}
 			}
 		}

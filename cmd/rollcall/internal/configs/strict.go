@@ -32,6 +32,7 @@ func (s session) checkStrict(ctx context.Context, steps []apiv1.ConfigStep, tell
 	found := make([][]apiv1.ConfigWarning, len(steps))
 	start := time.Now()
 	err := api.Each(ctx, steps, func(ctx context.Context, i int, step apiv1.ConfigStep) error {
+		step = s.withCanaries(ctx, step)
 		live, err := s.lookForStops(ctx, step, start)
 		found[i] = append(s.plannedStops(step, more), live...)
 		return err
@@ -43,7 +44,11 @@ func (s session) checkStrict(ctx context.Context, steps []apiv1.ConfigStep, tell
 	var codes, advice []string
 	for i, step := range steps {
 		for _, w := range found[i] {
-			s.warnOnce(subjectOf(step, len(steps)), step.ConfigKey, w.Text())
+			if w.Code == stopAbsentMember { // it is the same for all keys
+				s.warnOnce("", apiv1.ConfigKey{}, w.Text())
+			} else {
+				s.warnOnce(subjectOf(step, len(steps)), step.ConfigKey, w.Text())
+			}
 			if !slices.Contains(codes, w.Code) {
 				codes = append(codes, w.Code)
 				advice = append(advice, adviceFor(w.Code, step))
@@ -61,7 +66,7 @@ func (s session) checkStrict(ctx context.Context, steps []apiv1.ConfigStep, tell
 // plannedStops are the warnings of a plan at which --strict stops.
 func (s session) plannedStops(step apiv1.ConfigStep, more []string) []apiv1.ConfigWarning {
 	codes := append([]string{apiv1.WarnLostCanary}, more...)
-	if _, waits := s.Wait(); waits && step.Gray != nil && step.Gray.Name != config.BetaName { // a beta's stop is absent-address
+	if _, waits := s.Wait(); waits && !isBeta(step.Gray) { // a beta's stop is absent-address
 		codes = append(codes, apiv1.WarnNoListener)
 	}
 	return slices.DeleteFunc(slices.Clone(step.Warnings), func(w apiv1.ConfigWarning) bool {
@@ -102,9 +107,9 @@ func (s session) lookForStops(ctx context.Context, step apiv1.ConfigStep, start 
 func adviceFor(code string, step apiv1.ConfigStep) string {
 	switch code {
 	case apiv1.WarnLostCanary:
-		return "Check the canaries' logs. Then publish a corrected text, or end the gray release and begin again: " + endingOf(step)
+		return "Check the canaries' logs. Then publish a corrected text, or end the gray release and begin again: " + endingOf(step.ConfigKey, trialOf(step))
 	case apiv1.WarnLeftoverBeta:
-		return fmt.Sprintf("Finish the gray release first, or end it: rollcall configs delete %s --gray beta -n %s", name(step.ConfigKey), step.Namespace)
+		return "Finish the gray release first, or end it: " + endingOf(step.ConfigKey, config.BetaName)
 	case apiv1.WarnUntried:
 		return "Begin with as many addresses as the warning says, and then run the pipeline again"
 	case apiv1.WarnLaterChange:
@@ -119,11 +124,6 @@ func adviceFor(code string, step apiv1.ConfigStep) string {
 	return "Correct the change"
 }
 
-// endingOf is the command that ends the gray release whose text a step spreads.
-func endingOf(step apiv1.ConfigStep) string {
-	gray := config.BetaName
-	if step.Action == apiv1.ConfigPromote && step.Source != nil {
-		gray = step.Source.GrayName()
-	}
-	return fmt.Sprintf("rollcall configs delete %s --gray %s -n %s", name(step.ConfigKey), gray, step.Namespace)
+func endingOf(k apiv1.ConfigKey, gray string) string {
+	return fmt.Sprintf("rollcall configs delete %s --gray %s -n %s", name(k), gray, k.Namespace)
 }

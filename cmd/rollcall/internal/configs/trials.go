@@ -8,12 +8,13 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-// This file lets `configs listeners` tell what the next step of a gray release would find.
+// This file asks for the verdict on the canaries outside the plan of a change.
 
-// listing is what that command prints for scripts.
+// listing is what `configs listeners` prints for scripts.
 type listing struct {
 	apiv1.ConfigRollout
 	// Canaries are by the name of the gray content.
@@ -28,25 +29,63 @@ func newListing(r apiv1.ConfigRollout, trials map[string]apiv1.ConfigStep) listi
 	return l
 }
 
-// trials has the plan of a promotion for each gray content of a key, or the zero step if the node makes none.
+// trials has the plan of a promotion for each gray content of a key.
 func (s session) trials(ctx context.Context, k apiv1.ConfigKey) map[string]apiv1.ConfigStep {
 	history, _ := s.history(ctx, k) // listeners may wait for a key that does not exist
 	trials := map[string]apiv1.ConfigStep{}
 	for gray := range present(history) {
-		if gray == "" {
-			continue
-		}
-		c := change(apiv1.ConfigPromote, k)
-		c.Gray = &apiv1.ConfigGray{Name: gray}
-		body := apiv1.ConfigChanges{Changes: []apiv1.ConfigChange{c}, Allow: []string{apiv1.WarnLaterChange}}
-		var plan apiv1.ConfigPlan
-		err := s.API.Do(ctx, api.Request{Method: http.MethodPost, Path: api.Path("configs", "plan"), Body: body, Repeatable: true, Hold: countTime}, &plan)
-		trials[gray] = apiv1.ConfigStep{}
-		if err == nil && len(plan.Steps) == 1 {
-			trials[gray] = plan.Steps[0]
+		if gray != "" {
+			trials[gray] = s.trial(ctx, k, gray)
 		}
 	}
 	return trials
+}
+
+// trial is the plan of a promotion, or the zero step if the node makes none.
+func (s session) trial(ctx context.Context, k apiv1.ConfigKey, gray string) apiv1.ConfigStep {
+	c := change(apiv1.ConfigPromote, k)
+	c.Gray = &apiv1.ConfigGray{Name: gray}
+	body := apiv1.ConfigChanges{Changes: []apiv1.ConfigChange{c}, Allow: []string{apiv1.WarnLaterChange}}
+	var plan apiv1.ConfigPlan
+	err := s.API.Do(ctx, api.Request{Method: http.MethodPost, Path: api.Path("configs", "plan"), Body: body, Repeatable: true, Hold: countTime}, &plan)
+	if err != nil || len(plan.Steps) != 1 {
+		return apiv1.ConfigStep{}
+	}
+	return plan.Steps[0]
+}
+
+// withCanaries adds the warning of lost canaries to a step that spreads a gray text, if its plan has not judged them. A
+// plan of many changes runs out of time, and an older node judges fewer kinds of change.
+func (s session) withCanaries(ctx context.Context, step apiv1.ConfigStep) apiv1.ConfigStep {
+	if step.Canaries != nil || step.Deletes() || step.Hidden {
+		return step
+	}
+	sameText := step.Replaces != nil && step.Replaces.MD5 == step.MD5
+	widens := isBeta(step.Gray) && sameText
+	spreads := widens || step.Action == apiv1.ConfigPromote
+	besideBeta := slices.ContainsFunc(step.Stays, func(stay apiv1.ConfigStay) bool { return stay.Name == config.BetaName })
+	maySpread := step.Gray == nil && besideBeta && !sameText && step.Action != apiv1.ConfigRollback
+	if !spreads && !maySpread {
+		return step
+	}
+	trial := s.trial(ctx, step.ConfigKey, trialOf(step))
+	loss := warningOf(trial, apiv1.WarnLostCanary)
+	if trial.Canaries == nil {
+		loss = "the node cannot check canaries. rollcall configs listeners shows who holds the gray content"
+	}
+	otherText := trial.MD5 != "" && trial.MD5 != step.MD5
+	if loss != "" && !otherText {
+		step.Warnings = append(slices.Clone(step.Warnings), apiv1.ConfigWarning{Code: apiv1.WarnLostCanary, Message: loss})
+	}
+	return step
+}
+
+// trialOf names the gray content whose text a step spreads.
+func trialOf(step apiv1.ConfigStep) string {
+	if step.Action == apiv1.ConfigPromote && step.Source != nil {
+		return step.Source.GrayName()
+	}
+	return config.BetaName
 }
 
 func (s session) noteTrials(k apiv1.ConfigKey, trials map[string]apiv1.ConfigStep) {
@@ -62,3 +101,5 @@ func (s session) noteTrials(k apiv1.ConfigKey, trials map[string]apiv1.ConfigSte
 		}
 	}
 }
+
+func isBeta(gray *apiv1.ConfigGray) bool { return gray != nil && gray.Name == config.BetaName }

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configplan"
 	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -57,7 +56,7 @@ func (s session) inForce(step apiv1.ConfigStep, r apiv1.ConfigRollout) waits.Par
 	switch {
 	case r.Total > len(r.Listeners):
 		return waits.Pending()
-	case s.allows(apiv1.WarnNoListener), step.Gray.Name == config.BetaName && s.allows(apiv1.WarnAbsentAddress):
+	case s.allows(apiv1.WarnNoListener), isBeta(step.Gray) && s.allows(apiv1.WarnAbsentAddress):
 		return waits.Excused(why)
 	case len(r.Unanswered) > len(r.Lost):
 		return waits.Pending(why)

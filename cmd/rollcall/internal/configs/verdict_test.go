@@ -1,8 +1,12 @@
 package configs
 
 import (
+	"encoding/json"
 	"fmt"
+	"net/http"
+	"net/http/httputil"
 	"net/netip"
+	"net/url"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +14,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
@@ -179,8 +184,10 @@ func TestWait_NamesANearMiss(t *testing.T) {
 		}
 		f.write("folder/orders.properties", "v=2")
 		f.prints("configs apply $DIR/folder --strict --yes --wait", 0, "2 listeners", "orders.yaml in namespace public")
-		if got := f.prints("configs set stock.yaml -f $DIR/next --strict --wait", 0, "No client listens."); strings.Contains(got.Stderr, "orders") {
-			f.T.Errorf("an unrelated name: %s", got.Stderr)
+		for _, name := range []string{"stock.yaml", "orders.yaml -n dev"} { // an unrelated name, and another stage that has the key already
+			if got := f.prints("configs set -f $DIR/next --strict --wait "+name, 0, "No client listens."); strings.Contains(got.Stderr, "similar") {
+				f.T.Errorf("%s: %s", name, got.Stderr)
+			}
 		}
 	})
 }
@@ -275,5 +282,111 @@ func TestDrafts_PrintTheTextForAnEditor(t *testing.T) {
 			s.T.Errorf("printed %q", got)
 		}
 		s.Fails("configs drafts "+id+" b.yaml", cli.ExitNotFound, "a.yaml")
+	})
+}
+
+func TestStrict_JudgesCanariesThatALargePlanHadNoTimeFor(t *testing.T) {
+	withFleet(t, 3, func(f *fleet) {
+		f.startSome(3, java)
+		f.Must(firstStep)
+		canary := f.holders("v: 2", 1)[0]
+		f.kill(canary)
+		f.cluster.Link(f.nodes[0], f.nodes[2], cluster.Fault{Delay: 100 * time.Millisecond})
+		time.Sleep(10 * time.Second)
+		f.write("all/orders.yaml", "v: 2")
+		for i := range 30 {
+			f.write(fmt.Sprintf("all/a%d.yaml", i), "v: 1")
+		}
+		f.unchanged("configs apply $DIR/all --strict --yes --wait", cli.ExitDiffers, canary+" does not listen any more")
+	})
+}
+
+func TestStrict_NoOtherWayLeadsPastLostCanaries(t *testing.T) {
+	withFleet(t, 1, func(f *fleet) {
+		f.startSome(4, java)
+		wider := f.set("orders.yaml --gray-ips 10.0.0.1,10.0.0.2", "v: 2")
+		f.set("orders.yaml --gray-ips 10.0.0.1", "v: 2")
+		f.holders("v: 2", 1)
+		f.kill("10.0.0.1")
+		time.Sleep(time.Second)
+		f.unchanged(fmt.Sprint("configs rollback orders.yaml --strict ", wider), cli.ExitDiffers, "--allow lost-canary")
+		f.unchanged(setForAll+" --gray-ips 10.0.0.2", cli.ExitDiffers, "--allow lost-canary")
+		f.unchanged(firstStep+" --allow lost-canary", cli.ExitDiffers, "no wider")
+	})
+}
+
+func TestStrict_AnOutdatedBetaStopsAlsoWithANewAttribute(t *testing.T) {
+	withFleet(t, 1, func(f *fleet) {
+		f.startSome(2, java)
+		f.set("orders.yaml --gray-ips 10.0.0.1", "v: 9")
+		f.prints("configs set orders.yaml -f $DIR/next --wait", 0, "2 of 2 listeners up to date", "do not have the change")
+		f.unchanged(setForAll+" --description build-2", cli.ExitDiffers, "--allow leftover-beta")
+	})
+}
+
+func TestStrict_AnImportBringsItsOwnBeta(t *testing.T) {
+	withFleet(t, 1, func(f *fleet) {
+		f.startSome(3, java)
+		f.write("dump.sql", "INSERT INTO config_info (data_id, group_id, content) VALUES ('orders.yaml', 'DEFAULT_GROUP', 'v: 2');"+
+			"INSERT INTO config_info_beta (data_id, group_id, content, beta_ips) VALUES ('orders.yaml', 'DEFAULT_GROUP', 'v: 3', '10.0.0.1');")
+		f.prints("configs import $DIR/dump.sql --overwrite --yes --strict --wait", 0, "3 of 3 listeners up to date: 1 with a gray content")
+		f.holders("v: 2", 2)
+	})
+}
+
+func TestStrict_KnowsRefusedClientsOfAKeyThatDoesNotExist(t *testing.T) {
+	withFleet(t, 1, func(f *fleet) {
+		f.startSome(1, sdkmodel.Options{SDK: sdkmodel.Python})
+		f.apps["10.0.0.1"].client.Listen("SECRETS", "db.yaml", func(string) {})
+		f.Must("configs delete orders.yaml --yes --wait")
+		f.refuse("10.0.0.1")
+		time.Sleep(time.Minute)
+		for _, line := range []string{"configs rollback orders.yaml", "configs set SECRETS/db.yaml -f $DIR/next"} {
+			f.unchanged(line+" --strict --wait", cli.ExitDiffers, "--allow refused-client", "10.0.0.1")
+		}
+	})
+}
+
+func TestStrict_NamesAnAbsentMemberOnceForManyKeys(t *testing.T) {
+	withFleet(t, 3, func(f *fleet) {
+		f.nodes[2].Kill()
+		f.cluster.Leader()
+		f.write("all/a.yaml", "v: 1", "all/b.yaml", "v: 1")
+		got := f.prints("configs apply $DIR/all --strict --yes --wait", cli.ExitDiffers, "--allow absent-member")
+		if strings.Count(got.Stderr, "n3 does not respond") != 1 {
+			f.T.Error(got.Stderr)
+		}
+	})
+}
+
+func TestRollback_AtAnOlderNodeWaitsAndIsNotUndone(t *testing.T) {
+	// A node of 1.0.0 makes no plans, and one of 1.3.0 plans a second rollback with a note.
+	withFleet(t, 1, func(f *fleet) {
+		var planned *apiv1.ConfigPlan
+		node, err := url.Parse(f.nodes[0].HTTP)
+		if err != nil {
+			f.T.Fatal(err)
+		}
+		forward := httputil.NewSingleHostReverseProxy(node)
+		forward.Transport = memnet.Client().Transport
+		older := memnet.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			switch {
+			case r.URL.Path != "/api/v1/configs/plan":
+				forward.ServeHTTP(w, r)
+			case planned == nil:
+				w.WriteHeader(http.StatusNotFound)
+				_ = json.NewEncoder(w).Encode(apiv1.ErrorResponse{Error: apiv1.Error{Code: apiv1.CodeNotFound, Message: "no such route"}})
+			default:
+				_ = json.NewEncoder(w).Encode(planned)
+			}
+		}))
+		defer older.Close()
+		f.startSome(2, java)
+		bad := f.set("orders.yaml", "v: bad")
+		rollback := "configs rollback orders.yaml --wait --addr " + older.URL
+		f.prints(rollback, 0, "2 of 2 listeners up to date.")
+		f.unchanged(rollback, cli.ExitUsage, "was a rollback")
+		planned = new(decoded[apiv1.ConfigPlan](f.shell, fmt.Sprint("configs rollback orders.yaml --dry-run ", bad)))
+		f.unchanged(rollback, cli.ExitUsage, "was a rollback")
 	})
 }

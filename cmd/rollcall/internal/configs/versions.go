@@ -12,6 +12,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/config/configplan"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
@@ -134,8 +136,25 @@ func newRollback() *cobra.Command {
 		if err != nil {
 			return err
 		}
+		if c.Revision == 0 && o.step().Replaces != nil {
+			if err := s.checkFirstRollback(ctx, k, source.Revision); err != nil {
+				return err
+			}
+		}
 		return o.publish(ctx, source.Gray, "Restored revision "+strconv.FormatUint(source.Revision, 10)+" of")
 	})
+}
+
+// checkFirstRollback makes the planner's check for a node of 1.3.0 or earlier, which lacks it.
+func (s session) checkFirstRollback(ctx context.Context, k apiv1.ConfigKey, target uint64) error {
+	history, err := s.history(ctx, k)
+	for _, v := range history {
+		undoes := v.Kind == apiv1.ConfigKindRollback || v.Kind == apiv1.ConfigKindRestore
+		if undoes && isFormal(v) && v.Revision > target {
+			return cli.Usagef("%v", configplan.SecondRollback(config.Key(k), v.Revision, target))
+		}
+	}
+	return err
 }
 
 // chooseRevision binds a rollback to the version that the plan has chosen, and to the one that it replaces.

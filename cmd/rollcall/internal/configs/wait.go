@@ -125,7 +125,10 @@ func missed(arrivals []arrival, timeout time.Duration) error {
 
 func (s session) noteArrived(arrivals []arrival) {
 	total, gray := 0, 0
-	refused := ""
+	but := ""
+	if slices.ContainsFunc(arrivals, func(a arrival) bool { return len(a.verdict.Warnings) > 0 }) {
+		but = " The clients that the warnings name do not have the change."
+	}
 	counted := map[apiv1.ConfigKey]bool{} // an import can change several contents of a key
 	for _, a := range arrivals {
 		if counted[a.step.ConfigKey] {
@@ -138,30 +141,27 @@ func (s session) noteArrived(arrivals []arrival) {
 				gray++
 			}
 		}
-		if len(a.rollout.Refused) > 0 {
-			refused = " The refused clients get no change until they may listen again."
-		}
 	}
 	switch {
 	case total == 0:
-		s.Note("No client listens.%s", refused)
+		s.Note("No client listens.%s", but)
 	case gray > 0:
-		s.Note("%d of %s up to date: %d with a gray content, %d without.%s", total, output.Count(total, "listener"), gray, total-gray, refused)
+		s.Note("%d of %s up to date: %d with a gray content, %d without.%s", total, output.Count(total, "listener"), gray, total-gray, but)
 	default:
-		s.Note("%d of %s up to date.%s", total, output.Count(total, "listener"), refused)
+		s.Note("%d of %s up to date.%s", total, output.Count(total, "listener"), but)
 	}
 }
 
-// unheard are the keys that no client is known to want, the new ones first.
-func unheard(arrivals []arrival) []apiv1.ConfigKey {
-	var created, others []apiv1.ConfigKey
+// unheard are the steps whose keys no client is known to want, those of new keys first.
+func unheard(arrivals []arrival) []apiv1.ConfigStep {
+	var created, others []apiv1.ConfigStep
 	for _, a := range arrivals {
 		switch {
 		case a.rollout.Total > 0 || len(a.rollout.Refused) > 0 || a.step.Deletes():
 		case a.step.Outcome == apiv1.StepCreated:
-			created = append(created, a.step.ConfigKey)
+			created = append(created, a.step)
 		default:
-			others = append(others, a.step.ConfigKey)
+			others = append(others, a.step)
 		}
 	}
 	return append(created, others...)

@@ -36,6 +36,7 @@ export default {
   '{user} published revision {n} of gray content {name} after this draft was made.':
     '此草稿保存之后，{user} 发布了灰度内容 {name} 的版本 {n}。',
   'Gray content {name} was deleted after the draft was made.': '此草稿保存之后，灰度内容 {name} 已被删除。',
+  'This configuration has changed since the draft was made.': '该配置在草稿提交之后已被修改。',
   'This content was deleted after the draft was made.': '此草稿保存之后，该内容已被删除。',
   'Draft {id} has been approved or discarded, or your account may not see it. If it was published, the history has a version whose reason begins with “draft {id}”.':
     '草稿 {id} 已被批准或废弃，或您的账号无权查看。如果已发布，历史版本中会有一条原因以“draft {id}”开头的记录。',

@@ -35,6 +35,8 @@ export function staleText(cause: string) {
   if (user && name)
     return t('{user} published revision {n} of gray content {name} after this draft was made.', { user, n, name });
   if (user) return t('{user} published revision {n} after this draft was made.', { user, n });
+  if (cause.endsWith(' has changed since the draft was made'))
+    return t('This configuration has changed since the draft was made.');
   if (!cause.endsWith(' deleted since the draft was made')) return cause;
   return name
     ? t('Gray content {name} was deleted after the draft was made.', { name })

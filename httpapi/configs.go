@@ -7,6 +7,7 @@ import (
 	"math"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
@@ -56,6 +57,8 @@ func (r localRoster) Listeners(_ context.Context, q configservice.ListenerQuery)
 }
 
 func (localRoster) Lost(context.Context) []string { return nil }
+
+func (localRoster) RestartedWithin(time.Duration) bool { return false }
 
 // configEndpoints are the configurations' part of /api/v1, on a server that has both.
 func (s *Server) configEndpoints() []rest.Endpoint {

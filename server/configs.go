@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -70,6 +71,8 @@ func (r configRoster) Listeners(ctx context.Context, q configservice.ListenerQue
 }
 
 func (r configRoster) Lost(ctx context.Context) []string { return r.n.reach.Lost(ctx) }
+
+func (r configRoster) RestartedWithin(d time.Duration) bool { return r.n.reach.RestartedWithin(d) }
 
 // Registry lets the plan of a gray release find the instances of its canaries.
 func (r configRoster) Registry() (topology.State, problems.Timeline) {

@@ -45,7 +45,7 @@ func rolloutOf(stored *config.Config, a configservice.Audience) apiv1.ConfigRoll
 		second, _ := netip.ParseAddr(b.Address)
 		return cmp.Or(first.Compare(second), cmp.Compare(a.Address, b.Address), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Gets, b.Gets))
 	})
-	out := apiv1.ConfigRollout{Total: len(all), Listeners: all, Unanswered: a.Unanswered, Missing: !stored.Live()}
+	out := apiv1.ConfigRollout{Total: len(all), Listeners: all, Unanswered: a.Unanswered, Returning: a.Returning, Missing: !stored.Live()}
 	for _, l := range all {
 		out.Current += number(l.Current)
 	}

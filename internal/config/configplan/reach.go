@@ -31,14 +31,23 @@ func (s *Step) Count(listeners []config.Client) {
 			s.kept[served.Gray.Name]++
 		}
 	}
-	sameText := s.Replaces != nil && s.Replaces.MD5 == s.MD5
-	if sameText && s.Gray.Name == "" && s.before.Content(config.BetaName) != nil && s.kept[config.BetaName] > 0 {
-		s.outdatedBeta = laterChange(s.before, s.before.Content(config.BetaName)) != nil
-	}
+	s.outdatedBeta = s.kept[config.BetaName] > 0 && s.betaIsOlder()
 	if put && s.Gray.Name != "" && s.listeners.Reached == 0 {
 		s.Warnings = append(s.Warnings, apiv1.ConfigWarning{Code: apiv1.WarnNoListener,
 			Message: fmt.Sprintf("the gray content %s reaches no listener, so nobody tries it: check its rule", s.Gray.Name)})
 	}
+}
+
+// betaIsOlder reports whether the step publishes the present text again, and the beta lacks the change that brought it.
+func (s *Step) betaIsOlder() bool {
+	beta := s.before.Content(config.BetaName)
+	if beta == nil || s.Replaces == nil || s.Replaces.MD5 != s.MD5 {
+		return false
+	}
+	if s.Gray.Name == "" {
+		return laterChange(s.before, beta) != nil
+	}
+	return written(s.before, beta).Revision < written(s.before, s.Replaces).Revision
 }
 
 // Stays lists the gray contents that keep a publish from their clients: all of them for the formal content, and

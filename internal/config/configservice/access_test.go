@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/registry"
@@ -114,3 +115,5 @@ func TestPoll_HasEachSpellingOnceUnlessItWasRevoked(t *testing.T) {
 }
 
 func (ownRoster) Lost(context.Context) []string { return nil }
+
+func (ownRoster) RestartedWithin(time.Duration) bool { return false }

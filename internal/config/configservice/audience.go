@@ -12,12 +12,15 @@ type Audience struct {
 	// Refused has each address once at which a client may not listen.
 	Refused    []Listening
 	Unanswered []string
+	// Returning says that this node has just restarted, so that its clients may not be back yet.
+	Returning bool
 }
 
 // Audience asks all members.
 func (e Entry) Audience(ctx context.Context) (a Audience) {
 	found, unanswered := e.gate.roster.Listeners(ctx, ListenerQuery{Key: e.key, Ended: true, Refused: true})
 	a.Unanswered = unanswered
+	a.Returning = e.gate.roster.RestartedWithin(comeBack)
 	var refused []Listening
 	youngest := map[host]time.Duration{}
 	for _, l := range found {

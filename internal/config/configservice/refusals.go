@@ -9,9 +9,9 @@ import (
 )
 
 const (
-	// refusedMemory is how long a refused client counts without a connection. One that still runs has asked again by then:
-	// the slowest SDK reconnects after 11 s, and listens within 5 s more.
-	refusedMemory = 20 * time.Second
+	// comeBack is how long a client that still runs may take to listen again, after a refusal or its node's restart. The
+	// slowest SDK reconnects after 11 s, and listens within 5 s more.
+	comeBack = 20 * time.Second
 	// Anybody can be refused, so the refusals have these bounds. The first client of a stored key always fits, and keys that
 	// have never existed get only half of the room.
 	maxRefusedOfKey, maxRefused = 100, 20_000
@@ -72,7 +72,7 @@ func (t *refusals) sweep(now time.Time) {
 	}
 	t.swept = now
 	for k := range t.byKey {
-		t.drop(k, func(r refusal) bool { return r.connection == nil && now.Sub(r.at) >= refusedMemory })
+		t.drop(k, func(r refusal) bool { return r.connection == nil && now.Sub(r.at) >= comeBack })
 	}
 }
 

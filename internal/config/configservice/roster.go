@@ -25,6 +25,8 @@ type Roster interface {
 	Listeners(context.Context, ListenerQuery) (found []Listening, unanswered []string)
 	// Lost names the members that have been silent for so long that their clients have gone elsewhere.
 	Lost(context.Context) []string
+	// RestartedWithin reports whether this node has had clients before, and has served for less than a time.
+	RestartedWithin(time.Duration) bool
 }
 
 // ListenerQuery selects the watches of one key, or if Key is zero those of one client address.

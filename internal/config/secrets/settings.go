@@ -47,15 +47,19 @@ var settings = []setting{
 	{ending(`paths|urls|uris|patterns|excludes|whitelist|bypass`), whole(plainPath + `|\*+|` + network)},
 	{ending(`name|header|prefix|type|style|encoder`), whole(`(?i:authorization|bearer|basic|x-(?:[a-z]{1,10}-)?token|jwt|uuid|none|noop|bcrypt)`)},
 	{ending(`enabled?`), whole(`(?i:true|false|yes|no|on|off)`)},
-	{isOrdinaryKey, whole(plainWords + `|-?\d[\d.]{0,4}` + unit + `|` + network + `|` + origin + `?` + plainPath)},
+	{isOrdinaryKey, whole(`(?i:yes|no|on|off)|\*+|` + plainPath + `|` + network)},
+	{isOrdinaryChoice, whole(plainWords + `|-?\d[\d.]{0,4}` + unit)},
 }
 
 var (
 	isBoolean    = whole(`(?i:true|false)`)
 	ordinaryWord = regexp.MustCompile(`\b(?:(?:by|com|sur|over)pass(?:e[sd]|ing)?|pass-?thr(?:ough|u)|pass(?:ive|ed|ing|(?:enger|port|age)s?)|tokeni[sz](?:e[rd]?|ers|ation))\b`)
-	// mayAdmit finds the keys whose value may let someone in, as a bypass code does, unless they end as a choice does.
-	mayAdmit = lazy(`-(?:bypass[a-z]*|passports?|(?:code|value|pin|otp|pw|salt|auth|sign|signature|header|cookie|phrase|word|id)s?)-`)
-	isChoice = ending(`(?:mode|method|user|role|group|service|region|type|level|reason|route|path|url|ip)s?|strategy|policy|cidrs?|networks?`)
+	// isChoice is how the key of a word or a small number ends. mayAdmit finds those that may let someone in all the same, as a bypass code does.
+	isChoice = ending(`(?:mode|method|user|role|group|service|region|zone|domain|type|level|reason|route|name|format|version|language|model)s?|` +
+		`strategy|policy|class|theme|tokeni[sz]er|pass-?through|passive`)
+	mayAdmit = lazy(`-(?:code|value|pin|otp|pw|salt|auth|sign|signature|header|cookie|phrase|word|id)s?-`)
+	// listsSecrets finds a map whose keys are any names, such as those of hosts.
+	listsSecrets = lazy(`-(?:passwords|secrets)-`)
 )
 
 // isOrdinaryKey reports whether a key looks secret only because of a word such as "passenger".
@@ -64,7 +68,11 @@ func isOrdinaryKey(words string) bool {
 	if IsKey(rest) || strings.Contains(rest, "key") {
 		return false
 	}
-	return ordinaryWord.MatchString(words) && (!mayAdmit(words) || isChoice(words))
+	return ordinaryWord.MatchString(words)
+}
+
+func isOrdinaryChoice(words string) bool {
+	return isOrdinaryKey(words) && isChoice(words) && !mayAdmit(words)
 }
 
 var (
@@ -122,6 +130,9 @@ func isSetting(key, value string) bool {
 func isListed(key, value string) bool {
 	words := hump.ReplaceAllString(key, "$1-$2")
 	words = strings.ToLower(notLetters.ReplaceAllString("-"+words+"-", "-"))
+	if listsSecrets(words) {
+		return false
+	}
 	for item := range strings.SplitSeq(strings.Trim(scalar(value), "[]"), ",") {
 		if !slices.ContainsFunc(settings, func(s setting) bool { return s.key(words) && s.value(scalar(item)) }) {
 			return false

@@ -42,7 +42,7 @@ type ConfigStay struct {
 	ConfigGray
 	Revision  uint64 `json:"revision"`
 	Listeners int    `json:"listeners" doc:"Those that it keeps the change from. Counted in a plan only."`
-	Outdated  bool   `json:"outdated,omitempty" doc:"Of a beta, in the plan of a publish that keeps the formal text: it lacks a change of the formal content."`
+	Outdated  bool   `json:"outdated,omitempty" doc:"Of a beta, in the plan of a publish that keeps the present text: it lacks the change that brought that text."`
 }
 
 // ConfigReach counts the listeners of a configuration.

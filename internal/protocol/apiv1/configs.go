@@ -197,6 +197,7 @@ type ConfigRollout struct {
 	Listeners  []ConfigListener `json:"listeners" doc:"Those that are behind first, up to the limit."`
 	Unanswered []string         `json:"unanswered,omitempty" doc:"Members that did not respond; their listeners are missing."`
 	Lost       []string         `json:"lost,omitempty" doc:"Those of them that have been silent for so long that their clients have gone elsewhere."`
+	Returning  bool             `json:"returning,omitempty" doc:"This node has just restarted, so listeners may be missing that are about to return."`
 	Refused    []string         `json:"refused,omitempty" doc:"Where clients want to listen, and are refused for their credentials or permissions: ADDRESS, or ADDRESS via CONNECTION."`
 	Chosen     []string         `json:"chosen,omitempty" doc:"With the parameter share: the addresses for the rule of a beta."`
 }

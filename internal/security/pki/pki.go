@@ -4,6 +4,7 @@ package pki
 
 import (
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -73,13 +74,35 @@ func (d Dir) Renew(nodes, hosts []string, validity time.Duration) error {
 	return nil
 }
 
+// ErrRotating keeps a repeated AddCA from replacing a CA that may have been deployed already.
+var ErrRotating = errors.New("nothing was changed, because the newest CA has signed no certificate yet: deploy ca.pem, and then run rollcall tls renew")
+
 // AddCA makes a new CA, which signs from now on. ca.pem keeps trusting the old ones.
 func (d Dir) AddCA() error {
 	old, err := Read(d.CA())
 	if err != nil {
 		return err
 	}
+	if len(old) > 1 && d.awaitsRenewal() {
+		return ErrRotating
+	}
 	return d.writeCA(old)
+}
+
+// awaitsRenewal reports whether there are nodes, and the signing CA has issued the certificate of none.
+func (d Dir) awaitsRenewal() bool {
+	ca, err := d.signer()
+	if err != nil { // a new CA mends that
+		return false
+	}
+	nodes, _ := d.Nodes()
+	for _, node := range nodes {
+		certs, err := Read(d.Cert(node))
+		if err == nil && certs[0].CheckSignatureFrom(ca.Leaf) == nil {
+			return false
+		}
+	}
+	return len(nodes) > 0
 }
 
 // DropOldCAs leaves only the signing CA in ca.pem. It refuses while a node needs another.

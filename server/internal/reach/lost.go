@@ -40,6 +40,11 @@ func (r *Reach) Lost(ctx context.Context) []string {
 	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return silent[id] == 0 })
 }
 
+// RestartedWithin reports whether this node has run before, and has served for less than a time since.
+func (r *Reach) RestartedWithin(d time.Duration) bool {
+	return r.opts.Restarted && r.absences.look().Serving < d
+}
+
 func (l *lostMembers) recent() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()

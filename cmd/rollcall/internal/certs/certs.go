@@ -3,6 +3,7 @@ package certs
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -66,7 +67,9 @@ func changing(cmd *cobra.Command, change func(pki.Dir) error) *cobra.Command {
 	cmd.ValidArgsFunction = cobra.FixedCompletions(nil, cobra.ShellCompDirectiveFilterDirs)
 	return cli.Local(cmd, func(_ context.Context, s *cli.Session, args []string) error {
 		dir := pki.Dir(args[0])
-		if err := change(dir); err != nil {
+		if err := change(dir); errors.Is(err, pki.ErrRotating) {
+			s.Note("%v", err)
+		} else if err != nil {
 			return err
 		}
 		all, err := list(dir)

@@ -28,3 +28,16 @@ func TestTLS_InitRenewAndRotateTheCA(t *testing.T) {
 		}
 	}
 }
+
+func TestAddCA_ASecondOneKeepsTheCAThatWasDeployed(t *testing.T) {
+	s := clitest.New(t, func() []*cobra.Command { return []*cobra.Command{Command()} })
+	s.Must("tls init $DIR/certs")
+	first := s.Must("tls add-ca $DIR/certs")
+	if again := s.Exec("tls add-ca $DIR/certs"); again.Code != 0 || again.Stdout != first || again.Stderr == "" {
+		t.Errorf("after\n%s\ngot %+v", first, again)
+	}
+	renewed := s.Must("tls renew $DIR/certs")
+	if s.Must("tls add-ca $DIR/certs") == renewed {
+		t.Error("a CA that is in use cannot be replaced")
+	}
+}

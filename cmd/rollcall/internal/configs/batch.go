@@ -72,6 +72,12 @@ func (s session) planBatch(ctx context.Context, entries []entry) (*batch, error)
 		return nil, cli.Usagef("these %d changes are too large for a draft, which holds 1 MiB and is never split. Nothing was stored: "+
 			"draft fewer at a time, or ask somebody who may publish", len(b.due()))
 	}
+	b.ownBetas = map[apiv1.ConfigKey]bool{}
+	for _, step := range b.awaited() {
+		if isBeta(step.Gray) {
+			b.ownBetas[step.ConfigKey] = true
+		}
+	}
 	b.noteTwins()
 	return b, nil
 }
@@ -248,17 +254,9 @@ func (b *batch) correct(planned entry, done apiv1.ConfigStep) {
 // awaited are the steps that --strict and --wait cover. Unchanged entries count too: a run that is repeated after a missed
 // --wait has nothing left to change.
 func (b *batch) awaited() (steps []apiv1.ConfigStep) {
-	ownBeta := map[apiv1.ConfigKey]bool{}
 	for _, e := range b.entries {
 		if e.step.Changes() || e.step.Outcome == apiv1.StepUnchanged {
 			steps = append(steps, e.step)
-			ownBeta[e.step.ConfigKey] = ownBeta[e.step.ConfigKey] || isBeta(e.step.Gray)
-		}
-	}
-	for i, step := range steps {
-		if ownBeta[step.ConfigKey] && !isBeta(step.Gray) { // a beta that an import brings along is no leftover
-			steps[i].Outcome = apiv1.StepUnchanged
-			steps[i].Stays = nil
 		}
 	}
 	return steps

@@ -40,6 +40,8 @@ type session struct {
 	accepted []string
 	// older is set once the node has turned out to make no plans.
 	older *olderNode
+	// ownBetas are the keys whose beta is among the changes of a batch.
+	ownBetas map[apiv1.ConfigKey]bool
 	// warned holds the warnings that have been printed, since a plan, --strict and a wait can find the same.
 	warned map[warning]bool
 }

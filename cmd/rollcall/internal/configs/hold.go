@@ -31,7 +31,7 @@ A new cluster that starts with --await-import or Nacos' database variables has t
 		if err := s.API.Get(ctx, api.Path("configs", "hold"), nil, &hold); err != nil {
 			return err
 		}
-		session{Session: s}.noteUnanswered(hold.Unanswered)
+		session{Session: s, warned: map[warning]bool{}}.noteUnanswered(hold.Unanswered)
 		if release {
 			return releaseHold(ctx, s, hold)
 		}

@@ -116,8 +116,9 @@ func holds(l apiv1.ConfigListener) string {
 }
 
 func (s session) noteUnanswered(members []string) {
-	if len(members) > 0 {
-		s.Note("No response from %s: listeners there are not counted.", strings.Join(members, ", "))
+	names := strings.Join(members, ", ")
+	if names != "" && s.isNews(apiv1.ConfigKey{}, names) {
+		s.Note("No response from %s: listeners there are not counted.", names)
 	}
 }
 

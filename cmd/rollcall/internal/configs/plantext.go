@@ -82,10 +82,16 @@ type warning struct {
 
 // warnOnce prints a warning about a key, unless the command has done so.
 func (s session) warnOnce(subject string, k apiv1.ConfigKey, text string) {
-	if !s.warned[warning{k, text}] {
-		s.warned[warning{k, text}] = true
+	if s.isNews(k, text) {
 		s.Note("%sWarning: %s", subject, text)
 	}
+}
+
+// isNews is true only the first time.
+func (s session) isNews(k apiv1.ConfigKey, text string) bool {
+	told := s.warned[warning{k, text}]
+	s.warned[warning{k, text}] = true
+	return !told
 }
 
 // noteLent names the namespaces that the steps change, and whose services another site mirrors.

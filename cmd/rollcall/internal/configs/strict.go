@@ -29,6 +29,9 @@ func (s session) checkStrict(ctx context.Context, steps []apiv1.ConfigStep, tell
 	if !s.given("strict") {
 		return nil
 	}
+	if err := s.checkReadable(steps); err != nil {
+		return err
+	}
 	found := make([][]apiv1.ConfigWarning, len(steps))
 	start := time.Now()
 	err := api.Each(ctx, steps, func(ctx context.Context, i int, step apiv1.ConfigStep) error {
@@ -63,6 +66,26 @@ func (s session) checkStrict(ctx context.Context, steps []apiv1.ConfigStep, tell
 		strings.Join(advice, "\n"), goOn)
 }
 
+// checkReadable tells a caller who may only write that the clients of a key cannot be checked. A wait would fail after the commit.
+func (s session) checkReadable(steps []apiv1.ConfigStep) error {
+	i := slices.IndexFunc(steps, func(step apiv1.ConfigStep) bool { return step.Hidden })
+	if i < 0 {
+		return nil
+	}
+	if _, waits := s.Wait(); waits {
+		return cli.Exitf(cli.ExitDenied, "nothing was changed: --strict --wait needs the permission to read %s, to see its clients", steps[i].ConfigKey)
+	}
+	s.Note("Warning: you may not read %s, so --strict checks only the syntax, and not the clients.", steps[i].ConfigKey)
+	return nil
+}
+
+// obstacles leaves out a beta that the command itself publishes, as an import can.
+func (s session) obstacles(step apiv1.ConfigStep, r apiv1.ConfigRollout) []apiv1.ConfigWarning {
+	return slices.DeleteFunc(configplan.Obstacles(step, r), func(w apiv1.ConfigWarning) bool {
+		return w.Code == apiv1.WarnLeftoverBeta && s.ownBetas[step.ConfigKey]
+	})
+}
+
 // plannedStops are the warnings of a plan at which --strict stops.
 func (s session) plannedStops(step apiv1.ConfigStep, more []string) []apiv1.ConfigWarning {
 	codes := append([]string{apiv1.WarnLostCanary}, more...)
@@ -74,7 +97,8 @@ func (s session) plannedStops(step apiv1.ConfigStep, more []string) []apiv1.Conf
 	})
 }
 
-// lookForStops finds what would fail a wait. A member, or a client that renews its token, gets a moment to return.
+// lookForStops finds what would fail a wait. A member, a client that renews its token and the clients of a node that has
+// just restarted get a moment to return.
 func (s session) lookForStops(ctx context.Context, step apiv1.ConfigStep, start time.Time) ([]apiv1.ConfigWarning, error) {
 	_, waits := s.Wait()
 	concerned := step.Changes() || step.Outcome == apiv1.StepUnchanged && (waits || len(step.Stays) > 0)
@@ -86,7 +110,7 @@ func (s session) lookForStops(ctx context.Context, step apiv1.ConfigStep, start 
 		if err != nil {
 			return nil, err
 		}
-		found := configplan.Obstacles(step, r)
+		found := s.obstacles(step, r)
 		for _, id := range r.Unanswered {
 			if !slices.Contains(r.Lost, id) {
 				found = append(found, apiv1.ConfigWarning{Code: stopAbsentMember, Message: absentMemberText(id)})
@@ -94,7 +118,9 @@ func (s session) lookForStops(ctx context.Context, step apiv1.ConfigStep, start 
 		}
 		found = slices.DeleteFunc(found, func(w apiv1.ConfigWarning) bool { return !s.stopsAt(w.Code) })
 		lasting := slices.ContainsFunc(found, func(w apiv1.ConfigWarning) bool { return w.Code == apiv1.WarnLeftoverBeta })
-		if len(found) == 0 || lasting || time.Since(start) > memberTimeout {
+		settled := len(found) == 0 || time.Since(start) > memberTimeout
+		returning := r.Returning && s.stopsAt(stopAbsentMember) // which the node says for only 20 s
+		if lasting || settled && !returning {
 			return found, nil
 		}
 		if !api.Pause(ctx, rolloutInterval) {
@@ -115,7 +141,7 @@ func adviceFor(code string, step apiv1.ConfigStep) string {
 	case apiv1.WarnLaterChange:
 		return "Add that change to the file, and begin with the first step"
 	case apiv1.WarnAbsentAddress, apiv1.WarnNoListener:
-		return fmt.Sprintf("Choose among those that listen now: rollcall configs listeners %s -n %s", name(step.ConfigKey), step.Namespace)
+		return fmt.Sprintf("Choose again among those that listen now, for a draft in a new one: rollcall configs listeners %s -n %s", name(step.ConfigKey), step.Namespace)
 	case apiv1.WarnRefusedClient:
 		return "Give the refused clients valid credentials and the permission to read, or restart them so that they log in again"
 	case stopAbsentMember:

@@ -29,7 +29,7 @@ func (s session) decide(step apiv1.ConfigStep, r apiv1.ConfigRollout, overdue bo
 		proof.Members = append(proof.Members, part)
 	}
 	verdict := waits.Decide(proof, apiv1.Rollout{})
-	for _, obstacle := range configplan.Obstacles(step, r) {
+	for _, obstacle := range s.obstacles(step, r) {
 		part := waits.Excused(obstacle.Message)
 		if s.stopsAt(obstacle.Code) {
 			part = waits.Pending(obstacle.Message)
@@ -53,6 +53,9 @@ func (s session) inForce(step apiv1.ConfigStep, r apiv1.ConfigRollout) waits.Par
 		return waits.Proved()
 	}
 	why := fmt.Sprintf("the gray content %s (%s) reaches no listener: 0 of %d get it, so nobody tries it", step.Gray.Name, audience(*step.Gray), r.Total)
+	if step.Listeners != nil && step.Listeners.Reached > 0 {
+		why += ". Its listeners have left since the plan, and its text may be the cause"
+	}
 	switch {
 	case r.Total > len(r.Listeners):
 		return waits.Pending()

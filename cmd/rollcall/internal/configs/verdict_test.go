@@ -198,7 +198,9 @@ func TestWait_AnAbsentMemberStopsOnlyStrictAndOnlyUntilItIsLost(t *testing.T) {
 		f.cluster.Isolate(f.nodes[2], cluster.Fault{Drop: true})
 		time.Sleep(10 * time.Second)
 		f.unchanged(setForAll, cli.ExitDiffers, "n3", "--allow absent-member")
-		f.prints("configs set orders.yaml -f $DIR/next --wait", 0, "n3")
+		if got := f.prints("configs set orders.yaml -f $DIR/next --wait", 0, "n3"); strings.Count(got.Stderr, "n3") != 1 {
+			f.T.Error(got.Stderr)
+		}
 		f.prints("configs rollback orders.yaml --strict --wait --allow absent-member", 0, "n3")
 		time.Sleep(2 * time.Minute)
 		f.prints(setForAll, 0, "n3")
@@ -298,6 +300,19 @@ func TestStrict_JudgesCanariesThatALargePlanHadNoTimeFor(t *testing.T) {
 			f.write(fmt.Sprintf("all/a%d.yaml", i), "v: 1")
 		}
 		f.unchanged("configs apply $DIR/all --strict --yes --wait", cli.ExitDiffers, canary+" does not listen any more")
+		f.write("all/orders.yaml", "v: corrected")
+		f.prints("configs apply $DIR/all --strict --yes --wait", 0, "2 of 2 listeners up to date.")
+	})
+}
+
+func TestStrict_SaysWhatItCannotCheckForAWriter(t *testing.T) {
+	withFleet(t, 1, func(f *fleet) {
+		f.addUser("writer")
+		f.Must("accounts bind writer pipeline")
+		f.Must("accounts grant pipeline public:*:config/* w")
+		f.Must("accounts unbind writer shop")
+		f.unchanged(setForAll+" --user writer", cli.ExitDenied, "permission to read")
+		f.prints("configs set orders.yaml -f $DIR/next --strict --user writer", 0, "--strict checks only the syntax")
 	})
 }
 
@@ -329,8 +344,13 @@ func TestStrict_AnImportBringsItsOwnBeta(t *testing.T) {
 		f.startSome(3, java)
 		f.write("dump.sql", "INSERT INTO config_info (data_id, group_id, content) VALUES ('orders.yaml', 'DEFAULT_GROUP', 'v: 2');"+
 			"INSERT INTO config_info_beta (data_id, group_id, content, beta_ips) VALUES ('orders.yaml', 'DEFAULT_GROUP', 'v: 3', '10.0.0.1');")
-		f.prints("configs import $DIR/dump.sql --overwrite --yes --strict --wait", 0, "3 of 3 listeners up to date: 1 with a gray content")
+		const line = "configs import $DIR/dump.sql --overwrite --yes --strict"
+		f.prints(line+" --wait", 0, "3 of 3 listeners up to date: 1 with a gray content")
 		f.holders("v: 2", 2)
+		f.set("orders.yaml", "v: 1")
+		f.refuse("10.0.0.3")
+		time.Sleep(10 * time.Second)
+		f.unchanged(line, cli.ExitDiffers, "--allow refused-client")
 	})
 }
 
@@ -388,5 +408,32 @@ func TestRollback_AtAnOlderNodeWaitsAndIsNotUndone(t *testing.T) {
 		f.unchanged(rollback, cli.ExitUsage, "was a rollback")
 		planned = new(decoded[apiv1.ConfigPlan](f.shell, fmt.Sprint("configs rollback orders.yaml --dry-run ", bad)))
 		f.unchanged(rollback, cli.ExitUsage, "was a rollback")
+	})
+}
+
+func TestStrict_GivesTheClientsOfARestartedNodeTimeToReturn(t *testing.T) {
+	withFleet(t, 1, func(f *fleet) {
+		f.startSome(2, sdkmodel.Options{SDK: sdkmodel.Python})
+		f.set("orders.yaml --gray-ips 10.0.0.1", "v: 9")
+		f.nodes[0].Stop()
+		time.Sleep(20 * time.Second)
+		f.nodes[0].Start()
+		f.cluster.WaitReady()
+		f.unchanged(setForAll, cli.ExitDiffers, "--allow leftover-beta")
+		f.Must("configs delete orders.yaml --gray beta --yes")
+		f.prints(setForAll, 0, "2 of 2 listeners up to date.")
+	})
+}
+
+func TestWait_SaysThatTheCanariesHaveLeftSinceThePlan(t *testing.T) {
+	withFleet(t, 1, func(f *fleet) {
+		f.startSome(2, java)
+		id := f.draft("configs set orders.yaml -f $DIR/next --gray-ips 10.0.0.1")
+		f.Stdin = "y\n"
+		f.WhileAsked = func() {
+			f.kill("10.0.0.1")
+			time.Sleep(time.Second)
+		}
+		f.prints("configs approve --wait "+id, cli.ExitDiffers, "reaches no listener", "have left since the plan")
 	})
 }

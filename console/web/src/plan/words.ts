@@ -3,7 +3,7 @@ import { language, t, type Message } from '../i18n';
 import { formatCount } from '../i18n/format';
 import { itemsBeyond } from '../pages/config/rules';
 import { audienceOf, authorOf, grayKind, typeOfName } from '../pages/config/words';
-import { widens, type Step, type Warning } from './steps';
+import type { Step, Warning } from './steps';
 
 /** In the order in which a plan lists them. */
 export const outcomes = {
@@ -27,11 +27,12 @@ export function reachOf({ listeners, outcome }: Step) {
   );
 }
 
-/** Who joins and who leaves a gray release whose text stays. */
+/** Who joins and who leaves a gray release. */
 export function movesOf(step: Step): string[] {
-  if (!widens(step)) return [];
-  const { name, rule = '' } = step.gray!;
-  const before = step.replaces!.gray!.rule ?? '';
+  if (!step.gray || !step.replaces?.gray || step.outcome !== 'updated') return [];
+  const { name, rule = '' } = step.gray;
+  const before = step.replaces.gray.rule ?? '';
+  if (rule === before) return [];
   if (grayKind(name) !== 'addresses')
     return [t('Clients with {rule} get the gray text, in place of those with {before}.', { rule, before })];
   const joining = itemsBeyond(rule, before).join(', ');

@@ -92,6 +92,8 @@ export default {
   'These addresses leave it: {addresses}.': '以下地址将退出灰度：{addresses}。',
   'Clients with {rule} get the gray text, in place of those with {before}.':
     '灰度内容将发给带有 {rule} 的客户端，原规则为 {before}。',
+  'This rule lists no addresses, so a canary that has gone is not noticed.':
+    '该规则不含地址，因此无法发现已消失的灰度实例。',
   'No canary is lost.': '没有失去灰度实例。',
   'Checking the canaries…': '正在检查灰度实例…',
   'The canaries could not be checked. {error}': '无法检查灰度实例。{error}',

@@ -1,7 +1,7 @@
 import { Button, Chip, Group, NativeSelect, TextInput } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
-import { api, bodyOf, withQuery } from '../../api/client';
+import { api, bodyOf, withQuery, type Schemas } from '../../api/client';
 import type { ConfigKey } from '../../api/configs';
 import { maxRows, useApi } from '../../api/queries';
 import { useFields } from '../../change/fields';
@@ -85,10 +85,24 @@ interface ChoiceProps {
   onChange: (addresses: string[]) => void;
 }
 
+/** A listener is offered by its connection's address if fewer have that, as when all hosts report Docker's bridge. */
+function appsByAddress(listeners: Schemas['ConfigListener'][]) {
+  const sharers = new Map<string, number>();
+  for (const one of listeners.flatMap(({ address, via }) => (via ? [address, via] : [address])))
+    sharers.set(one, (sharers.get(one) ?? 0) + 1);
+  const apps = new Map<string, string | undefined>();
+  for (const { address, via, proxied, app } of listeners) {
+    const narrower = via && !proxied && sharers.get(via)! < sharers.get(address)!;
+    const offered = narrower ? via : address;
+    if (isAddress(offered)) apps.set(offered, app);
+  }
+  return apps;
+}
+
 /** The addresses that listen to a configuration now. The node chooses a share of them as the command line does. */
 function ListenerChoice({ config, chosen, onChange }: ChoiceProps) {
   const listeners = useApi('/config/rollout', { ...config, limit: maxRows }).data?.listeners ?? [];
-  const apps = new Map(listeners.filter(({ address }) => isAddress(address)).map(({ address, app }) => [address, app]));
+  const apps = appsByAddress(listeners);
   const sorted = [...apps].sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }));
   const choice = useMutation({
     mutationFn: (share: string) => bodyOf(api.GET('/config/rollout', withQuery({ ...config, limit: 1, share }))),

@@ -8,6 +8,7 @@ import { t } from '../../i18n';
 import { sentence } from '../../i18n/sentences';
 import { lossesOf } from '../../plan/words';
 import type { Tone } from '../../ui/status';
+import { grayKind } from './words';
 
 export interface Verdict {
   tone: Tone;
@@ -32,7 +33,7 @@ async function askForCanaries(key: ConfigKey, name: string) {
   return canaries ?? new Error(error?.message);
 }
 
-function verdictOn(canaries?: Schemas['ConfigCanaries'] | Error): Verdict {
+function verdictOn(gray: string, canaries?: Schemas['ConfigCanaries'] | Error): Verdict {
   if (!canaries) return { tone: 'plain', text: t('Checking the canaries…') };
   if (canaries instanceof Error)
     return {
@@ -42,6 +43,12 @@ function verdictOn(canaries?: Schemas['ConfigCanaries'] | Error): Verdict {
   const { holders, lost } = canaries;
   if (lost > 0) return { tone: 'bad', text: lossesOf(canaries), holders };
   if (holders === 0) return { tone: 'warn', text: lossesOf(canaries), holders };
+  if (grayKind(gray) !== 'addresses')
+    return {
+      tone: 'plain',
+      text: t('This rule lists no addresses, so a canary that has gone is not noticed.'),
+      holders,
+    };
   return { tone: 'good', text: t('No canary is lost.'), holders };
 }
 
@@ -57,5 +64,9 @@ export function useReleases(key: ConfigKey, versions: Version[], listeners: Sche
     ...pace(verdictPollMs),
   }));
   const answers = useQueries({ queries });
-  return versions.map((version, i) => ({ gray: version.gray!, version, verdict: verdictOn(answers[i]!.data) }));
+  return versions.map((version, i) => ({
+    gray: version.gray!,
+    version,
+    verdict: verdictOn(version.gray!.name, answers[i]!.data),
+  }));
 }

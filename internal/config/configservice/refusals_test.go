@@ -1,0 +1,35 @@
+package configservice
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/config"
+)
+
+func TestRefusals_AreBoundedAndKeepOneClientOfEachStoredKey(t *testing.T) {
+	var table refusals
+	now := time.Now()
+	fill := func(group string, stored bool, keys int) {
+		for key := range keys {
+			for client := range maxRefusedOfKey + 1 {
+				table.add(config.NewKey("", group, fmt.Sprint(key)), stored, refusal{address: fmt.Sprint(client), at: now})
+			}
+		}
+	}
+	fill("absent", false, 300)
+	if table.total != maxRefused/2 {
+		t.Errorf("keys that do not exist have %d refusals", table.total)
+	}
+	fill("stored", true, 300)
+	first := table.of(config.NewKey("", "stored", "0"), now)
+	last := table.of(config.NewKey("", "stored", "299"), now)
+	if len(first) != maxRefusedOfKey || len(last) != 1 || table.total > maxRefused+300 {
+		t.Errorf("%d of the first key, %d of the last, %d in all", len(first), len(last), table.total)
+	}
+	table.sweep(now.Add(comeBack))
+	if table.total != 0 || len(table.byKey) != 0 {
+		t.Errorf("%d refusals of %d keys have not expired", table.total, len(table.byKey))
+	}
+}

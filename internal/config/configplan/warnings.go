@@ -32,7 +32,7 @@ func (p *Planner) review(s *Step, c Change) error {
 	if s.Action == apiv1.ConfigPublish && s.Gray.Name == config.BetaName && !s.Hidden {
 		s.reviewBeta(c.Stored)
 	}
-	if s.Action == apiv1.ConfigRollback && s.Replaces != nil && !s.Hidden {
+	if s.Action == apiv1.ConfigRollback && s.Replaces != nil && s.Changes() && !s.Hidden {
 		if undone := written(c.Stored, s.Replaces); undone.Cause.Kind == config.RolledBack {
 			p.warn(s, apiv1.ConfigWarning{Code: apiv1.WarnNote, Message: fmt.Sprintf(
 				"this undoes revision %d, which was itself a rollback, to revision %d", undone.Revision, undone.Cause.From)})

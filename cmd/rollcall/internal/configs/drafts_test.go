@@ -241,3 +241,16 @@ func TestDraft_AReviewedPipelineStopsAtACanaryThatHasGoneSince(t *testing.T) {
 		r.holders("v: 2", 1)
 	})
 }
+
+func TestDrafts_PrintTheTextForAnEditor(t *testing.T) {
+	withTeam(t, func(s shell) {
+		id := s.draft("configs set a.yaml -f $DIR/next -n prod" + asAnn)
+		s.set("a.yaml -n prod", "pool: 30\n")
+		s.prints("configs drafts "+id+asAnn, 0, "rollcall configs drafts "+id+" a.yaml -n prod")
+		s.Fails("configs approve "+id+asAnn, cli.ExitDenied, "is stale")
+		if got := s.Must("configs drafts " + id + " a.yaml" + asAnn); got != "pool: 20\npassword: new-secret\n" {
+			s.T.Errorf("printed %q", got)
+		}
+		s.Fails("configs drafts "+id+" b.yaml", cli.ExitNotFound, "a.yaml")
+	})
+}

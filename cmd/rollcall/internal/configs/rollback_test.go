@@ -1,0 +1,80 @@
+package configs
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httputil"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+)
+
+func TestRollback_ASecondOneChangesNothing(t *testing.T) {
+	withFleet(t, 1, func(f *fleet) {
+		const rollback = "configs rollback orders.yaml --wait"
+		f.startSome(2, java)
+		bad := f.set("orders.yaml", "v: bad")
+		f.Must(rollback)
+		named := fmt.Sprint("rollcall configs rollback DEFAULT_GROUP/orders.yaml ", bad, " -n public")
+		f.unchanged(rollback, cli.ExitUsage, "was a rollback", named)
+		f.unchanged("configs rollback orders.yaml --draft", cli.ExitUsage, named)
+		if err := f.apps["10.0.0.1"].client.Publish(group, "orders.yaml", "v: 1"); err != nil {
+			f.T.Fatal(err)
+		}
+		f.set("orders.yaml --description kept", "v: 1")
+		f.unchanged(rollback, cli.ExitUsage, named)
+		f.holders("v: 1", 2)
+
+		f.set("orders.yaml", "v: worse")
+		f.Must(rollback)
+		f.holders("v: 1", 2)
+		f.prints(strings.TrimPrefix(named, "rollcall "), 0, "was itself a rollback")
+		if again := f.Must(strings.TrimPrefix(named, "rollcall ") + " -o json"); strings.Contains(again, "was itself a rollback") {
+			f.T.Errorf("a repetition undoes nothing: %s", again)
+		}
+		f.holders("v: bad", 2)
+
+		f.set("orders.yaml", "v: 3")
+		f.Must("configs delete orders.yaml --yes")
+		f.Must(rollback)
+		f.unchanged(rollback, cli.ExitUsage, "was a rollback")
+		f.holders("v: 3", 2)
+	})
+}
+
+func TestRollback_AtAnOlderNodeWaitsAndIsNotUndone(t *testing.T) {
+	// A node of 1.0.0 makes no plans, and one of 1.3.0 plans a second rollback with a note.
+	withFleet(t, 1, func(f *fleet) {
+		var planned *apiv1.ConfigPlan
+		node, err := url.Parse(f.nodes[0].HTTP)
+		if err != nil {
+			f.T.Fatal(err)
+		}
+		forward := httputil.NewSingleHostReverseProxy(node)
+		forward.Transport = memnet.Client().Transport
+		older := memnet.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			switch {
+			case r.URL.Path != "/api/v1/configs/plan":
+				forward.ServeHTTP(w, r)
+			case planned == nil:
+				w.WriteHeader(http.StatusNotFound)
+				_ = json.NewEncoder(w).Encode(apiv1.ErrorResponse{Error: apiv1.Error{Code: apiv1.CodeNotFound, Message: "no such route"}})
+			default:
+				_ = json.NewEncoder(w).Encode(planned)
+			}
+		}))
+		defer older.Close()
+		f.startSome(2, java)
+		bad := f.set("orders.yaml", "v: bad")
+		rollback := "configs rollback orders.yaml --wait --addr " + older.URL
+		f.prints(rollback, 0, "2 of 2 listeners up to date.")
+		f.unchanged(rollback, cli.ExitUsage, "was a rollback")
+		planned = new(decoded[apiv1.ConfigPlan](f.shell, fmt.Sprint("configs rollback orders.yaml --dry-run ", bad)))
+		f.unchanged(rollback, cli.ExitUsage, "was a rollback")
+	})
+}

@@ -59,7 +59,7 @@ var (
 		`strategy|policy|class|theme|tokeni[sz]er|pass-?through|passive`)
 	mayAdmit = lazy(`-(?:code|value|pin|otp|pw|salt|auth|sign|signature|header|cookie|phrase|word|id)s?-`)
 	// listsSecrets finds a map whose keys are any names, such as those of hosts.
-	listsSecrets = lazy(`-(?:passwords|secrets)-`)
+	listsSecrets = lazy(`-(?:passwords|secrets|credentials)-`)
 )
 
 // isOrdinaryKey reports whether a key looks secret only because of a word such as "passenger".

@@ -75,7 +75,8 @@ func (d Dir) Renew(nodes, hosts []string, validity time.Duration) error {
 }
 
 // ErrRotating keeps a repeated AddCA from replacing a CA that may have been deployed already.
-var ErrRotating = errors.New("nothing was changed, because the newest CA has signed no certificate yet: deploy ca.pem, and then run rollcall tls renew")
+var ErrRotating = errors.New("nothing was changed, because the newest CA has signed no certificate yet. Deploy ca.pem, and then run rollcall tls renew. " +
+	"If the key of that CA may have leaked, run rollcall tls renew without deploying its result, and then add-ca again")
 
 // AddCA makes a new CA, which signs from now on. ca.pem keeps trusting the old ones.
 func (d Dir) AddCA() error {

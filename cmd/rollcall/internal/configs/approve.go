@@ -28,6 +28,9 @@ func newApprove() *cobra.Command {
 	addWait(cmd)
 	return onDrafts(cmd, func(ctx context.Context, s session, args []string) error {
 		r, err := s.review(ctx, args[0])
+		if err == nil && s.awaitReturn(ctx, r.Changes[0].ConfigKey) {
+			r, err = s.review(ctx, args[0])
+		}
 		switch {
 		case err != nil:
 			return err

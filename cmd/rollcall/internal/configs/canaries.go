@@ -15,6 +15,7 @@ import (
 // publishShare publishes a content as a beta for some of the clients that listen now.
 func (s session) publishShare(ctx context.Context, c apiv1.ConfigChange, share configplan.Share) error {
 	k := keyOf(c)
+	s.awaitReturn(ctx, k)
 	history, err := api.List[apiv1.ConfigVersion](ctx, s.API, api.Path("config", "history"), query(k))
 	if err != nil {
 		return err

@@ -27,6 +27,9 @@ func (s session) request(changes []apiv1.ConfigChange) apiv1.ConfigChanges {
 
 // plan asks what changes would do. They must fit into one log entry.
 func (s *session) plan(ctx context.Context, changes ...apiv1.ConfigChange) (plan apiv1.ConfigPlan, err error) {
+	if len(changes) > 0 {
+		s.awaitReturn(ctx, keyOf(changes[0]))
+	}
 	if s.older == nil {
 		err = s.API.Do(ctx, api.Request{Method: http.MethodPost, Path: api.Path("configs", "plan"), Body: s.request(changes),
 			Repeatable: true, Hold: countTime}, &plan)

@@ -23,6 +23,25 @@ var liveStops = []string{apiv1.WarnLeftoverBeta, apiv1.WarnAbsentAddress, apiv1.
 // stopsAt reports whether --strict does not go on after a warning.
 func (s session) stopsAt(code string) bool { return s.given("strict") && !s.allows(code) }
 
+// awaitReturn keeps --strict from planning with the few clients that a node has just after its restart, which lasts 20 s. It
+// reports whether it has waited, and leaves errors to the requests that follow.
+func (s session) awaitReturn(ctx context.Context, k apiv1.ConfigKey) (waited bool) {
+	for s.stopsAt(stopAbsentMember) {
+		r, err := s.rollout(ctx, k, 1)
+		if err != nil || !r.Returning {
+			break
+		}
+		if !waited {
+			s.Note("The node has just restarted. Waiting up to 20 s for its clients to return.")
+		}
+		waited = true
+		if !api.Pause(ctx, time.Second) {
+			break
+		}
+	}
+	return waited
+}
+
 // checkStrict is the last check before a question or a commit. more are the warnings at which only this command stops.
 // tell prints the plan before a stop.
 func (s session) checkStrict(ctx context.Context, steps []apiv1.ConfigStep, tell func(), more ...string) error {
@@ -97,8 +116,7 @@ func (s session) plannedStops(step apiv1.ConfigStep, more []string) []apiv1.Conf
 	})
 }
 
-// lookForStops finds what would fail a wait. A member, a client that renews its token and the clients of a node that has
-// just restarted get a moment to return.
+// lookForStops finds what would fail a wait. A member, or a client that renews its token, gets a moment to return.
 func (s session) lookForStops(ctx context.Context, step apiv1.ConfigStep, start time.Time) ([]apiv1.ConfigWarning, error) {
 	_, waits := s.Wait()
 	concerned := step.Changes() || step.Outcome == apiv1.StepUnchanged && (waits || len(step.Stays) > 0)
@@ -118,9 +136,7 @@ func (s session) lookForStops(ctx context.Context, step apiv1.ConfigStep, start 
 		}
 		found = slices.DeleteFunc(found, func(w apiv1.ConfigWarning) bool { return !s.stopsAt(w.Code) })
 		lasting := slices.ContainsFunc(found, func(w apiv1.ConfigWarning) bool { return w.Code == apiv1.WarnLeftoverBeta })
-		settled := len(found) == 0 || time.Since(start) > memberTimeout
-		returning := r.Returning && s.stopsAt(stopAbsentMember) // which the node says for only 20 s
-		if lasting || settled && !returning {
+		if len(found) == 0 || lasting || time.Since(start) > memberTimeout {
 			return found, nil
 		}
 		if !api.Pause(ctx, rolloutInterval) {

@@ -183,14 +183,28 @@ func TestStrict_NamesAnAbsentMemberOnceForManyKeys(t *testing.T) {
 
 func TestStrict_GivesTheClientsOfARestartedNodeTimeToReturn(t *testing.T) {
 	withFleet(t, 1, func(f *fleet) {
-		f.startSome(2, sdkmodel.Options{SDK: sdkmodel.Python})
+		restart := func() {
+			f.nodes[0].Stop()
+			time.Sleep(20 * time.Second)
+			f.nodes[0].Start()
+			f.cluster.WaitReady()
+		}
+		f.startSome(4, sdkmodel.Options{SDK: sdkmodel.Python})
+		restart()
+		f.prints(firstStep, 0, "just restarted", "reaches 1 of 4 listeners")
+		id := f.draft("configs set orders.yaml -f $DIR/next --gray-share 2")
+		restart()
+		f.Must("configs approve --strict --yes --wait " + id)
+		restart()
+		f.Must(lastStep)
+		f.holders("v: 2", 4)
+
 		f.set("orders.yaml --gray-ips 10.0.0.1", "v: 9")
-		f.nodes[0].Stop()
-		time.Sleep(20 * time.Second)
-		f.nodes[0].Start()
-		f.cluster.WaitReady()
+		f.write("next", "v: 3")
+		restart()
 		f.unchanged(setForAll, cli.ExitDiffers, "--allow leftover-beta")
-		f.Must("configs delete orders.yaml --gray beta --yes")
-		f.prints(setForAll, 0, "2 of 2 listeners up to date.")
+		f.set("orders.yaml", "v: 3")
+		restart()
+		f.unchanged(setForAll, cli.ExitDiffers, "--allow leftover-beta")
 	})
 }

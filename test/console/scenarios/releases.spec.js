@@ -29,6 +29,14 @@ const en = {
   widen: 'Widen',
   joins: 'These addresses join the gray release: 127.0.0.13.',
   promote: 'Promote',
+  rollBack: 'Roll back',
+  republish: 'Republish as gray',
+  undoes: (n, to) => `Revision ${n} was itself a rollback, to revision ${to}.`,
+  undo: 'Undo the earlier rollback',
+  lacks: 'which this gray content lacks',
+  lacksRepeated: 'the gray content does not have that change',
+  silent: 'These nodes do not respond, so their listeners are missing: n2.',
+  refused: 'These clients are refused, and get no change: 127.0.0.1.',
 };
 const zh = {
   locale: 'zh-CN',
@@ -54,6 +62,14 @@ const zh = {
   widen: '扩大灰度',
   joins: '以下地址将加入灰度：127.0.0.13。',
   promote: '全量发布',
+  rollBack: '回滚',
+  republish: '重新灰度发布',
+  undoes: (n, to) => `版本 ${n} 本身就是一次回滚（回滚到版本 ${to}）。`,
+  undo: '确认撤销之前的回滚',
+  lacks: '此灰度内容不包含该修改',
+  lacksRepeated: '此灰度内容缺少正式内容之后的修改。',
+  silent: '以下节点无响应，缺少其监听者：n2。',
+  refused: '以下客户端被拒绝，收不到任何变更：127.0.0.1。',
 };
 
 /** Opens the page of a configuration in a browser of its own, as a new account with a permission for its namespace. */
@@ -299,4 +315,211 @@ test('an own draft goes back into the editor, and a stale one overwrites nothing
   await ann.page.keyboard.press('Escape');
   await ann.shoot('resumed-share');
   await ann.page.close();
+});
+
+async function propose(cluster, change) {
+  await cluster.call('POST /configs/drafts', { reason: 'proposed' }, { changes: [change] });
+}
+
+/** Changes the node's responses to the requests of a page. */
+const alter = (page, url, edit) =>
+  page.route(url, async (route) => {
+    const json = await (await route.fetch()).json();
+    edit(json);
+    await route.fulfill({ json });
+  });
+
+for (const [words, details] of [
+  [en, {}],
+  [zh, daily],
+]) {
+  const { locale } = words;
+
+  test(`only a formal text is rolled back in ${locale}`, details, async ({ browser, watch, cluster, listen }) => {
+    const { key, held } = await startRelease({ cluster, listen }, `promoted-${locale}`);
+    await cluster.publish({ ...key, action: 'promote', gray: { name: 'beta' } });
+    const ann = await visit({ browser, watch, cluster }, key, 'rw', words);
+    await expect(ann.button(words.rollBack)).toHaveCount(1);
+    await ann.shoot(`history-${locale}`, { fullPage: true });
+    await ann.openDialog(words.rollBack);
+    await submit(ann, words, 'a bad text');
+    await expect.poll(held).toEqual(Array(3).fill('size: 1\n'));
+
+    const history = await cluster.call('GET /config/history', key);
+    const { revision } = history.items.find(({ gray, deleted }) => gray && !deleted);
+    await propose(cluster, { action: 'rollback', ...key, revision });
+    await expect(ann.panel(words.drafts)).toContainText(`${words.republish} orders.yaml (beta)`);
+    await ann.openDialog(words.republish);
+    await expect(ann.dialog.getByRole('heading')).toContainText(`${words.republish} orders.yaml (beta)`);
+    await submit(ann, words, 'once more');
+    await expect(ann.result.last()).toContainText(words.republish);
+    await ann.page.close();
+  });
+
+  test(`a second rollback asks first in ${locale}`, details, async ({ browser, watch, cluster }) => {
+    const key = { namespace: `twice-${locale}`, dataId: 'orders.yaml' };
+    const good = await cluster.publish({ ...key, content: 'size: 1\n' });
+    const bad = await cluster.publish({ ...key, content: 'size: 2\n' });
+    const back = await cluster.publish({ ...key, action: 'rollback', revision: good });
+    await propose(cluster, { action: 'rollback', ...key, revision: bad });
+    const ann = await visit({ browser, watch, cluster }, key, 'rw', words);
+    const expectQuestion = async () => {
+      await expect(ann.dialog.locator('.notice[data-tone=warn]')).toContainText(words.undoes(back, good));
+      await expect(ann.diff).toHaveText(['size: 1', 'size: 2']);
+      await ann.consent(words.undo);
+      await expect(ann.submitButton).toBeEnabled();
+    };
+    await ann.button(words.rollBack).first().click();
+    await expectQuestion();
+    await ann.shoot(`second-rollback-${locale}`);
+    await ann.page.keyboard.press('Escape');
+    await ann.openDialog(words.review);
+    await expectQuestion();
+    await submit(ann, words, 'it was good after all');
+    await ann.page.close();
+  });
+
+  test(`a release that lacks a change is amber in ${locale}`, details, async ({ browser, watch, cluster, listen }) => {
+    const { key } = await startRelease({ cluster, listen }, `leftover-${locale}`);
+    const later = await cluster.publish({ ...key, content: 'size: 1\nqueue: 2\n' });
+    const reader = await visit({ browser, watch, cluster }, key, 'r', words);
+    const warning = reader.panel(words.strip).locator('.notice[data-tone=warn]');
+    await expect(warning).toContainText(new RegExp(` ${later}\\b.*${words.lacks}`));
+    await expect(reader.green).toHaveCount(0);
+    await reader.shoot(`leftover-${locale}`);
+    await cluster.publish({ ...key, content: 'size: 1\nqueue: 2\n', description: 'the same text' });
+    await reader.page.reload();
+    await expect(warning).toContainText(words.lacksRepeated);
+    await reader.page.close();
+  });
+
+  test(`a silent node makes a release amber in ${locale}`, details, async ({ browser, watch, cluster, listen }) => {
+    const { key } = await startRelease({ cluster, listen }, `silent-${locale}`);
+    const reader = await visit({ browser, watch, cluster }, key, 'r', words);
+    await expect(reader.green).toHaveText(words.well);
+    await alter(reader.page, '**/configs/plan', (plan) => (plan.unanswered = ['n2']));
+    await reader.page.reload();
+    await expect(reader.panel(words.strip).locator('.notice[data-tone=warn]')).toContainText(words.silent);
+    await expect(reader.green).toHaveCount(0);
+    await reader.page.unrouteAll({ behavior: 'wait' });
+    await reader.page.close();
+  });
+
+  test(`a rollout names refused clients in ${locale}`, details, async ({ browser, watch, cluster, listen }) => {
+    const key = { namespace: `refused-${locale}`, dataId: 'orders.yaml' };
+    await cluster.publish({ ...key, content: 'size: 1\n' });
+    await listen(key, 2);
+    const reader = await visit({ browser, watch, cluster }, key, 'r', words);
+    const rollout = reader.panel(words.rollout);
+    await expect(rollout.getByRole('progressbar')).toHaveAttribute('style', /--good/);
+    const anonymous = await fetch(`${cluster.nodes[0].url}/nacos/v1/cs/configs/listener`, {
+      method: 'POST',
+      headers: { 'Long-Pulling-Timeout': '30000' },
+      body: new URLSearchParams({ 'Listening-Configs': `orders.yaml\x02DEFAULT_GROUP\x02\x02${key.namespace}\x01` }),
+    });
+    expect(anonymous.status).toBe(403);
+    await expect(rollout.locator('.notice[data-tone=warn]')).toHaveText(words.refused);
+    await expect(rollout.getByRole('progressbar')).toHaveAttribute('style', /--warn/);
+    await reader.shoot(`refused-${locale}`, { fullPage: true });
+    await reader.page.close();
+  });
+}
+
+test('the text of a gray draft keeps its audience', async ({ browser, watch, cluster, listen }) => {
+  const key = { namespace: 'audience', dataId: 'orders.yaml' };
+  await cluster.publish({ ...key, content: 'size: 1\n' });
+  await listen(key, 2);
+  const ann = await visit({ browser, watch, cluster }, key, 'rd', en);
+  await append(ann, 'size', '0');
+  await ann.openDialog(en.propose);
+  await ann.field(en.audience).selectOption('addresses');
+  await ann.button('One listener').click();
+  await expect(ann.field(en.addresses)).not.toHaveValue('');
+  const chosen = await ann.field(en.addresses).inputValue();
+  await ann.confirm();
+  await ann.openDialog(en.review);
+  await ann.change(en.discard);
+  await ann.button(en.resume).click();
+  await ann.openDialog(en.propose);
+  await expect(ann.field(en.audience)).toHaveValue('addresses');
+  await expect(ann.field(en.addresses)).toHaveValue(chosen);
+
+  await ann.field(en.audience).selectOption('');
+  await ann.confirm();
+  await ann.button(en.resume).click();
+  await ann.openDialog(en.propose);
+  await expect(ann.field(en.audience)).toHaveValue('');
+  await ann.page.close();
+});
+
+test('a double click opens a dialog and does nothing more', async ({ ui, page, cluster, listen }) => {
+  const { key } = await startRelease({ cluster, listen }, 'doubled');
+  await propose(cluster, { action: 'publish', ...key, content: 'size: 3\n' });
+  await ui.open(at('/config', key));
+  const doubleClick = async (button, title) => {
+    const opened = ui.dialog.getByRole('heading', { name: title });
+    await ui.button(button).click();
+    await expect(opened).toBeVisible();
+    await page.mouse.down({ clickCount: 2 });
+    await page.mouse.up({ clickCount: 2 });
+    await expect(opened).toBeVisible();
+    await expect(ui.dialog.and(page.locator(':focus-within'))).toBeVisible();
+  };
+  for (const button of ['Promote', 'End', 'Delete', 'Clone']) {
+    await doubleClick(button, button);
+    await page.mouse.click(5, 5);
+    await expect(ui.dialog).toHaveCount(0);
+  }
+  await doubleClick(en.review, 'Draft');
+  await expect(ui.diff).toHaveText(['size: 1', 'size: 3']);
+  await ui.field(en.reason).fill('too large');
+  await doubleClick(en.discard, en.discard);
+  await expect(ui.field(en.reason)).toHaveValue('too large');
+});
+
+test('the review of an end compares with the formal text', async ({ ui, cluster, listen }) => {
+  const { key } = await startRelease({ cluster, listen }, 'returning');
+  await propose(cluster, { action: 'delete', ...key, gray: { name: 'beta' } });
+  await ui.open(at('/config', key));
+  await ui.openDialog(en.review);
+  await expect(ui.diff).toHaveText(['size: 2', 'size: 1']);
+  await ui.shoot('end-review');
+});
+
+test('a release by tag or labels says that it misses a canary that has gone', async ({ ui, page, cluster }) => {
+  const key = { namespace: 'unlisted', dataId: 'orders.yaml' };
+  const rules = { tag_blue: 'blue', east: 'zone=east' };
+  await cluster.publish({ ...key, content: 'size: 1\n' });
+  for (const [name, rule] of Object.entries(rules))
+    await cluster.publish({ ...key, content: 'size: 2\n', gray: { name, rule } });
+  await alter(page, '**/configs/plan', ({ steps }) => (steps[0].canaries.holders = 1));
+  await ui.open(at('/config', key));
+  for (const name of Object.keys(rules))
+    await expect(ui.panel(`Gray release ${name}`).locator('.notice[data-tone=plain]')).toHaveText(
+      'This rule lists no addresses, so a canary that has gone is not noticed.',
+    );
+  await page.unrouteAll({ behavior: 'wait' });
+});
+
+test('a new gray text with a new rule names who joins and who leaves', async ({ ui, cluster, listen }) => {
+  const { key } = await startRelease({ cluster, listen }, 'moved');
+  await ui.open(at('/config', { ...key, gray: 'beta' }));
+  await ui.append('size', '0');
+  await ui.openDialog('Review and publish');
+  await ui.field(en.addresses).fill('127.0.0.13');
+  await expect(ui.plan).toContainText(en.joins);
+  await expect(ui.plan).toContainText('These addresses leave it: 127.0.0.11.');
+  await expect(ui.diff).toHaveText(['size: 2', 'size: 20']);
+});
+
+test('hosts that report the same address are offered by their connections', async ({ ui, page, cluster, listen }) => {
+  const { key } = await startRelease({ cluster, listen }, 'bridged');
+  await alter(page, '**/config/rollout?*', ({ listeners }) => {
+    for (const listener of listeners) Object.assign(listener, { address: '172.17.0.1', via: listener.address });
+  });
+  await ui.open(at('/config', key));
+  await ui.openDialog(en.widen);
+  const offered = ui.dialog.getByRole('group', { name: 'Listeners' }).locator('label');
+  await expect(offered).toHaveText(['127.0.0.11 shop-1', '127.0.0.12 shop-2', '127.0.0.13 shop-3']);
+  await page.unrouteAll({ behavior: 'wait' });
 });

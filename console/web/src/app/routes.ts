@@ -22,7 +22,6 @@ import type { Message } from '../i18n';
 import '../pages/ai/ai.css';
 import '../pages/changes/changes.css';
 import { ConfigsPage } from '../pages/configs/ConfigsPage';
-import { NodesPage } from '../pages/nodes/NodesPage';
 import { OverviewPage } from '../pages/overview/OverviewPage';
 import { ServicesPage } from '../pages/services/ServicesPage';
 import { pageOnDemand } from '../ui/OnDemand';
@@ -53,6 +52,7 @@ const ChangesPage = pageOnDemand('changes', async () => (await import('../pages/
 const ExplainPage = pageOnDemand('explain', async () => (await import('../pages/ExplainPage')).ExplainPage);
 const SettingsPage = pageOnDemand('settings', async () => (await import('../pages/SettingsPage')).SettingsPage);
 const ClientsPage = pageOnDemand('clients', async () => (await import('../pages/clients/ClientsPage')).ClientsPage);
+const NodesPage = pageOnDemand('nodes', async () => (await import('../pages/nodes/NodesPage')).NodesPage);
 const WeakSpotsPage = pageOnDemand('weak-spots', async () => (await import('../pages/WeakSpotsPage')).WeakSpotsPage);
 const NamespacesPage = pageOnDemand(
   'namespaces',

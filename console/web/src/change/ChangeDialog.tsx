@@ -16,6 +16,20 @@ const current = createStore<ReactNode>(null);
 export function openDialog(dialog: ReactNode) {
   opener = document.activeElement;
   current.set(dialog);
+  ignoreRepeatedClicks();
+}
+
+/** The rest of a double click would hit the dialog that its first click has opened, or the backdrop. */
+function ignoreRepeatedClicks() {
+  const listening = new AbortController();
+  const ignore = (event: MouseEvent) => {
+    if (event.detail < 2) return listening.abort();
+    event.preventDefault();
+    event.stopPropagation();
+  };
+  const options = { capture: true, signal: listening.signal };
+  addEventListener('mousedown', ignore, options);
+  addEventListener('click', ignore, options);
 }
 
 let opener: Element | null = null;

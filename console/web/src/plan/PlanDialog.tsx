@@ -17,6 +17,7 @@ const answers: Record<string, Message> = {
   syntax: 'Publish although applications may fail to load it',
   type: 'Publish with a type that contradicts the name',
   'later-change': 'Undo the later change',
+  'second-rollback': 'Undo the earlier rollback',
   'similar-namespace': 'Create a second namespace',
   'no-listener': 'Publish although no listener gets it',
   'lost-canary': 'Go on although the canaries do not show that the text works',

@@ -11,7 +11,7 @@ import { DataTable, type Column } from '../ui/DataTable';
 import { Loaded, Notice, Status } from '../ui/status';
 import { Ago, Hint, maxName, UserText } from '../ui/text';
 import { readReplaced, type Entry, type Plan } from './planner';
-import { isApprovalNote, repeatsStay, widens, type Step, type Warning } from './steps';
+import { isApprovalNote, kindOf, repeatsStay, widens, type Step, type Warning } from './steps';
 import { endOf, movesOf, outcomes, reachOf, stayOf, warningOf } from './words';
 
 interface Tick {
@@ -98,7 +98,7 @@ function Details({ entry }: { entry: Entry }) {
       {step?.warnings?.map(
         (warning, i) =>
           isOfEntry(warning) && (
-            <Notice key={i} tone={warning.code === 'note' ? 'plain' : 'warn'}>
+            <Notice key={i} tone={kindOf(warning) === 'note' ? 'plain' : 'warn'}>
               <UserText text={warningOf(warning, step)} max={600} />
             </Notice>
           ),

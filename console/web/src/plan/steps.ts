@@ -26,6 +26,15 @@ export function syntaxRefusal({ error }: Step): Warning | undefined {
 export const isApprovalNote = ({ code, message }: Warning) =>
   code === 'note' && message.startsWith('this change needs an approval');
 
+/** The revisions in the server's note on a rollback that undoes another. */
+export function undoneRollback({ message }: Warning) {
+  const found = /^this undoes revision (\d+), which was itself a rollback, to revision (\d+)/.exec(message);
+  return found && { n: found[1]!, to: found[2]! };
+}
+
+/** The code of a warning. The note on a second rollback gets one of its own, because it asks a question. */
+export const kindOf = (warning: Warning) => (undoneRollback(warning) ? 'second-rollback' : warning.code);
+
 /** For information only, or said by the gray contents that stay: such a warning asks no question. */
 const informs = (code: string) => code === 'note' || repeatsStay(code);
 
@@ -67,7 +76,7 @@ export function copiesTooMuch(steps: Step[]) {
 }
 
 export interface Question {
-  code: Warning['code'];
+  code: ReturnType<typeof kindOf>;
   /** Differs whenever the warnings or the contents do, so that an answer never carries over to others. */
   id: string;
 }
@@ -76,7 +85,9 @@ export interface Question {
 export function questionsOf(steps: Step[]): Question[] {
   const about = new Map<Question['code'], unknown[]>();
   for (const { namespace, group, dataId, gray, replaces, md5, warnings = [] } of steps)
-    for (const { code, message, line, column } of warnings) {
+    for (const warning of warnings) {
+      const { message, line, column } = warning;
+      const code = kindOf(warning);
       if (informs(code)) continue;
       if (!about.has(code)) about.set(code, []);
       const against = code === 'no-listener' ? gray : replaces?.revision;

@@ -3,7 +3,7 @@ import { language, t, type Message } from '../i18n';
 import { formatCount } from '../i18n/format';
 import { itemsBeyond } from '../pages/config/rules';
 import { audienceOf, authorOf, grayKind, typeOfName } from '../pages/config/words';
-import type { Step, Warning } from './steps';
+import { undoneRollback, type Step, type Warning } from './steps';
 
 /** In the order in which a plan lists them. */
 export const outcomes = {
@@ -68,9 +68,13 @@ export function lossesOf({ lost, losses = [] }: Schemas['ConfigCanaries']) {
   return [t('Lost canaries: {n}. The gray text may be the cause.', { n: formatCount(lost) }), ...named].join(' ');
 }
 
-/** Only the English message of these warnings names the clients, so in Chinese it follows what the warning means. */
+export const silenceOf = (members: string[]) =>
+  t('These nodes do not respond, so their listeners are missing: {ids}.', { ids: members.join(', ') });
+
+/** Only the English message of these warnings names the clients or the change, so in Chinese it follows what the warning means. */
 const meanings: Record<string, Message> = {
   'absent-address': 'An address that joins the gray release does not listen.',
+  'later-change': 'This gray content lacks a later change of the formal content.',
   'refused-client': 'A client that was refused for this configuration will not get the change.',
 };
 
@@ -81,6 +85,9 @@ export function warningOf(warning: Warning, { action, dataId, replaces, canaries
   if (code === 'lost-canary' && canaries) return lossesOf(canaries);
   if (code === 'type' && !line)
     return t('The type contradicts the name, which says {type}.', { type: typeOfName(dataId) });
+  const undone = undoneRollback(warning);
+  if (undone)
+    return t('Revision {n} was itself a rollback, to revision {to}. Undoing it may bring a bad text back.', undone);
   const n = warning.revision ?? 0;
   if (code === 'untried')
     return t('No canary has passed this text. Begin with as few addresses as revision {n}.', { n });

@@ -115,6 +115,7 @@ export default {
   'unknown content': '未知内容',
   'via {address}': '经由 {address}',
   'No client listens to this configuration.': '没有客户端监听此配置。',
+  'These clients are refused, and get no change: {clients}.': '以下客户端被拒绝，收不到任何变更：{clients}。',
   'These nodes do not respond, so their listeners are missing: {ids}.': '以下节点无响应，缺少其监听者：{ids}。',
 
   History: '历史版本',
@@ -122,6 +123,7 @@ export default {
   'Revision {n}': '版本 {n}',
   'in use': '生效中',
   'Roll back': '回滚',
+  'Republish as gray': '重新灰度发布',
   Restore: '恢复',
   'This content and its attributes are published as a new revision.': '此内容及其属性将作为新版本发布。',
   'This publishes a gray content again: {audience}.': '将重新发布灰度内容：{audience}。',
@@ -230,6 +232,10 @@ export default {
   '{address} has restarted since it got the text.': '{address} 收到该内容后重启过。',
   '{address} has not taken the text.': '{address} 尚未取得该内容。',
   '{address} has lost its instance of {service}.': '{address} 上 {service} 的实例已注销或不健康。',
+  'Revision {n} was itself a rollback, to revision {to}. Undoing it may bring a bad text back.':
+    '版本 {n} 本身就是一次回滚（回滚到版本 {to}）。撤销它可能使有问题的内容重新生效。',
+  'Undo the earlier rollback': '确认撤销之前的回滚',
+  'This gray content lacks a later change of the formal content.': '此灰度内容缺少正式内容之后的修改。',
   'Undo the later change': '确认撤销之后的修改',
   'Create a second namespace': '确认新建另一个命名空间',
   'One clone can copy at most {n} MiB, and these configurations are larger. Select fewer, or export and import them.':

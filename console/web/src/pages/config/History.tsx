@@ -9,7 +9,7 @@ import { DataTable, type Column } from '../../ui/DataTable';
 import { Panel } from '../../ui/layout';
 import { Status } from '../../ui/status';
 import { Ago, Hint, UserText } from '../../ui/text';
-import { RollbackDialog } from './dialogs';
+import { RollbackDialog, rollbackLabel } from './dialogs';
 import { VersionDialog } from './VersionDialog';
 import { describeVersion } from './words';
 
@@ -62,7 +62,7 @@ export function History({ name, state: { history, summary } }: { name: ConfigKey
             <VersionDialog name={name} version={version} />
           </ChangeButton>
           {summary && mayChange(summary) && !version.deleted && !isLive(version) && (
-            <ChangeButton label={t('Roll back')}>
+            <ChangeButton label={rollbackLabel(version)}>
               <RollbackDialog name={name} version={version} />
             </ChangeButton>
           )}

@@ -36,21 +36,22 @@ export function ConflictNotice({ mine, theirs }: { mine: Edit; theirs?: Version 
 
 interface Props {
   name: ConfigKey;
-  /** The name and the rule of the gray content that was edited. */
+  /** The name of the gray content that was edited. */
   gray: string;
-  rule?: string;
+  /** The clients that are chosen at first. Without it, all are. */
+  audience?: Edit['audience'];
   mine: Edit;
   /** Gets the first warning that has a place in the text. */
   onFault: (warning: Warning) => void;
   /** Takes the edit out of the editor, and keeps it on the page. */
-  onSetAside: () => void;
+  onSetAside: (edit: Edit) => void;
   /** rest is the part of the edit that a gray release leaves unpublished. */
   onPublished: (rest?: Edit) => void;
 }
 
 /** Shows what an edit would change, and publishes it over exactly the revision that is shown. */
-export function PublishDialog({ name, gray, rule = '', mine, onFault, onSetAside, onPublished }: Props) {
-  const { target, complete, inputs } = useAudience(name, gray, rule);
+export function PublishDialog({ name, gray, audience, mine, onFault, onSetAside, onPublished }: Props) {
+  const { target, complete, inputs } = useAudience(name, gray, audience);
   const snapshot = useSnapshot(['edited', name, gray], () => readConfig(name, gray));
   const edited = snapshot.data?.live;
   const attributes = changedAttributes(mine.attributes, edited?.version);
@@ -69,12 +70,13 @@ export function PublishDialog({ name, gray, rule = '', mine, onFault, onSetAside
   useEffect(() => fault && onFault(fault), [fault, onFault]);
 
   const done = async (drafted: boolean) => {
-    if (drafted) return onSetAside();
+    if (drafted) return onSetAside({ ...mine, audience: target });
     await refresh();
-    onPublished(target && attributes.length > 0 ? { ...mine, content: edited?.content ?? '' } : undefined);
+    const rest = { ...mine, content: edited?.content ?? '', audience: undefined };
+    onPublished(target && attributes.length > 0 ? rest : undefined);
   };
   const takeTheirs = () => {
-    onSetAside();
+    onSetAside(mine);
     closeDialog();
     void refresh();
   };

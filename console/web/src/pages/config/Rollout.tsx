@@ -4,6 +4,7 @@ import type { ConfigKey } from '../../api/configs';
 import { maxRows, useApi } from '../../api/queries';
 import { t } from '../../i18n';
 import { formatCount } from '../../i18n/format';
+import { silenceOf } from '../../plan/words';
 import { ApplicationAnchor, HostAnchor } from '../../ui/anchors';
 import { DataTable, type Column } from '../../ui/DataTable';
 import { Panel } from '../../ui/layout';
@@ -48,12 +49,18 @@ const columnsOfMissing = columns.with(-1, {
 });
 
 export function Unanswered({ members }: { members?: string[] }) {
+  return members && <Notice tone="warn">{silenceOf(members)}</Notice>;
+}
+
+function Refused({ clients }: { clients: string[] }) {
+  const translated = clients.map((client) =>
+    client.replace(/via (.+)/, (_, address) => t('via {address}', { address })),
+  );
+  const text = t('These clients are refused, and get no change: {clients}.', { clients: translated.join(', ') });
   return (
-    members && (
-      <Notice tone="warn">
-        {t('These nodes do not respond, so their listeners are missing: {ids}.', { ids: members.join(', ') })}
-      </Notice>
-    )
+    <Notice tone="warn">
+      <UserText text={text} max={20_000} />
+    </Notice>
   );
 }
 
@@ -61,12 +68,12 @@ export const useRollout = (name: ConfigKey) => useApi('/config/rollout', { ...na
 
 /** Which client holds which revision. Those that are behind come first. */
 export function Rollout({ query, releases }: { query: ReturnType<typeof useRollout>; releases: Release[] }) {
-  const { total = 0, current = 0 } = query.data ?? {};
+  const { total = 0, current = 0, refused } = query.data ?? {};
   const label = t('{n} of {total} current', { n: formatCount(current), total: formatCount(total) });
   // A canary that dies leaves the list, and all who remain are current.
   const doubted = releases.filter(({ verdict }) => verdict.tone === 'warn' || verdict.tone === 'bad');
   const proven = releases.every(({ verdict }) => verdict.tone === 'good');
-  const color = proven ? 'var(--good)' : 'var(--warn)';
+  const color = proven && !refused ? 'var(--good)' : 'var(--warn)';
   const progress = total > 0 && !query.data?.missing && (
     <>
       <Progress w={140} color={color} value={(100 * current) / total} aria-label={label} />
@@ -85,6 +92,7 @@ export function Rollout({ query, releases }: { query: ReturnType<typeof useRollo
           <UserText text={`${gray.name}: ${verdict.text}`} max={2 * maxName} />
         </Notice>
       ))}
+      {refused && <Refused clients={refused} />}
       <Loaded query={query}>
         {({ listeners, unanswered, missing }) => (
           <>

@@ -18,7 +18,7 @@ interface Props {
 /** Publishes a revision of a gray content again with another rule, unless somebody has replaced it meanwhile. */
 export function WidenDialog({ name, gray, revision }: Props) {
   const { rule = '' } = gray;
-  const { target, complete, inputs } = useAudience(name, gray.name, rule);
+  const { target, complete, inputs } = useAudience(name, gray.name, gray);
   const { data: text, error } = useSnapshot(['widened', name, revision], () => readRevision(name, revision));
   const chosen = complete && !sameItems(target!.rule, rule);
   const change: Change | undefined = text && {

@@ -60,7 +60,7 @@ export function Workbench(props: Props) {
     const next = { ...(dirty ? mine : published), ...part };
     change({ editing: differs(next) ? next : undefined });
   };
-  const setAside = () => change({ editing: undefined, aside: dirty ? [mine, ...aside] : aside });
+  const setAside = (kept: Edit) => change({ editing: undefined, aside: dirty ? [kept, ...aside] : aside });
   const resume = (earlier: Edit, others: Edit[]) =>
     change({ editing: earlier, aside: dirty ? [mine, ...others] : others });
   const arriving = handedOver.use();
@@ -70,13 +70,13 @@ export function Workbench(props: Props) {
     const others = aside.filter(({ content }) => content !== arriving.edit.content);
     resume(arriving.edit, others);
   });
-  const lastRule = state.history.find((version) => !version.deleted && version.gray?.name === gray)?.gray?.rule;
+  const lastAudience = state.history.find((version) => !version.deleted && version.gray?.name === gray)?.gray;
   const review = () =>
     openDialog(
       <PublishDialog
         name={name}
         gray={gray}
-        rule={mine.rule ?? lastRule}
+        audience={mine.audience ?? lastAudience}
         mine={mine}
         onFault={setFault}
         onSetAside={setAside}
@@ -93,7 +93,7 @@ export function Workbench(props: Props) {
         </Button>
       )}
       {dirty && (
-        <Button size="xs" variant="default" onClick={setAside}>
+        <Button size="xs" variant="default" onClick={() => setAside(mine)}>
           {t('Discard')}
         </Button>
       )}

@@ -21,9 +21,10 @@ const ruleFields = {
 type Kind = keyof typeof ruleFields;
 
 /** The choice of the clients that get a content. An existing gray content keeps its name. */
-export function useAudience(config: ConfigKey, gray: string, rule: string) {
-  const [fields, bind] = useFields({ kind: gray && grayKind(gray), name: gray });
-  const [texts, setTexts] = useState({ addresses: '', tag: '', labels: '', ...(gray && { [grayKind(gray)]: rule }) });
+export function useAudience(config: ConfigKey, gray: string, initial?: Schemas['ConfigGray']) {
+  const { name = gray, rule = '' } = initial ?? {};
+  const [fields, bind] = useFields({ kind: name && grayKind(name), name });
+  const [texts, setTexts] = useState({ addresses: '', tag: '', labels: '', [grayKind(name)]: rule });
   const kind = fields.kind as Kind | '';
   const addresses = parseAddresses(texts.addresses);
   const targets = {

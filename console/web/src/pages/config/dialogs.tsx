@@ -17,12 +17,15 @@ export const about = (name: ConfigKey, gray?: string) => ({
   place: <Place of={name} />,
 });
 
+/** A gray version goes to the clients of its rule and leaves the formal content alone, so that is no rollback. */
+export const rollbackLabel = ({ gray }: Version) => (gray ? t('Republish as gray') : t('Roll back'));
+
 /** Publishes an earlier version again; without one, the last content of a deleted configuration. */
 export function RollbackDialog({ name, version }: { name: ConfigKey; version?: Version }) {
   const gray = version?.gray;
   return (
     <PlanDialog
-      action={version ? t('Roll back') : t('Restore')}
+      action={version ? rollbackLabel(version) : t('Restore')}
       {...about(name, gray?.name)}
       effect={
         gray

@@ -1,4 +1,5 @@
 import { useState } from 'react';
+import type { Schemas } from '../../api/client';
 import type { ConfigKey, Version } from '../../api/configs';
 import { useCaller } from '../../api/session';
 import { editKind, storedEdits } from '../../app/unsaved';
@@ -25,7 +26,7 @@ export interface Edit {
   /** Only those that were edited. */
   attributes: Attributes;
   /** That of the gray draft which they come from. */
-  rule?: string;
+  audience?: Schemas['ConfigGray'];
 }
 
 /** The base of a text from a stale draft. No content has it, so publishing the text is always a conflict. */

@@ -6,7 +6,7 @@ import type { ConfigKey, Version } from '../../api/configs';
 import { pace, queryClient, requestDeadline } from '../../api/queries';
 import { t } from '../../i18n';
 import { sentence } from '../../i18n/sentences';
-import { lossesOf } from '../../plan/words';
+import { lossesOf, silenceOf, warningOf } from '../../plan/words';
 import type { Tone } from '../../ui/status';
 import { grayKind } from './words';
 
@@ -26,23 +26,34 @@ export interface Release {
 /** For what the list of listeners does not show, such as a restart or a lost instance. */
 const verdictPollMs = 10_000;
 
-async function askForCanaries(key: ConfigKey, name: string) {
+async function planPromotion(key: ConfigKey, name: string) {
   const body = { changes: [{ action: 'promote' as const, ...key, gray: { name } }], allow: ['later-change'] };
-  const { steps } = await bodyOf(api.POST('/configs/plan', { body, signal: requestDeadline() }));
-  const { canaries, error } = steps[0]!;
-  return canaries ?? new Error(error?.message);
+  const plan = await bodyOf(api.POST('/configs/plan', { body, signal: requestDeadline() }));
+  const { canaries, error } = plan.steps[0]!;
+  return canaries ? plan : new Error(error?.message);
 }
 
-function verdictOn(gray: string, canaries?: Schemas['ConfigCanaries'] | Error): Verdict {
-  if (!canaries) return { tone: 'plain', text: t('Checking the canaries…') };
-  if (canaries instanceof Error)
+/** What speaks against a promotion, however its canaries are. */
+function doubtsOf({ steps, unanswered }: Schemas['ConfigPlan']) {
+  const step = steps[0]!;
+  const later = step.warnings?.find(({ code }) => code === 'later-change');
+  const doubts = unanswered ? [silenceOf(unanswered)] : [];
+  if (later) doubts.push(warningOf(later, step));
+  return doubts;
+}
+
+function verdictOn(gray: string, plan?: Schemas['ConfigPlan'] | Error): Verdict {
+  if (!plan) return { tone: 'plain', text: t('Checking the canaries…') };
+  if (plan instanceof Error)
     return {
       tone: 'warn',
-      text: t('The canaries could not be checked. {error}', { error: sentence(canaries.message) }),
+      text: t('The canaries could not be checked. {error}', { error: sentence(plan.message) }),
     };
+  const canaries = plan.steps[0]!.canaries!;
   const { holders, lost } = canaries;
-  if (lost > 0) return { tone: 'bad', text: lossesOf(canaries), holders };
-  if (holders === 0) return { tone: 'warn', text: lossesOf(canaries), holders };
+  const doubts = doubtsOf(plan);
+  if (lost > 0 || holders === 0) doubts.unshift(lossesOf(canaries));
+  if (doubts.length > 0) return { tone: lost > 0 ? 'bad' : 'warn', text: doubts.join(' '), holders };
   if (grayKind(gray) !== 'addresses')
     return {
       tone: 'plain',
@@ -59,7 +70,7 @@ export function useReleases(key: ConfigKey, versions: Version[], listeners: Sche
   const queries = versions.map(({ gray, revision }) => ({
     queryKey: ['canaries', key, revision],
     // A failure takes the place of the last verdict.
-    queryFn: () => askForCanaries(key, gray!.name).catch((error: Error) => error),
+    queryFn: () => planPromotion(key, gray!.name).catch((error: Error) => error),
     gcTime: 0,
     ...pace(verdictPollMs),
   }));

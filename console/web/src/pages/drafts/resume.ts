@@ -16,6 +16,6 @@ export function editOf({ own, stale, changes, steps, texts }: Review): Edit | un
     base: stale ? staleBase : (step.replaces?.revision ?? 0),
     content: newText,
     attributes: Object.fromEntries(changedAttributes(attributes, old)),
-    rule: gray?.rule,
+    audience: gray,
   };
 }

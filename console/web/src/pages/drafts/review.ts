@@ -1,6 +1,6 @@
 // A stored draft as a plan, whose commit is the approval.
 import { api, ApiError, bodyOf, hasStatus, isRefusal, withQuery, type Schemas } from '../../api/client';
-import { configKey, readRevision } from '../../api/configs';
+import { configKey, readConfig, readRevision } from '../../api/configs';
 import { requestDeadline } from '../../api/queries';
 import { checkCanaries, entryOf, type Entry, type Plan } from '../../plan/planner';
 import { goneText, staleText, t } from './words';
@@ -15,12 +15,14 @@ function entryAt({ steps, texts, changes }: Review, i: number): Entry {
   const step = steps[i]!;
   const { old, oldText = '', oldTextOmitted, newText = '', newAttributes, removes } = texts[i]!;
   const { stale } = changes[i]!;
+  const endsRelease = old?.gray && step.action === 'delete';
+  const readFormal = async () => (await readConfig(configKey(step), '')).live;
+  const readNew = async () => newAttributes && { content: newText, attributes: step.gray ? undefined : newAttributes };
   return {
     ...entryOf(step),
     ...(stale && { outcome: 'refused', reason: staleText(stale) }),
     ends: removes,
-    read: () =>
-      Promise.resolve(newAttributes && { content: newText, attributes: step.gray ? undefined : newAttributes }),
+    read: endsRelease ? readFormal : readNew,
     readOld: async () =>
       old && (oldTextOmitted ? readRevision(configKey(step), old.revision) : { content: oldText, version: old }),
   };

@@ -12,10 +12,12 @@ const verbs = {
   clone: 'Clone',
 } as const;
 
+const grayVerbs = { ...verbs, delete: 'End', rollback: 'Republish as gray' } as const;
+
 /** What a draft does, by its first change. */
 export function summaryOf({ changes }: Schemas['ConfigDraft']) {
   const { action, dataId, gray } = changes[0]!;
-  const verb = gray && action === 'delete' ? 'End' : verbs[action];
+  const verb = gray ? grayVerbs[action] : verbs[action];
   const change = `${t(verb)} ${dataId}${gray ? ` (${gray.name})` : ''}`;
   return changes.length > 1 ? t('{change}, and {n} more', { change, n: changes.length - 1 }) : change;
 }

@@ -29,7 +29,7 @@ func (p *Planner) review(s *Step, c Change) error {
 				"during this gray release came %s. The gray content was written later, but may lack lines of it", s.mention(missed))})
 		}
 	}
-	if s.Action == apiv1.ConfigPublish && s.Gray.Name == config.BetaName && !s.Hidden {
+	if s.Ops[0].Action == config.Put && s.Gray.Name == config.BetaName && !s.Hidden {
 		s.reviewBeta(c.Stored)
 	}
 	if s.Action == apiv1.ConfigRollback && s.Replaces != nil && s.Changes() && !s.Hidden {

@@ -412,6 +412,10 @@ for (const [words, details] of [
     const reader = await visit({ browser, watch, cluster }, key, 'r', words);
     const rollout = reader.panel(words.rollout);
     await expect(rollout.getByRole('progressbar')).toHaveAttribute('style', /--good/);
+    await alter(reader.page, '**/config/rollout?*', (answer) => (answer.unanswered = ['n2']));
+    await expect(rollout.getByRole('progressbar')).toHaveAttribute('style', /--warn/);
+    await reader.page.unrouteAll({ behavior: 'wait' });
+    await expect(rollout.getByRole('progressbar')).toHaveAttribute('style', /--good/);
     const anonymous = await fetch(`${cluster.nodes[0].url}/nacos/v1/cs/configs/listener`, {
       method: 'POST',
       headers: { 'Long-Pulling-Timeout': '30000' },
@@ -440,6 +444,9 @@ test('the text of a gray draft keeps its audience', async ({ browser, watch, clu
   await ann.openDialog(en.review);
   await ann.change(en.discard);
   await ann.button(en.resume).click();
+  await append(ann, 'size', '');
+  await ann.page.keyboard.press('Backspace'); // for a moment it is the published text
+  await ann.page.keyboard.type('5');
   await ann.openDialog(en.propose);
   await expect(ann.field(en.audience)).toHaveValue('addresses');
   await expect(ann.field(en.addresses)).toHaveValue(chosen);

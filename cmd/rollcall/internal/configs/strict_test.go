@@ -208,3 +208,14 @@ func TestStrict_GivesTheClientsOfARestartedNodeTimeToReturn(t *testing.T) {
 		f.unchanged(setForAll, cli.ExitDiffers, "--allow leftover-beta")
 	})
 }
+
+func TestStrict_AnApprovedRollbackSkipsNoStepOfAnEndedRelease(t *testing.T) {
+	withFleet(t, 1, func(f *fleet) {
+		f.startSome(4, java)
+		f.set("orders.yaml --gray-ips 10.0.0.1", "v: 2")
+		wider := f.set("orders.yaml --gray-ips 10.0.0.1,10.0.0.2", "v: 2")
+		f.Must("configs delete orders.yaml --gray beta --yes")
+		id := f.draft(fmt.Sprint("configs rollback orders.yaml ", wider))
+		f.unchanged("configs approve --strict --yes "+id, cli.ExitDiffers, "--allow untried")
+	})
+}

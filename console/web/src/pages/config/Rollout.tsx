@@ -68,12 +68,12 @@ export const useRollout = (name: ConfigKey) => useApi('/config/rollout', { ...na
 
 /** Which client holds which revision. Those that are behind come first. */
 export function Rollout({ query, releases }: { query: ReturnType<typeof useRollout>; releases: Release[] }) {
-  const { total = 0, current = 0, refused } = query.data ?? {};
+  const { total = 0, current = 0, refused, unanswered } = query.data ?? {};
   const label = t('{n} of {total} current', { n: formatCount(current), total: formatCount(total) });
   // A canary that dies leaves the list, and all who remain are current.
   const doubted = releases.filter(({ verdict }) => verdict.tone === 'warn' || verdict.tone === 'bad');
   const proven = releases.every(({ verdict }) => verdict.tone === 'good');
-  const color = proven && !refused ? 'var(--good)' : 'var(--warn)';
+  const color = proven && !refused && !unanswered ? 'var(--good)' : 'var(--warn)';
   const progress = total > 0 && !query.data?.missing && (
     <>
       <Progress w={140} color={color} value={(100 * current) / total} aria-label={label} />

@@ -46,7 +46,7 @@ export function Workbench(props: Props) {
     content !== published.content || changedAttributes(attributes, live?.version).length > 0;
   const mine = editing ?? published;
   const dirty = differs(mine);
-  const readOnly = !changeable || isEncrypted(name.dataId) || (gray !== '' && !live && !dirty);
+  const readOnly = !changeable || isEncrypted(name.dataId) || (gray !== '' && !live && !dirty && !mine.audience);
   const [typed] = useDebouncedValue(mine.content, 250);
   const secrets = useSecrets(dirty ? typed : mine.content, [name.group], true);
   const hasSecrets = secrets?.spans.some((spans) => spans.length > 0);
@@ -57,8 +57,9 @@ export function Workbench(props: Props) {
     update(edits);
   };
   const edit = (part: Partial<Edit>) => {
-    const next = { ...(dirty ? mine : published), ...part };
-    change({ editing: differs(next) ? next : undefined });
+    const next = { ...(dirty ? mine : published), audience: mine.audience, ...part };
+    // While a gray draft is corrected, its text may equal the published one for a moment.
+    change({ editing: differs(next) || next.audience ? next : undefined });
   };
   const setAside = (kept: Edit) => change({ editing: undefined, aside: dirty ? [kept, ...aside] : aside });
   const resume = (earlier: Edit, others: Edit[]) =>

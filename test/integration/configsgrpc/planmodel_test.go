@@ -47,6 +47,8 @@ type planModel struct {
 	// formals are all formal contents so far.
 	formals []string
 	seen    map[string]int
+	// rolledBack says that a rollback has brought the present formal text.
+	rolledBack bool
 }
 
 type past struct {
@@ -77,7 +79,7 @@ func TestPlans_PredictWhatListenersHoldAndUndoNothingSilently(t *testing.T) {
 				m.play(fmt.Sprint("text ", step))
 			}
 		}
-		for _, kind := range []string{"stopped promotion", "plain promotion", "overtaken", "kept from some", "reaches none", "rollback", "repeat"} {
+		for _, kind := range []string{"stopped promotion", "plain promotion", "overtaken", "kept from some", "reaches none", "rollback", "second rollback", "repeat"} {
 			if seen[kind] == 0 {
 				t.Errorf("the seeds never led to the case %q: %v", kind, seen)
 			}
@@ -171,6 +173,13 @@ func (m *planModel) play(fresh string) {
 	var plan apiv1.ConfigPlan
 	expect(m.t, what, m.post("plan", author, request, &plan), http.StatusOK)
 	step, before := plan.Steps[0], m.present[gray]
+	if c.Action == apiv1.ConfigRollback && c.Revision == 0 && m.rolledBack {
+		expect(m.t, what+": the plan of a second rollback", step.Outcome, apiv1.StepRefused)
+		expect(m.t, what+": its commit", m.post("changes", author, request, &apiv1.ConfigResult{}), http.StatusBadRequest)
+		m.seen["second rollback"]++
+		m.catchUp()
+		return
+	}
 	expect(m.t, what+": the planned content", step.MD5, config.MD5(want.content))
 	expect(m.t, what+": it replaces something", step.Replaces != nil, before.content != "")
 	if step.Replaces != nil {
@@ -195,6 +204,7 @@ func (m *planModel) play(fresh string) {
 		m.present[""], m.formals = text{content: "hotfix for " + fresh}, append(m.formals, "hotfix for "+fresh)
 		expect(m.t, what+": overtaken", m.post("changes", author, request, &result), http.StatusPreconditionFailed)
 		m.seen["overtaken"]++
+		m.rolledBack = false
 		m.catchUp()
 		return
 	}
@@ -208,6 +218,9 @@ func (m *planModel) play(fresh string) {
 	}
 	if c.Action == apiv1.ConfigPromote {
 		delete(m.present, c.Gray.Name)
+	}
+	if gray == "" && want.content != before.content {
+		m.rolledBack = c.Action == apiv1.ConfigRollback
 	}
 	if gray == "" {
 		m.formals = append(m.formals, want.content)

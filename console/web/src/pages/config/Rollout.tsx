@@ -54,7 +54,7 @@ export function Unanswered({ members }: { members?: string[] }) {
 
 function Refused({ clients }: { clients: string[] }) {
   const translated = clients.map((client) =>
-    client.replace(/via (.+)/, (_, address) => t('via {address}', { address })),
+    client.replace(/via (.+)/, (_, address: string) => t('via {address}', { address })),
   );
   const text = t('These clients are refused, and get no change: {clients}.', { clients: translated.join(', ') });
   return (

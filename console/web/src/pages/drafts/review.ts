@@ -17,7 +17,8 @@ function entryAt({ steps, texts, changes }: Review, i: number): Entry {
   const { stale } = changes[i]!;
   const endsRelease = old?.gray && step.action === 'delete';
   const readFormal = async () => (await readConfig(configKey(step), '')).live;
-  const readNew = async () => newAttributes && { content: newText, attributes: step.gray ? undefined : newAttributes };
+  const readNew = () =>
+    Promise.resolve(newAttributes && { content: newText, attributes: step.gray ? undefined : newAttributes });
   return {
     ...entryOf(step),
     ...(stale && { outcome: 'refused', reason: staleText(stale) }),

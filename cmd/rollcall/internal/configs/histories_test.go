@@ -167,7 +167,8 @@ func (h *history) perform(a action, meanwhile func()) clitest.Result {
 		if id == nil {
 			return drafted
 		}
-		if again := h.run(a.line + " --draft"); !strings.Contains(again.Stdout, id[0]+"already waits") {
+		sameChoice := !a.gray || time.Since(h.disturbed) > time.Minute // a share is chosen among those that listen now
+		if sameChoice && !strings.Contains(h.run(a.line+" --draft").Stdout, id[0]+"already waits") {
 			h.fail("a repetition has made another draft")
 		}
 		meanwhile()

@@ -29,6 +29,7 @@ func TestStrict_ALeftoverBetaStopsAFormalChange(t *testing.T) {
 		const apply = "configs apply $DIR/new --strict --yes --wait"
 		approve := "configs approve --strict --yes " + f.draft("configs set orders.yaml -f $DIR/next")
 		f.T.Setenv("EDITOR", "cp "+f.Dir+"/next")
+		f.T.Setenv("TMPDIR", f.Dir) // an edit that stops keeps its file
 		for _, line := range []string{
 			setForAll, setForAll + " --dry-run", apply, approve, "configs edit orders.yaml --strict", fmt.Sprint("configs rollback orders.yaml --strict ", older),
 		} {

@@ -5,7 +5,10 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"net/http"
+	"net/http/httputil"
 	"net/netip"
+	"net/url"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -176,4 +179,21 @@ func (f *fleet) cut(host netip.Addr) {
 	node := netip.MustParseAddr("127.9.0.1")
 	memnet.Current().SetLink(host, node, memnet.Link{Drop: true})
 	memnet.Current().SetLink(node, host, memnet.Link{Drop: true})
+}
+
+// through returns the flag that sends a command through a proxy, which forwards what handle leaves to the first node.
+func (f *fleet) through(handle func(http.ResponseWriter, *http.Request) bool) string {
+	node, err := url.Parse(f.nodes[0].HTTP)
+	if err != nil {
+		f.T.Fatal(err)
+	}
+	forward := httputil.NewSingleHostReverseProxy(node)
+	forward.Transport = memnet.Client().Transport
+	proxy := memnet.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !handle(w, r) {
+			forward.ServeHTTP(w, r)
+		}
+	}))
+	f.T.Cleanup(proxy.Close)
+	return " --addr " + proxy.URL
 }

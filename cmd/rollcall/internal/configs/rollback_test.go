@@ -4,14 +4,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httputil"
-	"net/url"
 	"strings"
 	"testing"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
 
 func TestRollback_ASecondOneChangesNothing(t *testing.T) {
@@ -51,27 +48,21 @@ func TestRollback_AtAnOlderNodeWaitsAndIsNotUndone(t *testing.T) {
 	// A node of 1.0.0 makes no plans, and one of 1.3.0 plans a second rollback with a note.
 	withFleet(t, 1, func(f *fleet) {
 		var planned *apiv1.ConfigPlan
-		node, err := url.Parse(f.nodes[0].HTTP)
-		if err != nil {
-			f.T.Fatal(err)
-		}
-		forward := httputil.NewSingleHostReverseProxy(node)
-		forward.Transport = memnet.Client().Transport
-		older := memnet.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		older := f.through(func(w http.ResponseWriter, r *http.Request) bool {
 			switch {
 			case r.URL.Path != "/api/v1/configs/plan":
-				forward.ServeHTTP(w, r)
+				return false
 			case planned == nil:
 				w.WriteHeader(http.StatusNotFound)
 				_ = json.NewEncoder(w).Encode(apiv1.ErrorResponse{Error: apiv1.Error{Code: apiv1.CodeNotFound, Message: "no such route"}})
 			default:
 				_ = json.NewEncoder(w).Encode(planned)
 			}
-		}))
-		defer older.Close()
+			return true
+		})
 		f.startSome(2, java)
 		bad := f.set("orders.yaml", "v: bad")
-		rollback := "configs rollback orders.yaml --wait --addr " + older.URL
+		rollback := "configs rollback orders.yaml --wait" + older
 		f.prints(rollback, 0, "2 of 2 listeners up to date.")
 		f.unchanged(rollback, cli.ExitUsage, "was a rollback")
 		planned = new(decoded[apiv1.ConfigPlan](f.shell, fmt.Sprint("configs rollback orders.yaml --dry-run ", bad)))

@@ -31,7 +31,10 @@ func newListing(r apiv1.ConfigRollout, trials map[string]apiv1.ConfigStep) listi
 
 // trials has the plan of a promotion for each gray content of a key.
 func (s session) trials(ctx context.Context, k apiv1.ConfigKey) map[string]apiv1.ConfigStep {
-	history, _ := s.history(ctx, k) // listeners may wait for a key that does not exist
+	history, err := api.List[apiv1.ConfigVersion](ctx, s.API, api.Path("config", "history"), query(k))
+	if err != nil {
+		s.Note("Warning: gray releases were not checked: %v", err)
+	}
 	trials := map[string]apiv1.ConfigStep{}
 	for gray := range present(history) {
 		if gray != "" {

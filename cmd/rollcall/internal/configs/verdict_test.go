@@ -2,6 +2,7 @@ package configs
 
 import (
 	"fmt"
+	"net/http"
 	"net/netip"
 	"strings"
 	"testing"
@@ -171,5 +172,22 @@ func TestWait_SaysThatTheCanariesHaveLeftSinceThePlan(t *testing.T) {
 			time.Sleep(time.Second)
 		}
 		f.prints("configs approve --wait "+id, cli.ExitDiffers, "reaches no listener", "have left since the plan")
+	})
+}
+
+func TestListeners_SayIfGrayReleasesCouldNotBeLookedUp(t *testing.T) {
+	withFleet(t, 1, func(f *fleet) {
+		f.set("orders.yaml --gray-ips 10.0.0.1", "v: 2")
+		without := f.through(func(w http.ResponseWriter, r *http.Request) bool {
+			if r.URL.Path != "/api/v1/config/history" {
+				return false
+			}
+			w.WriteHeader(http.StatusBadRequest)
+			return true
+		})
+		f.prints("configs listeners orders.yaml"+without, 0, "Warning: gray releases were not checked")
+		if got := f.Exec("configs listeners absent.yaml"); strings.Contains(got.Stderr, "Warning") {
+			f.T.Error(got.Stderr)
+		}
 	})
 }

@@ -119,3 +119,14 @@ func TypeOfWord(word string) string {
 
 // TypeOfName is the type that the extension of a dataId stands for, "" for none.
 func TypeOfName(dataID string) string { return TypeOfWord(strings.TrimPrefix(path.Ext(dataID), ".")) }
+
+// Stem is a dataId in lower case, without an extension that Spring may have added.
+func Stem(dataID string) string {
+	dataID = strings.ToLower(dataID)
+	for _, extension := range []string{".properties", ".yaml", ".yml", ".json", ".xml", ".toml"} {
+		if name, found := strings.CutSuffix(dataID, extension); found {
+			return name
+		}
+	}
+	return dataID
+}

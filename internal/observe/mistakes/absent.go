@@ -45,7 +45,7 @@ func (r *Report) AddAbsent(q Question, listeners Listeners) {
 		namespaces[id] = true
 	}
 	selects := func(k config.Key) bool {
-		return (w.Namespaces == nil || namespaces[k.Namespace]) && (w.Stem == "" || stem(k.DataID) == w.Stem)
+		return (w.Namespaces == nil || namespaces[k.Namespace]) && (w.Stem == "" || config.Stem(k.DataID) == w.Stem)
 	}
 	var atAddress func(config.Client) bool
 	if w.Address != "" {
@@ -56,7 +56,7 @@ func (r *Report) AddAbsent(q Question, listeners Listeners) {
 		got := newStems(served)
 		for _, k := range absent {
 			switch {
-			case got.whole[stem(k.DataID)]:
+			case got.whole[config.Stem(k.DataID)]:
 			case len(r.Absent) >= maxAbsent:
 				r.Cut = true
 				return false
@@ -79,8 +79,8 @@ type stems struct{ whole, beginnings map[string]bool }
 func newStems(keys []config.Key) stems {
 	s := stems{map[string]bool{}, map[string]bool{}}
 	for _, k := range keys {
-		s.whole[stem(k.DataID)] = true
-		for _, beginning := range beginnings(stem(k.DataID)) {
+		s.whole[config.Stem(k.DataID)] = true
+		for _, beginning := range beginnings(config.Stem(k.DataID)) {
 			s.beginnings[beginning] = true
 		}
 	}
@@ -89,7 +89,7 @@ func newStems(keys []config.Key) stems {
 
 // resembles reports whether a key differs from one of them only by a profile or an extension.
 func (s stems) resembles(k config.Key) bool {
-	return s.beginnings[stem(k.DataID)] || slices.ContainsFunc(beginnings(stem(k.DataID)), func(name string) bool { return s.whole[name] })
+	return s.beginnings[config.Stem(k.DataID)] || slices.ContainsFunc(beginnings(config.Stem(k.DataID)), func(name string) bool { return s.whole[name] })
 }
 
 // beginnings of a-b are a-b and a.

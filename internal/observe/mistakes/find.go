@@ -36,7 +36,7 @@ type Search struct {
 func (s *Search) Question() Question {
 	q := Question{Rehearsal: s.wants(apiv1.MistakeUnprepared), Watches: s.watches(), Logins: s.wants(apiv1.MistakeUnconnected) && s.Admin}
 	if s.Configs != nil && (s.wants(apiv1.MistakeMissing) || s.wants(apiv1.MistakeUnwatched)) {
-		q.Reads = &Watches{Stem: stem(s.DataID), Address: s.Address}
+		q.Reads = &Watches{Stem: config.Stem(s.DataID), Address: s.Address}
 	}
 	return q
 }
@@ -50,22 +50,11 @@ func (s *Search) selects(subject Subject) bool {
 	case !fits(s.Namespace, subject.Namespace):
 		return false
 	case s.Service != "" && subject.IsConfig():
-		return extends(stem(subject.Name), strings.ToLower(s.Service))
+		return extends(config.Stem(subject.Name), strings.ToLower(s.Service))
 	case s.DataID != "" && !subject.IsConfig():
 		return false
 	}
 	return fits(s.Group, subject.Group) && fits(cmp.Or(s.Service, s.DataID), subject.Name)
-}
-
-// stem is a dataId in lower case, without an extension that Spring may have added.
-func stem(dataID string) string {
-	dataID = strings.ToLower(dataID)
-	for _, extension := range []string{".properties", ".yaml", ".yml", ".json", ".xml", ".toml"} {
-		if name, found := strings.CutSuffix(dataID, extension); found {
-			return name
-		}
-	}
-	return dataID
 }
 
 // extends reports whether a stem is a name, perhaps with one of Spring's profiles.

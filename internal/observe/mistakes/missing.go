@@ -25,11 +25,11 @@ func (s *Search) watches() *Watches {
 	case s.Configs == nil:
 		return nil
 	case s.wants(apiv1.MistakeMissing):
-		return &Watches{Stem: stem(s.DataID), Address: s.Address}
+		return &Watches{Stem: config.Stem(s.DataID), Address: s.Address}
 	case !s.wants(apiv1.MistakeNamespace):
 		return nil
 	}
-	w := &Watches{Stem: stem(s.DataID), Address: s.Address}
+	w := &Watches{Stem: config.Stem(s.DataID), Address: s.Address}
 	for _, n := range s.Namespaces {
 		for _, spelling := range []string{n.Name, strings.ToLower(n.Name), strings.ToUpper(n.Name)} {
 			if s.namedBy(spelling).ID != "" {
@@ -62,11 +62,11 @@ func (s *Search) family(k config.Key) []config.Key {
 		s.families = map[string][]config.Key{}
 		for c := range s.Configs.Stored("") {
 			if c.Live() {
-				s.families[stem(c.Key.DataID)] = append(s.families[stem(c.Key.DataID)], c.Key)
+				s.families[config.Stem(c.Key.DataID)] = append(s.families[config.Stem(c.Key.DataID)], c.Key)
 			}
 		}
 	}
-	return s.families[stem(k.DataID)]
+	return s.families[config.Stem(k.DataID)]
 }
 
 func (s *Search) exists(k config.Key) bool { return slices.Contains(s.family(k), k) }

@@ -32,7 +32,7 @@ func absentReads(readers []Reader) (all []Absent) {
 		c := reader.Client
 		c.Agent = "" // as in a watch, so that the two make one mistake
 		for _, r := range reader.Reads {
-			if !r.Watched && !got.whole[stem(r.Key.DataID)] {
+			if !r.Watched && !got.whole[config.Stem(r.Key.DataID)] {
 				all = append(all, Absent{Client: c, Key: r.Key, Spare: got.resembles(r.Key), readAt: r.At.UTC()})
 			}
 		}
@@ -65,7 +65,7 @@ func (s *Search) unwatched(readers []Reader) (found []apiv1.Mistake) {
 func (s *Search) Unregistered(readers []Reader) (details []string) {
 	for _, reader := range readers {
 		i := slices.IndexFunc(reader.Reads, func(r Read) bool {
-			return r.Found && r.Key.Namespace == s.Namespace && stem(r.Key.DataID) == strings.ToLower(s.Service) && s.MayRead(Config(r.Key, false))
+			return r.Found && r.Key.Namespace == s.Namespace && config.Stem(r.Key.DataID) == strings.ToLower(s.Service) && s.MayRead(Config(r.Key, false))
 		})
 		if i < 0 {
 			continue

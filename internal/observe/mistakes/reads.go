@@ -81,7 +81,7 @@ type Reader struct {
 func (l *Log) readers(w Watches) []Reader {
 	var suspects, others []Reader
 	add := func(c Client, reads []Read, ended bool) {
-		if !c.isAt(w.Address) || !slices.ContainsFunc(reads, func(r Read) bool { return fits(w.Stem, stem(r.Key.DataID)) }) {
+		if !c.isAt(w.Address) || !slices.ContainsFunc(reads, func(r Read) bool { return fits(w.Stem, config.Stem(r.Key.DataID)) }) {
 			return
 		}
 		list := &others

@@ -2,9 +2,7 @@ package configs
 
 import (
 	"context"
-	"path"
 	"slices"
-	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
@@ -28,7 +26,7 @@ func (s session) noteNearMisses(ctx context.Context, unheard []apiv1.ConfigStep)
 		}
 		var elsewhere []apiv1.ConfigSummary
 		if step.Replaces == nil { // each stage of an application has the same keys, and some stages are idle
-			elsewhere = list("search", stem(k.DataID))
+			elsewhere = list("search", config.Stem(k.DataID))
 		}
 		for _, other := range similarKeys(k, neighbours[k.Namespace], elsewhere) {
 			r, err := s.rollout(ctx, other, 1)
@@ -47,26 +45,17 @@ func similarKeys(k apiv1.ConfigKey, neighbours, others []apiv1.ConfigSummary) []
 	for _, c := range neighbours {
 		switch {
 		case c.ConfigKey == k:
-		case stem(c.DataID) == stem(k.DataID):
+		case config.Stem(c.DataID) == config.Stem(k.DataID):
 			alike = append(alike, c.ConfigKey)
-		case explain.Similar(stem(c.DataID), stem(k.DataID)), explain.Similar(c.DataID, k.DataID):
+		case explain.Similar(config.Stem(c.DataID), config.Stem(k.DataID)), explain.Similar(c.DataID, k.DataID):
 			mistyped = append(mistyped, c.ConfigKey)
 		}
 	}
 	for _, c := range others {
-		if c.Namespace != k.Namespace && stem(c.DataID) == stem(k.DataID) {
+		if c.Namespace != k.Namespace && config.Stem(c.DataID) == config.Stem(k.DataID) {
 			elsewhere = append(elsewhere, c.ConfigKey)
 		}
 	}
 	all := slices.Concat(alike, mistyped, elsewhere)
 	return all[:min(len(all), maxNamed)]
-}
-
-// stem is a dataId in lower case, without an extension that names a type.
-func stem(dataID string) string {
-	dataID = strings.ToLower(dataID)
-	if config.TypeOfName(dataID) == "" {
-		return dataID
-	}
-	return strings.TrimSuffix(dataID, path.Ext(dataID))
 }

@@ -89,8 +89,8 @@ type Listener struct {
 	// resumed is Span.Resumed, under the service's lock.
 	resumed bool
 	memory  listenerMemory
-	// refused are the keys for which the service's refusals name this connection, under the service's lock. Each has its own
-	// copy as the value, since a map would otherwise take over the caller's texts, and with them the request.
+	// refused are the keys for which the service's refusals name this connection, under the service's lock. The value is
+	// the table's copy of the key: a caller's key may point into a request's buffer, which the table must not keep.
 	refused map[config.Key]config.Key
 }
 

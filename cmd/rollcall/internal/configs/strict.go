@@ -23,8 +23,8 @@ var liveStops = []string{apiv1.WarnLeftoverBeta, apiv1.WarnAbsentAddress, apiv1.
 // stopsAt reports whether --strict does not go on after a warning.
 func (s session) stopsAt(code string) bool { return s.given("strict") && !s.allows(code) }
 
-// awaitReturn keeps --strict from planning with the few clients that a node has just after its restart, which lasts 20 s. It
-// reports whether it has waited, and leaves errors to the requests that follow.
+// awaitReturn waits while the node says that it has just restarted, so that --strict does not plan with only some of the clients.
+// It reports whether it has waited, and leaves errors to the requests that follow.
 func (s session) awaitReturn(ctx context.Context, k apiv1.ConfigKey) (waited bool) {
 	for s.stopsAt(stopAbsentMember) {
 		r, err := s.rollout(ctx, k, 1)
@@ -108,7 +108,7 @@ func (s session) obstacles(step apiv1.ConfigStep, r apiv1.ConfigRollout) []apiv1
 // plannedStops are the warnings of a plan at which --strict stops.
 func (s session) plannedStops(step apiv1.ConfigStep, more []string) []apiv1.ConfigWarning {
 	codes := append([]string{apiv1.WarnLostCanary}, more...)
-	if _, waits := s.Wait(); waits && !isBeta(step.Gray) { // a beta's stop is absent-address
+	if _, waits := s.Wait(); waits && !isBeta(step.Gray) { // a beta may carry the repair for a canary that is down
 		codes = append(codes, apiv1.WarnNoListener)
 	}
 	return slices.DeleteFunc(slices.Clone(step.Warnings), func(w apiv1.ConfigWarning) bool {
@@ -120,7 +120,7 @@ func (s session) plannedStops(step apiv1.ConfigStep, more []string) []apiv1.Conf
 func (s session) lookForStops(ctx context.Context, step apiv1.ConfigStep, start time.Time) ([]apiv1.ConfigWarning, error) {
 	_, waits := s.Wait()
 	concerned := step.Changes() || step.Outcome == apiv1.StepUnchanged && (waits || len(step.Stays) > 0)
-	if !concerned || step.Hidden || s.given("draft") { // the approval of a draft is checked
+	if !concerned || step.Hidden || s.given("draft") { // a draft publishes nothing, and is checked when it is approved
 		return nil, nil
 	}
 	for {
@@ -157,7 +157,7 @@ func adviceFor(code string, step apiv1.ConfigStep) string {
 	case apiv1.WarnLaterChange:
 		return "Add that change to the file, and begin with the first step"
 	case apiv1.WarnAbsentAddress, apiv1.WarnNoListener:
-		return fmt.Sprintf("Choose again among those that listen now, for a draft in a new one: rollcall configs listeners %s -n %s", name(step.ConfigKey), step.Namespace)
+		return fmt.Sprintf("Choose among the clients that listen now; a draft must be made again. To list them: rollcall configs listeners %s -n %s", name(step.ConfigKey), step.Namespace)
 	case apiv1.WarnRefusedClient:
 		return "Give the refused clients valid credentials and the permission to read, or restart them so that they log in again"
 	case stopAbsentMember:

@@ -21,6 +21,10 @@ func (s *Step) reviewBeta(stored *config.Config) {
 		}
 		return
 	}
+	repairs := s.Action == apiv1.ConfigRollback && s.Replaces != nil && !s.Gray.Adds(s.Replaces.Gray)
+	if repairs { // the present canaries return to an earlier text, and nobody joins them
+		return
+	}
 	first := narrowestTrial(stored, s.MD5)
 	if first == nil || width(first.Gray) >= width(s.Gray) {
 		return

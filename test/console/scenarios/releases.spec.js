@@ -446,6 +446,7 @@ test('the text of a gray draft keeps its audience', async ({ browser, watch, clu
   await ann.button(en.resume).click();
   await append(ann, 'size', '');
   await ann.page.keyboard.press('Backspace'); // for a moment it is the published text
+  await expect(ann.button('Discard')).toBeVisible();
   await ann.page.keyboard.type('5');
   await ann.openDialog(en.propose);
   await expect(ann.field(en.audience)).toHaveValue('addresses');

@@ -215,6 +215,9 @@ func TestStrict_AnApprovedRollbackSkipsNoStepOfAnEndedRelease(t *testing.T) {
 		f.startSome(4, java)
 		f.set("orders.yaml --gray-ips 10.0.0.1", "v: 2")
 		wider := f.set("orders.yaml --gray-ips 10.0.0.1,10.0.0.2", "v: 2")
+		f.set("orders.yaml --gray-ips 10.0.0.1,10.0.0.2", "v: bad")
+		f.Must("configs approve --strict --yes --wait " + f.draft(fmt.Sprint("configs rollback orders.yaml ", wider))) // nobody joins
+		f.holders("v: 2", 2)
 		f.Must("configs delete orders.yaml --gray beta --yes")
 		id := f.draft(fmt.Sprint("configs rollback orders.yaml ", wider))
 		f.unchanged("configs approve --strict --yes "+id, cli.ExitDiffers, "--allow untried")

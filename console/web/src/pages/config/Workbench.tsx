@@ -46,7 +46,8 @@ export function Workbench(props: Props) {
     content !== published.content || changedAttributes(attributes, live?.version).length > 0;
   const mine = editing ?? published;
   const dirty = differs(mine);
-  const readOnly = !changeable || isEncrypted(name.dataId) || (gray !== '' && !live && !dirty && !mine.audience);
+  const pending = dirty || mine.audience !== undefined;
+  const readOnly = !changeable || isEncrypted(name.dataId) || (gray !== '' && !live && !pending);
   const [typed] = useDebouncedValue(mine.content, 250);
   const secrets = useSecrets(dirty ? typed : mine.content, [name.group], true);
   const hasSecrets = secrets?.spans.some((spans) => spans.length > 0);
@@ -86,14 +87,14 @@ export function Workbench(props: Props) {
     );
   const actions = (
     <>
-      {dirty && <Status tone="warn">{t('not published')}</Status>}
+      {pending && <Status tone="warn">{t('not published')}</Status>}
       {hasSecrets && <SecretsButton size="xs" revealed={revealed} onChange={setRevealed} />}
       {gray && (
         <Button component={Link} href={configLink(name)} size="xs" variant="default">
           {t('Formal content')}
         </Button>
       )}
-      {dirty && (
+      {pending && (
         <Button size="xs" variant="default" onClick={() => setAside(mine)}>
           {t('Discard')}
         </Button>

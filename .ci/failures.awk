@@ -1,4 +1,4 @@
-# Prints what the failed tests, panics, races and builds said in the output of `go test`, with or without -v:
+# Prints what the failed tests, panics, crashes, races and builds said in the output of `go test`, with or without -v:
 # the first and last 60 lines of each. Give the file twice: -v names a failure only after its output.
 function flush(   i) {
   for (i = 1; i <= n; i++) {
@@ -10,7 +10,7 @@ function flush(   i) {
 NR == FNR { if (/^ *--- FAIL: /) failed[$3] = 1; next }
 /^=== (RUN|CONT|NAME) / { flush(); show = ($3 in failed) }
 /^ *--- (PASS|SKIP): |^(ok|\?) |^PASS/ { flush(); show = 0 }
-/^ *--- FAIL: |^panic: |^fatal error: |^WARNING: DATA RACE|^goleak: |^# / { flush(); show = 1 }
+/^ *--- FAIL: |^panic: |^fatal error: |^WARNING: DATA RACE|^goleak: |^# |^SIG[A-Z]+: |ThreadSanitizer|^signal: |^exit status / { flush(); show = 1 }
 /^FAIL|^-test.shuffle / { flush(); show = 0; print }
 show { block[++n] = $0 }
 END { flush() }

@@ -28,6 +28,7 @@ func signInShell(t *testing.T, nodes int, tweak func(*server.Options)) (*clitest
 	c := cluster.StartCalm(t, nodes, func(o *server.Options) {
 		if o.Auth, o.Stdout, o.ExternalURL = true, io.Discard, "http://"+address; o.NodeID == "n1" {
 			o.HTTPAddr = address
+			o.GRPCAddr = "127.0.0.1:0" // nobody holds the port that it would derive
 		}
 		tweak(o)
 	})

@@ -80,7 +80,7 @@ func (a *Authority) bySignature(s account.Signature) (Identity, error) {
 	if err != nil || !what.matches(key, s.MAC) {
 		return Identity{}, ErrSignatureInvalid
 	}
-	if a.now().Sub(time.UnixMilli(ms)).Abs() > ReplayWindow {
+	if a.wall().Sub(time.UnixMilli(ms)).Abs() > ReplayWindow {
 		return Identity{}, ErrSignatureExpired
 	}
 	id := machine(t)

@@ -23,6 +23,8 @@ type Options struct {
 	Cost int
 	// Now is the clock; nil means time.Now.
 	Now func() time.Time
+	// WallClock, unless nil, replaces Now for the dates of tokens, keys and signatures, which other nodes check too.
+	WallClock func() time.Time
 	// MinPassword is the least length of a new password, in characters.
 	MinPassword int
 	// Directory, unless nil, is asked for the names that have no local password.
@@ -42,6 +44,7 @@ type Authority struct {
 	ttl      time.Duration
 	cost     int
 	now      func() time.Time
+	wall     func() time.Time
 	// matches tells whether a password has a hash: bcrypt, and in tests what takes a
 	// known time.
 	matches func(hash, password string) bool
@@ -70,6 +73,10 @@ func New(o Options) *Authority {
 		o.Now = time.Now
 	}
 	a := &Authority{accounts: o.Accounts, ttl: o.TokenTTL, cost: o.Cost, now: o.Now, matches: matches, minPassword: max(o.MinPassword, 1)}
+	a.wall = o.WallClock
+	if a.wall == nil {
+		a.wall = o.Now
+	}
 	a.tokenUsed = o.TokenUsed
 	a.catchUp = o.CatchUp
 	if o.Directory != nil {

@@ -36,7 +36,7 @@ func (c Calls) Password(ctx context.Context, user, password, address string, ear
 		}
 		return account.Verdict{}, err
 	case id.outside: // the connection lasts as it would after a login
-		a.renewals.note(id.Name, a.now().Add(a.ttl).Unix(), a.now)
+		a.renewals.note(id.Name, a.wall().Add(a.ttl).Unix(), a.wall)
 	}
 	return account.Verdict{Caller: provenCaller{calls: c, id: id, by: by}}, nil
 }

@@ -200,7 +200,7 @@ func (a *Authority) present(id Identity) (*account.Accounts, error) {
 		if t == nil || t.Verifier != id.verifier {
 			return nil, ErrTokenInvalid
 		}
-		now := a.now()
+		now := a.wall()
 		if a.tokenUsed != nil {
 			a.tokenUsed(t, now)
 		}

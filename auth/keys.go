@@ -22,7 +22,7 @@ func (a *Authority) open(accounts *account.Accounts, token string) (*openedToken
 	if t, ok := a.opened.open(accounts.Key, token); ok {
 		return t, true
 	}
-	for key := range accounts.Keys.AcceptedAt(a.now().UnixMilli()) {
+	for key := range accounts.Keys.AcceptedAt(a.wall().UnixMilli()) {
 		if t, ok := a.opened.open(key, token); ok {
 			return t, true
 		}

@@ -17,7 +17,7 @@ func TestVerify_ARememberedTokenEndsLikeAnyOther(t *testing.T) {
 		"user deleted": {func(w *world) { w.accounts.Users = nil }, ErrTokenInvalid},
 		"expiry": {func(w *world) {
 			later := w.Authority.now().Add(DefaultTokenTTL)
-			w.Authority.now = func() time.Time { return later }
+			w.Authority.wall = func() time.Time { return later }
 		}, ErrTokenExpired},
 	} {
 		w := newWorld(t)

@@ -175,7 +175,7 @@ type grant struct {
 // Holds ignores the expiry of a login token: clients renew theirs without subscribing again. An outside identity's
 // ends with the newest token that this node knows of.
 func (g grant) Holds() bool {
-	if g.id.outside && g.authority.now().Unix() >= g.authority.renewals.end(g.id.Name) {
+	if g.id.outside && g.authority.wall().Unix() >= g.authority.renewals.end(g.id.Name) {
 		return false
 	}
 	accounts, err := g.authority.present(g.id)

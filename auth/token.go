@@ -53,9 +53,9 @@ func (a *Authority) tokenOf(id Identity) string {
 	if accounts.Key == "" {
 		return ""
 	}
-	c := claims{id.Name, a.now().Add(a.ttl).Unix(), version(id.verifier), rand.Text()[:16], id.token, keyID(accounts)}
+	c := claims{id.Name, a.wall().Add(a.ttl).Unix(), version(id.verifier), rand.Text()[:16], id.token, keyID(accounts)}
 	if id.outside {
-		a.renewals.note(id.Name, c.Expires, a.now)
+		a.renewals.note(id.Name, c.Expires, a.wall)
 	}
 	text, _ := json.Marshal(c) // never fails: texts and a number
 	signed := header + "." + encode(text)
@@ -69,7 +69,7 @@ func (a *Authority) Verify(token string) (Identity, error) {
 	if !ok {
 		return Identity{}, ErrTokenInvalid
 	}
-	if a.now().Unix() >= c.Expires {
+	if a.wall().Unix() >= c.Expires {
 		return Identity{}, ErrTokenExpired
 	}
 	var id Identity
@@ -85,7 +85,7 @@ func (a *Authority) Verify(token string) (Identity, error) {
 	id.key = c.key
 	id, err := a.confirmed(id)
 	if id.outside {
-		a.renewals.note(id.Name, c.Expires, a.now)
+		a.renewals.note(id.Name, c.Expires, a.wall)
 	}
 	return id, err
 }

@@ -1,8 +1,10 @@
 package raftnode
 
 import (
+	"bytes"
 	"context"
 	"errors"
+	"runtime/debug"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -14,6 +16,9 @@ import (
 	"github.com/rollcall-io/rollcall/raftnode/proposer"
 )
 
+// calledBy lets a clock tell the stamp of an entry from its other readings.
+func calledBy(function string) bool { return bytes.Contains(debug.Stack(), []byte(function+"(")) }
+
 // TestOutcome_NamesTheTermOfTheEntryItself: the leader lost its leadership and won it
 // again between the look at its term and the append. The answer named the entry under the
 // earlier term, and a follower with an entry of that name, never committed, would have
@@ -23,6 +28,9 @@ func TestOutcome_NamesTheTermOfTheEntryItself(t *testing.T) {
 		var step atomic.Pointer[func()]
 		c := startCluster(t, 1, func(_ int, o *Options) {
 			o.WallClock = func() time.Time {
+				if !calledBy("(*Proposer).send") {
+					return time.Now()
+				}
 				if f := step.Swap(nil); f != nil {
 					(*f)()
 				}

@@ -53,6 +53,9 @@ type leadership struct {
 	visible  *visibility.Tracker
 	jobs     []LeaderJob
 
+	now        func() time.Time
+	checkClock func(context.Context)
+
 	mu   sync.Mutex
 	term *leaderTerm // the present leadership, nil without one
 }
@@ -67,6 +70,8 @@ func newLeadership(n *Node) *leadership {
 // assemble gives a leadership the parts that it works with.
 func (l *leadership) assemble(n *Node) {
 	l.observer, l.proposer, l.transfer, l.visible = n.observer, n.proposer, n.transfer, n.visible
+	l.now = n.Now
+	l.checkClock = n.readiness.CheckClock
 	digest := func(ctx context.Context, term uint64) {
 		maintenance.CompareReplicas(ctx, l.opts.DigestInterval, l.log, n.fsm.Digest, func(c command.DigestCheck) (command.Result, error) {
 			return n.ProposeAsLeader(ctx, term, c)
@@ -78,7 +83,7 @@ func (l *leadership) assemble(n *Node) {
 			return err
 		}, l.opts.ElectionTimeout)
 	}
-	l.jobs = append([]LeaderJob{n.membership.Run, digest, name}, l.opts.LeaderJobs...)
+	l.jobs = append([]LeaderJob{n.membership.Run, digest, name, n.yieldForWrongClock}, l.opts.LeaderJobs...)
 }
 
 // drain empties Raft's notification channel and does nothing else: Raft waits for it,

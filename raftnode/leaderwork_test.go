@@ -45,8 +45,8 @@ func TestStop_ANewLeaderWithoutAMajorityIsNotStuck(t *testing.T) {
 		cut := make(chan struct{})
 		c = startCluster(t, 3, func(i int, o *Options) {
 			o.ElectionTimeout = stopJobTimeout + maintenance.Wait + time.Second
-			o.WallClock = func() time.Time { // stamps the first entry of a term
-				if armed[i].Swap(false) {
+			o.WallClock = func() time.Time {
+				if calledBy("startTerm") && armed[i].Swap(false) {
 					c.cutOff(i, true)
 					close(cut)
 				}

@@ -60,6 +60,9 @@ func observe(n *Node, reg prometheus.Registerer) {
 	gauge("raft_leader", "1 while this node leads.", func() float64 { return truth(n.leadership.leads() != 0) })
 	gauge("raft_leader_known", "1 while a leader is known.", func() float64 { return truth(n.observer.Load().ID != "") })
 	gauge("lag_seconds", "How old the state of this node may be.", func() float64 { return n.Lag().Seconds() })
+	gauge("clock_offset_seconds", "How far this node's clock is ahead of an agreeing majority, or without one, of the nearest voter.", func() float64 {
+		return n.clock.Verdict().Ahead.Round(time.Second).Seconds()
+	})
 	gauge("disk_free_bytes", "Free space of the data directory.", status(func(s Status) uint64 { return s.FreeDisk }))
 	gauge("proposer_queue", "Commands that wait to be packed.", func() float64 {
 		return float64(n.proposer.Waiting())

@@ -27,6 +27,7 @@ import (
 	"github.com/rollcall-io/rollcall/raftnode/bootstrap"
 	"github.com/rollcall-io/rollcall/raftnode/failover"
 	"github.com/rollcall-io/rollcall/raftnode/identity"
+	"github.com/rollcall-io/rollcall/raftnode/internal/clocks"
 	"github.com/rollcall-io/rollcall/raftnode/internal/hints"
 	"github.com/rollcall-io/rollcall/raftnode/internal/resume"
 	"github.com/rollcall-io/rollcall/raftnode/internal/succession"
@@ -52,6 +53,7 @@ type Node struct {
 	m        *metrics
 	faults   *faults
 	local    *member.Local
+	clock    *clocks.Keeper
 
 	store      *store.Store
 	identity   *identity.Keeper
@@ -100,6 +102,7 @@ func Open(opts Options, fsm FSM) (*Node, error) {
 	n := &Node{
 		opts: opts, fsm: fsm, position: logPositionOf(fsm), log: opts.Log, m: newMetrics(opts.Metrics), local: &member.Local{}, done: make(chan struct{}),
 		faults: &faults{log: opts.Log, end: opts.Fatal, clustered: opts.clustered()},
+		clock:  clocks.New(opts.WallClock),
 	}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	if err := n.openStore(); err != nil {
@@ -202,7 +205,7 @@ func (n *Node) assemble() (err error) {
 	n.readiness = readiness.New(readiness.Options{
 		Local: n.local, Observer: n.observer, Peers: n.peers, Applied: n.fsm.Applied,
 		Members: n.fsm.Members, Removed: n.bootstrap.Removed, LoneRestore: n.HoldsLoneRestore, Second: n.halted, Entry: entry{n.bootstrap, n.guard},
-		LastRun:         n.earlierRun(),
+		LastRun: n.earlierRun(), Clock: n.clock,
 		ElectionTimeout: o.ElectionTimeout, Stopping: n.stopping.Load, Stalled: n.leadership.stalled,
 	})
 	n.disk = maintenance.NewDiskSpace(maintenance.DiskOptions{
@@ -230,7 +233,7 @@ func (n *Node) earlierRun() readiness.LastRun {
 func (n *Node) assembleWays() {
 	o, ways := &n.opts, proposer.NewMetrics(n.opts.Metrics)
 	n.proposer = proposer.New(proposer.Options{
-		Local: n.local, Wall: o.WallClock, Stuck: n.transfer.Refused, Moved: n.transfer.Passed, Metrics: ways,
+		Local: n.local, Wall: n.Now, Stuck: n.transfer.Refused, Moved: n.transfer.Passed, Metrics: ways,
 	})
 	n.transfer.Busy = n.proposer.Busy
 	n.forwarder = proposer.NewForwarder(proposer.ForwarderOptions{

@@ -154,6 +154,7 @@ func (s *server) progress() *peerpb.ProgressResponse {
 		Node: n.local.Node, Incarnation: n.local.Incarnation, Http: n.opts.HTTPAddr, Ready: n.Ready() == nil,
 		DiskLow: n.disk.Low(), DiskRoom: !n.disk.RefusesWrites(),
 		Version: n.opts.Version, Level: n.opts.Level, Condition: uint32(n.Condition()),
+		ClockMs: n.opts.WallClock().UnixMilli(),
 	}
 }
 

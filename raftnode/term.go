@@ -17,6 +17,7 @@ import (
 // from then on this node's state holds everything that was ever acknowledged. When that
 // does not work leadership is given away instead of being held without use.
 func (l *leadership) establish(ctx context.Context, r *raft.Raft, number uint64) bool {
+	l.checkClock(ctx)
 	for try := 1; ctx.Err() == nil; try++ {
 		err := l.startTerm(r, number)
 		if err == nil {
@@ -41,7 +42,7 @@ func (l *leadership) startTerm(r *raft.Raft, number uint64) error {
 	if err != nil {
 		return fmt.Errorf("start term %d: %w", number, err)
 	}
-	entry := codec.PackEntry(l.local.Node, number, l.opts.WallClock().UnixMilli(), [][]byte{command})
+	entry := codec.PackEntry(l.local.Node, number, l.now().UnixMilli(), [][]byte{command})
 	future := r.ApplyLog(raft.Log{Data: entry}, proposer.EnqueueTimeout)
 	if err := future.Error(); err != nil {
 		return fmt.Errorf("start term %d: %w", number, err)

@@ -22,7 +22,7 @@ const setUpEvery = 200 * time.Millisecond
 
 // authOptions are those of the node's Authority.
 func (n *Node) authOptions() auth.Options {
-	return auth.Options{Accounts: n.state.Accounts, TokenTTL: n.opts.AuthTokenTTL,
+	return auth.Options{Accounts: n.state.Accounts, TokenTTL: n.opts.AuthTokenTTL, WallClock: n.raft.Now,
 		MinPassword: n.opts.AuthMinPasswordLength, Directory: n.authDirectory(), TokenUsed: n.tokens.Used, CatchUp: n.awaitAcknowledged}
 }
 

@@ -3,7 +3,6 @@ package server
 import (
 	"context"
 	"slices"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -73,11 +72,11 @@ func (n *Node) nativeEndpoints() []rest.Endpoint {
 func (n *Node) registryEndpoints() []rest.Endpoint {
 	resources := &native.API{
 		State: n.state, Inspector: n.inspector(), Roster: n.clientRoster(), Reach: n.reach, Waits: n.reach, Links: n.links, Beat: n.monitor.Beat,
-		LastBeats: n.lastBeats().Of, Now: n.opts.wallClock, V1Compat2: n.opts.v1Compat2(), Standing: n.state.Inspector(), Fallbacks: n.state.Inspector(),
+		LastBeats: n.lastBeats().Of, Now: n.raft.Now, V1Compat2: n.opts.v1Compat2(), Standing: n.state.Inspector(), Fallbacks: n.state.Inspector(),
 		Configs:  func(r *request.Context) (configservice.Access, bool) { return n.api.BindConfigs(r) },
 		Mistakes: n.gatherMistakes,
 		Statuses: func(ctx context.Context) []apiv1.Status { return n.statusTopic().All(ctx, struct{}{}) },
 	}
-	users := &accounts.API{Accounts: n.state.Accounts, Auth: n.authority, Now: time.Now, Namespaces: n.state, SignIn: n.signIn}
+	users := &accounts.API{Accounts: n.state.Accounts, Auth: n.authority, Now: n.raft.Now, Namespaces: n.state, SignIn: n.signIn}
 	return slices.Concat(resources.Endpoints(), users.Endpoints(), n.signingKey().Endpoints(), n.signInEndpoints(), n.auditEndpoints())
 }

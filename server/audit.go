@@ -24,7 +24,7 @@ func (n *Node) openAudit() (err error) {
 		return nil
 	}
 	o.Path = cmp.Or(o.Path, filepath.Join(n.opts.DataDir, "audit", "audit.log"))
-	if n.audit, err = audit.Open(o, n.raft.ID(), n.opts.wallClock, n.log.Named("audit")); err != nil {
+	if n.audit, err = audit.Open(o, n.raft.ID(), n.raft.Now, n.log.Named("audit")); err != nil {
 		return err
 	}
 	n.recorder = &audit.Recorder{Log: n.audit, Next: n.quotas, State: n.state, Override: n.state.Inspector().Override, Quotas: n.state.Quotas,
@@ -51,7 +51,7 @@ func (w recordedWriter) Propose(ctx context.Context, c command.Command) (command
 }
 
 func (n *Node) auditEndpoints() []rest.Endpoint {
-	return audit.SearchEndpoints(auditLogs{n}, n.opts.wallClock)
+	return audit.SearchEndpoints(auditLogs{n}, n.raft.Now)
 }
 
 // otherMembers are the ids of the members that a query to all should hear from.

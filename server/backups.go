@@ -18,7 +18,7 @@ func (n *Node) newBackups(metrics prometheus.Registerer) (err error) {
 	log := n.log.Named("backup")
 	n.backups = backup.New(backup.Options{
 		State: backupState{n.state}, Cluster: n.raft, Memory: restoreMemory{n}, Dir: filepath.Join(n.opts.DataDir, "restore.tmp"),
-		Version: n.opts.Version, Now: n.opts.wallClock, Log: log,
+		Version: n.opts.Version, Now: n.raft.Now, Log: log,
 	})
 	n.schedule, err = schedule.New(schedule.Options{
 		Settings: n.opts.Backup, Take: n.backups.Take, ClusterID: n.state.ClusterID, Log: log, Metrics: metrics,

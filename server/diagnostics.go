@@ -3,6 +3,7 @@ package server
 import (
 	"net"
 	"strconv"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/server/connlimit"
@@ -19,8 +20,9 @@ func (n *Node) diagnoser() diagnostics.Node {
 			status := n.raft.Status()
 			_, port, _ := net.SplitHostPort(n.opts.grpcSettings().Address())
 			grpcPort, _ := strconv.Atoi(port) // 0 when the port is off
+			logAhead := time.UnixMilli(n.state.LastTime()).Sub(n.raft.Now())
 			return apiv1.NodeDiagnostics{
-				ID: status.ID, Version: n.opts.Version, FreeDisk: status.FreeDisk,
+				ID: status.ID, Version: n.opts.Version, FreeDisk: status.FreeDisk, LogAhead: apiv1.Duration(max(0, logAhead)),
 				HTTPAddress: n.opts.clientAddress(), PeerAddress: status.Address, GRPCPort: grpcPort,
 				MaxOpenFiles: connlimit.Descriptors(), MaxConnections: n.opts.MaxConnections, FitConnections: n.share.Clients,
 				Certificates: n.certs.Certificates(), Auth: n.opts.Auth, StrictPasswordChange: n.opts.AuthStrictPasswordChange,

@@ -22,7 +22,7 @@ func (n *Node) newMonitor(metrics prometheus.Registerer) (*health.Monitor, error
 	o.Logger, o.Registerer = n.log, metrics
 	o.Probe.Concurrency = n.share.Probes
 	o.ScanInterval = n.opts.HealthScanInterval
-	o.WallMs = func() int64 { return n.opts.wallClock().UnixMilli() }
+	o.WallMs = func() int64 { return n.raft.Now().UnixMilli() }
 	return health.New(o)
 }
 
@@ -39,7 +39,7 @@ var (
 
 // lastBeats tells when instances last beat, on every node.
 func (n *Node) lastBeats() lastbeats.Source {
-	return lastbeats.Source{Ages: n.monitor.LastBeats, Ask: n.raft.QueryPeers, Now: n.opts.wallClock}
+	return lastbeats.Source{Ages: n.monitor.LastBeats, Ask: n.raft.QueryPeers, Now: n.raft.Now}
 }
 
 func (n *Node) checks() checks.Source { return checks.Source{Monitor: n.monitor, Leader: n.raft} }

@@ -9,12 +9,12 @@ import (
 
 // cleanEmptyServices is a leader's job: it removes services that had no instances for the configured time.
 func (n *Node) cleanEmptyServices(ctx context.Context, term uint64) {
-	cleanup.Cleaner{State: n.state, Leader: n.raft, TTL: n.opts.EmptyServiceTTL, Now: n.opts.wallClock, Log: n.log}.Lead(ctx, term)
+	cleanup.Cleaner{State: n.state, Leader: n.raft, TTL: n.opts.EmptyServiceTTL, Now: n.raft.Now, Log: n.log}.Lead(ctx, term)
 }
 
 // expireOverrides is a leader's job: it removes overrides at their time limit.
 func (n *Node) expireOverrides(ctx context.Context, term uint64) {
 	overrides.Expirer{
-		Due: n.state.Inspector().OverrideDue, Propose: n.raft.ProposeAsLeader, Now: n.opts.wallClock, Log: n.log,
+		Due: n.state.Inspector().OverrideDue, Propose: n.raft.ProposeAsLeader, Now: n.raft.Now, Log: n.log,
 	}.Lead(ctx, term)
 }

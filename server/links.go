@@ -13,7 +13,7 @@ func (n *Node) newLinks(limits linker.Limits, metrics prometheus.Registerer) err
 	}
 	n.links = linker.New(linker.Options{
 		Settings: settings, State: n.state, Records: n.state.Inspector(), Node: n.raft, Members: n.raft.Membership(), Events: n.watches, Limits: limits,
-		ComeBack: n.opts.comeBack(), Now: n.opts.wallClock, Log: n.log.Named("links"),
+		ComeBack: n.opts.comeBack(), Now: n.raft.Now, Log: n.log.Named("links"),
 	})
 	metrics.MustRegister(n.links)
 	return n.opts.Links.CheckFiles()

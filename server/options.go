@@ -181,7 +181,7 @@ type Options struct {
 	// with a code and must be given: only main may do that. ListenPeer and DialPeer replace
 	// the operating system's network on the peer port. CommitTimeout other than 0 replaces
 	// Raft's. WallClock replaces time.Now where wall time matters, in
-	// the stamps of log entries and what is compared with them; leases never go by it.
+	// the stamps of log entries, in tokens and in what is compared with them; leases never go by it.
 	// AdjustRaft may change the options of the Raft node last, for example to put a faulty disk under it.
 	Logger        hclog.Logger
 	Stdout        io.Writer

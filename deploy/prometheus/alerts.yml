@@ -29,6 +29,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} serves old lists"
           runbook: deploy/prometheus/README.md#rollcallnodebehind
+      - alert: RollcallClockWrong
+        expr: abs(rollcall_clock_offset_seconds) > 60
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "the clock of {{ $labels.instance }} is off by {{ $value | humanizeDuration }}"
+          runbook: deploy/prometheus/README.md#rollcallclockwrong
       - alert: RollcallServiceDown
         # Only leaders count problems. The range bridges a change of leader. A leader of 1.1.0 has only rollcall_problems.
         expr: |

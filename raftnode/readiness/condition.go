@@ -17,7 +17,7 @@ func (t *Tracker) Condition() roster.Condition {
 		return roster.LeftBehind
 	case !t.caughtUp() && !t.restart.resumed.Load():
 		return roster.Starting
-	case t.progress.behind.Load():
+	case t.progress.behind.Load(), t.WrongClock(): // after Starting, so that a learner with a wrong clock gets its vote
 		return roster.LeftBehind
 	case t.opts.Observer.Load().ID == "" || !t.caughtUp():
 		return roster.Stale
@@ -87,6 +87,8 @@ func (t *Tracker) whyBehind() string {
 		return transport.ErrLoneRestore.Error()
 	case t.opts.Stalled():
 		return storeHangs
+	case t.WrongClock():
+		return t.describeClock()
 	case t.opts.Observer.Load().ID == "":
 		return "node is left behind: the others have a leader that does not reach it; check the network to its peer port"
 	}

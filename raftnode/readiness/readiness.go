@@ -5,9 +5,11 @@ package readiness
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
+	"github.com/rollcall-io/rollcall/raftnode/internal/clocks"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
@@ -50,6 +52,8 @@ type Options struct {
 	LastRun LastRun
 	// LoneRestore, if set, reports whether this node holds a restore that the cluster did not take.
 	LoneRestore func() bool
+	// Clock is compared with the voters' clocks; nil stands for the system's.
+	Clock *clocks.Keeper
 	// ElectionTimeout is Raft's; 0 stands for one of at most a second.
 	ElectionTimeout time.Duration
 	// Entry explains a node that is starting. Without it, Reached says how many of the Expect nodes
@@ -65,6 +69,8 @@ type Tracker struct {
 	started  time.Time
 	progress progress
 	restart  restart
+
+	wrongClock atomic.Bool // the result of judgeClock
 }
 
 // New makes a tracker.
@@ -77,6 +83,9 @@ func New(opts Options) *Tracker {
 	}
 	if opts.Entry == nil {
 		opts.Entry = countedEntry{opts.Reached, opts.Expect}
+	}
+	if opts.Clock == nil {
+		opts.Clock = clocks.New(time.Now)
 	}
 	t := &Tracker{opts: opts, started: time.Now()}
 	t.restart.asked.Store(opts.LastRun == nil)
@@ -98,10 +107,12 @@ func (t *Tracker) Run(ctx context.Context) {
 		} else if v.ID != "" {
 			t.poll(ctx, v.Address)
 		}
+		t.judgeClock()
 		t.assess()
 		if asked := t.restart.asked.Load(); !asked || now.Sub(others) >= pollPeer {
 			others = now
 			t.pollOthers(ctx, v)
+			t.judgeClock()
 			t.restart.asked.Store(asked || t.askedAll())
 		}
 		t.resumeIfLeaderless(ctx)

@@ -1,6 +1,16 @@
 # For `promtool test rules`: the alerts that take too long to raise with real nodes.
 rule_files: [../../deploy/prometheus/alerts.yml]
 tests:
+  - name: a clock that is minutes ahead or behind alerts, and one that is seconds off does not
+    interval: 15s
+    input_series:
+      - {series: 'rollcall_clock_offset_seconds{instance="ahead"}', values: 28800x10}
+      - {series: 'rollcall_clock_offset_seconds{instance="behind"}', values: -130x10}
+      - {series: 'rollcall_clock_offset_seconds{instance="close"}', values: 5x10}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="RollcallClockWrong",alertstate="firing"})
+        eval_time: 2m
+        exp_samples: [{labels: '{instance="ahead"}', value: 1}, {labels: '{instance="behind"}', value: 1}]
   - name: a service that is down is reported with rare scrapes too
     interval: 2m
     input_series:

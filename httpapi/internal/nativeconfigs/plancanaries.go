@@ -25,7 +25,7 @@ func (p *planning) judgeCanaries(s *configplan.Step, watches []configservice.Lis
 			abandoned[w.Address] = max(abandoned[w.Address], asked.Add(-w.Span.Ended).UnixMilli())
 		}
 	}
-	witnesses := configplan.Witnesses{Partial: partial}
+	witnesses := configplan.Witnesses{Partial: partial, Now: asked.UnixMilli()}
 	var apps []problems.Listener
 	for _, w := range configservice.Clients(watches) {
 		l := configplan.Listener{Client: w.Client, MD5: w.MD5}

@@ -1081,7 +1081,9 @@ type ProgressResponse struct {
 	// The node's roster.Condition; 0 from older nodes.
 	Condition uint32 `protobuf:"varint,12,opt,name=condition,proto3" json:"condition,omitempty"`
 	// Whether the node has the disk space to take clients' writes as a leader. Older nodes never say so.
-	DiskRoom      bool `protobuf:"varint,13,opt,name=disk_room,json=diskRoom,proto3" json:"disk_room,omitempty"`
+	DiskRoom bool `protobuf:"varint,13,opt,name=disk_room,json=diskRoom,proto3" json:"disk_room,omitempty"`
+	// The node's own wall clock in milliseconds since 1970, even if it is wrong; 0 from older nodes.
+	ClockMs       int64 `protobuf:"varint,14,opt,name=clock_ms,json=clockMs,proto3" json:"clock_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1205,6 +1207,13 @@ func (x *ProgressResponse) GetDiskRoom() bool {
 		return x.DiskRoom
 	}
 	return false
+}
+
+func (x *ProgressResponse) GetClockMs() int64 {
+	if x != nil {
+		return x.ClockMs
+	}
+	return 0
 }
 
 // Member is one node as another sees it.
@@ -2106,7 +2115,7 @@ const file_peer_proto_rawDesc = "" +
 	"leaseAgeMs\x12\x19\n" +
 	"\bgiven_ms\x18\a \x03(\rR\agivenMs\"?\n" +
 	"\x0fProgressRequest\x12,\n" +
-	"\x04from\x18\x01 \x01(\v2\x18.rollcall.peer.v1.MemberR\x04from\"\xec\x02\n" +
+	"\x04from\x18\x01 \x01(\v2\x18.rollcall.peer.v1.MemberR\x04from\"\x87\x03\n" +
 	"\x10ProgressResponse\x12\x14\n" +
 	"\x05leads\x18\x01 \x01(\bR\x05leads\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x18\n" +
@@ -2121,7 +2130,8 @@ const file_peer_proto_rawDesc = "" +
 	" \x01(\tR\aversion\x12\x14\n" +
 	"\x05level\x18\v \x01(\rR\x05level\x12\x1c\n" +
 	"\tcondition\x18\f \x01(\rR\tcondition\x12\x1b\n" +
-	"\tdisk_room\x18\r \x01(\bR\bdiskRoom\"j\n" +
+	"\tdisk_room\x18\r \x01(\bR\bdiskRoom\x12\x19\n" +
+	"\bclock_ms\x18\x0e \x01(\x03R\aclockMs\"j\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12 \n" +
 	"\vincarnation\x18\x02 \x01(\tR\vincarnation\x12\x18\n" +

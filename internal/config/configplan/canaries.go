@@ -14,6 +14,9 @@ import (
 // maxNamedCanaries bounds the lost canaries that a step names.
 const maxNamedCanaries = 10
 
+// maxSkewMs is how far in the future a text's date may be before it says nothing about restarts.
+const maxSkewMs = 5000
+
 // Listener is a client that listens now. Like all times here, Started is in milliseconds since 1970.
 type Listener struct {
 	config.Client
@@ -36,6 +39,8 @@ type Witnesses struct {
 	Departures []Departure
 	// Partial says that a member did not respond, so listeners may be missing.
 	Partial bool
+	// Now is by the clock that gave the listeners' starts.
+	Now int64
 }
 
 // Trial is the gray content whose text the step may give to more clients: that of a promotion, or a beta whose text is
@@ -98,7 +103,7 @@ func (s *Step) JudgeCanaries(w Witnesses) {
 		}
 	}
 	for _, address := range slices.SortedFunc(maps.Keys(canaries), netip.Addr.Compare) {
-		loss := canaries[address].judge(trial.MD5, departures, w.Partial)
+		loss := canaries[address].judge(trial.MD5, departures, w)
 		if loss.Cause == "" {
 			continue
 		}
@@ -151,9 +156,9 @@ func listedCanaries(c *config.Config, trial *config.Version) map[netip.Addr]*can
 }
 
 // judge returns no cause for a canary that is well.
-func (c *canary) judge(md5 string, departures map[netip.Addr][]Departure, partial bool) apiv1.ConfigLoss {
+func (c *canary) judge(md5 string, departures map[netip.Addr][]Departure, w Witnesses) apiv1.ConfigLoss {
 	switch {
-	case len(c.listeners) == 0 && partial:
+	case len(c.listeners) == 0 && w.Partial:
 		return apiv1.ConfigLoss{Cause: apiv1.LossUnseen}
 	case len(c.listeners) == 0:
 		return apiv1.ConfigLoss{Cause: apiv1.LossAbsent}
@@ -171,6 +176,11 @@ func (c *canary) judge(md5 string, departures map[netip.Addr][]Departure, partia
 			}
 		}
 	}
+	// The log's time never goes back, so after a leader whose clock was ahead every start seems to precede the text.
+	hasStarted := slices.ContainsFunc(c.listeners, func(l Listener) bool { return l.Started != 0 })
+	if hasStarted && c.got > w.Now+maxSkewMs {
+		return apiv1.ConfigLoss{Cause: apiv1.LossUndated}
+	}
 	return apiv1.ConfigLoss{}
 }
 
@@ -178,6 +188,7 @@ var lossPhrases = map[string]string{
 	apiv1.LossAbsent:    "does not listen any more",
 	apiv1.LossUnseen:    "does not listen at the members that respond",
 	apiv1.LossRestarted: "has restarted since it got the text",
+	apiv1.LossUndated:   "may have restarted unnoticed, because the text's date is in the future (see rollcall doctor)",
 	apiv1.LossBehind:    "has not taken the text",
 	apiv1.LossInstance:  "has lost its instance of ",
 }

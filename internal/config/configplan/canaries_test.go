@@ -31,7 +31,7 @@ func TestCanary_Judge(t *testing.T) {
 		"before the gray release":             {listeners: well, departures: []Departure{{At: joined - 1}}},
 	} {
 		one := canary{listeners: c.listeners, got: got, joined: joined}
-		loss := one.judge("new", map[netip.Addr][]Departure{addressOf(host): c.departures}, c.partial)
+		loss := one.judge("new", map[netip.Addr][]Departure{addressOf(host): c.departures}, Witnesses{Partial: c.partial, Now: got})
 		if loss.Cause != c.want {
 			t.Errorf("%s: %q, want %q", name, loss.Cause, c.want)
 		}

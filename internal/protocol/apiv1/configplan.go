@@ -56,6 +56,7 @@ const (
 	LossAbsent    = "absent"
 	LossUnseen    = "unseen"
 	LossRestarted = "restarted"
+	LossUndated   = "undated"
 	LossBehind    = "behind"
 	LossInstance  = "instance"
 )
@@ -63,7 +64,7 @@ const (
 // ConfigLoss is a canary that does not show that a gray text works.
 type ConfigLoss struct {
 	Address string `json:"address"`
-	Cause   string `json:"cause" enum:"absent,unseen,restarted,behind,instance" doc:"absent: it does not listen. unseen: the same, while a member does not respond. restarted: its process has started since it got the text. behind: it holds another text. instance: an instance of its application has left or become unhealthy."`
+	Cause   string `json:"cause" enum:"absent,unseen,restarted,undated,behind,instance" doc:"absent: it does not listen. unseen: the same, while a member does not respond. restarted: its process has started since it got the text. undated: it may have, but the text's date is in the future. behind: it holds another text. instance: an instance of its application has left or become unhealthy."`
 	Service string `json:"service,omitempty" doc:"That of the instance."`
 }
 

@@ -39,6 +39,7 @@ type NodeDiagnostics struct {
 	MaxConnections int          `json:"maxConnections" doc:"As configured."`
 	FitConnections int          `json:"fitConnections" doc:"What the limit on open files leaves of maxConnections."`
 	FoundsAlone    bool         `json:"foundsAlone,omitempty" doc:"It has fellow members, but --join names none of them."`
+	LogAhead       Duration     `json:"logAhead,omitempty" doc:"How far the time of the log is in the future."`
 	Peers          []PeerProbe  `json:"peers"`
 	Memory         *NodeMemory  `json:"memory,omitempty"`
 	Details        *NodeDetails `json:"details,omitempty"`

@@ -47,6 +47,7 @@ type State interface {
 type Cluster interface {
 	ID() string
 	Ready() error
+	Now() time.Time
 	Members() []report.Member
 	Propose(ctx context.Context, c command.Command) (command.Result, error)
 	QueryPeers(ctx context.Context, topic string, payload []byte) map[string][]byte
@@ -83,7 +84,7 @@ func (s Service) rotate(c *rest.Call, in *struct{ Body apiv1.KeyRotation }) (out
 	if !valid {
 		return out, &apiv1.Error{Code: apiv1.CodeInvalid, Field: "replaces", Message: "replaces must be the fingerprint of the present key: 16 hex digits"}
 	}
-	change := rotation.Change{Of: of, Next: auth.NewKey(), At: time.Now().UnixMilli()}
+	change := rotation.Change{Of: of, Next: auth.NewKey(), At: s.Cluster.Now().UnixMilli()}
 	if !in.Body.Now {
 		change.GraceMs = time.Duration(plan.Grace).Milliseconds()
 	}
@@ -99,7 +100,7 @@ func (s Service) rotate(c *rest.Call, in *struct{ Body apiv1.KeyRotation }) (out
 func (s Service) describe(ctx context.Context, index uint64) apiv1.SigningKey {
 	members := gather.Others[Settings](ctx, s.Cluster.QueryPeers, Topic, index, patience)
 	members[s.Cluster.ID()] = s.Own
-	key := keyOf(s.State.Accounts(), time.Now())
+	key := keyOf(s.State.Accounts(), s.Cluster.Now())
 	key.TokenTTL = apiv1.Duration(s.Own.TokenTTL)
 	var behind []string
 	for _, m := range s.Cluster.Members() {

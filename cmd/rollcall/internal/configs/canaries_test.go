@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -39,6 +40,8 @@ type replicas struct {
 	shell
 	sdk     sdkmodel.SDK
 	running map[string]sdkmodel.Configuration
+	// clockAhead is the error of the node's clock.
+	clockAhead *atomic.Int64
 
 	mu   sync.Mutex
 	held map[string]string // also of those that have been killed
@@ -46,13 +49,16 @@ type replicas struct {
 
 func withReplicas(t *testing.T, sdk sdkmodel.SDK, play func(*replicas)) {
 	memnet.Test(t, func(t *testing.T) {
+		var clockAhead atomic.Int64
 		c := cluster.Start(t, 1, func(o *server.Options) {
+			o.WallClock = func() time.Time { return time.Now().Add(time.Duration(clockAhead.Load())) }
 			o.HTTPAddr = "127.0.0.1:8848"
 			o.GRPCAddr = "127.0.0.1:9848"
 		})
 		plain := clitest.New(t, func() []*cobra.Command { return []*cobra.Command{Command()} })
 		t.Setenv(cli.EnvName("addr"), c.Members()[0].HTTP)
 		r := &replicas{shell: shell{plain, c.Members(), "public"}, sdk: sdk, running: map[string]sdkmodel.Configuration{}, held: map[string]string{}}
+		r.clockAhead = &clockAhead
 		time.Sleep(time.Second)
 		r.set("orders.yaml", "v: 1")
 		r.write("next", "v: 2")
@@ -176,6 +182,25 @@ func TestShare_ACrashLoopStopsThePipeline(t *testing.T) {
 			r.Must(firstStep)
 			r.Must(secondStep)
 			r.holders("v: 3", 3)
+		})
+	}
+}
+
+func TestShare_ALogTimeInTheFutureHidesNoRestart(t *testing.T) {
+	for _, sdk := range []sdkmodel.SDK{sdkmodel.Java, sdkmodel.Java1} {
+		withReplicas(t, sdk, func(r *replicas) {
+			r.clockAhead.Store(int64(8 * time.Hour))
+			time.Sleep(5 * time.Second)
+			r.set("other.yaml", "dated: ahead")
+			r.clockAhead.Store(0)
+			time.Sleep(5 * time.Second)
+			canary := r.firstCanary()
+			r.running[canary].Close()
+			time.Sleep(10 * time.Second)
+			r.start(canary)
+			time.Sleep(10 * time.Second)
+			r.prints(lastStep, cli.ExitDiffers, canary+" may have restarted", "nothing was changed")
+			r.Must(lastStep + " --allow lost-canary")
 		})
 	}
 }

@@ -14,7 +14,6 @@ import (
 
 // Thresholds of the checks.
 const (
-	maxSkew    = time.Second
 	slowAppend = 100 * time.Millisecond // the alert RollcallDiskSlow of deploy/prometheus
 	minAppends = 100                    // of fewer, the 99th percentile is just the slowest one
 	fullDisk   = 512 << 20              // below it a node refuses writes
@@ -24,6 +23,7 @@ const (
 // examine judges what the members reported. It is a pure function.
 func examine(st status, d apiv1.Diagnostics) []finding {
 	findings := append(checkCluster(st, d), checkVersions(d.Nodes), checkClocks(d.Nodes))
+	findings = append(findings, checkLogTime(d.Nodes)...)
 	for _, n := range d.Nodes {
 		findings = append(findings, checkPeers(n)...)
 	}
@@ -71,20 +71,6 @@ func checkVersions(nodes []apiv1.NodeDiagnostics) finding {
 	if len(slices.Compact(slices.Sorted(maps.Values(versions)))) > 1 {
 		f.Result, f.Detail = warned, output.Cell(versions)
 		f.Advice = "finish the upgrade: new features stay off until all members run the new version"
-	}
-	return f
-}
-
-func checkClocks(nodes []apiv1.NodeDiagnostics) finding {
-	f, worst := finding{Check: "clocks", Result: passed, Detail: "no skew above " + maxSkew.String()}, maxSkew
-	for _, n := range nodes {
-		for _, p := range n.Peers {
-			if behind := time.Duration(p.Behind); behind > worst {
-				worst, f.Result = behind, warned
-				f.Detail = fmt.Sprintf("%s is %s ahead of %s", n.ID, output.Cell(behind), p.ID)
-				f.Advice = "synchronize the clocks with NTP: tokens, overrides and event times depend on them"
-			}
-		}
 	}
 	return f
 }

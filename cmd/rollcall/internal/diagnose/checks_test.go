@@ -23,6 +23,8 @@ func TestExamine_EachFaultGivesOneFindingWithAdvice(t *testing.T) {
 			n.Memory = &apiv1.NodeMemory{Configs: &apiv1.ConfigMemory{ConfigUsage: apiv1.ConfigUsage{History: 200, Spare: 150}, HistoryShareBytes: 100}}
 		},
 		"clocks warn":    peer(apiv1.PeerProbe{ID: "n2", Behind: apiv1.Millis(1500)}),
+		"clocks FAIL":    peer(apiv1.PeerProbe{ID: "n2", Behind: apiv1.Millis(121_000)}),
+		"log time warn":  func(n *node) { n.LogAhead = apiv1.Millis(6000) },
 		"advertise warn": peer(apiv1.PeerProbe{ID: "n1", Error: "refused"}),
 		"peers FAIL":     peer(apiv1.PeerProbe{ID: "n2", Error: "refused"}),
 		"handshake FAIL": peer(apiv1.PeerProbe{Address: "n2:7848", Error: "wrong secret", Reached: true}),

@@ -49,7 +49,7 @@ func TestCommands(t *testing.T) {
 		healthy(s)
 		debugBundle(s)
 
-		skew.Store(int64(time.Hour))
+		skew.Store(int64(time.Minute))
 		s.Until("doctor", matches(`clocks +- +warn +n3 is \w+ ahead of n[12]`))
 		s.Until("doctor", matches(`round trips +n1 +ok +n2 [\d.]+ms, n3 [\d.]+ms`))
 

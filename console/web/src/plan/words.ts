@@ -58,6 +58,7 @@ const lossPhrases = {
   absent: '{address} does not listen any more.',
   unseen: '{address} does not listen at the nodes that respond.',
   restarted: '{address} has restarted since it got the text.',
+  undated: '{address} may have restarted unnoticed, because the date of the text is in the future.',
   behind: '{address} has not taken the text.',
   instance: '{address} has lost its instance of {service}.',
 } as const;

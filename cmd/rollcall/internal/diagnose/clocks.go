@@ -1,0 +1,52 @@
+package diagnose
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+)
+
+const (
+	maxSkew = time.Second
+	// wrongClock is the skew at which a node steps back if a majority agrees against it.
+	wrongClock = 2 * time.Minute
+	// maxLogAhead is above the skews that NTP leaves.
+	maxLogAhead = 5 * time.Second
+)
+
+func checkClocks(nodes []apiv1.NodeDiagnostics) finding {
+	f := finding{Check: "clocks", Result: passed, Detail: "no skew above " + maxSkew.String()}
+	worst := maxSkew
+	for _, n := range nodes {
+		for _, p := range n.Peers {
+			if behind := time.Duration(p.Behind); behind > worst {
+				worst = behind
+				f.Result = warned
+				f.Detail = fmt.Sprintf("%s is %s ahead of %s", n.ID, output.Cell(behind), p.ID)
+				f.Advice = "synchronize the clocks with NTP: tokens, overrides and event times depend on them"
+			}
+		}
+	}
+	if worst > wrongClock {
+		f.Result = failed
+	}
+	return f
+}
+
+// checkLogTime has a finding only while the log's time is in the future.
+func checkLogTime(nodes []apiv1.NodeDiagnostics) []finding {
+	var ahead time.Duration
+	for _, n := range nodes {
+		ahead = max(ahead, time.Duration(n.LogAhead))
+	}
+	if ahead <= maxLogAhead {
+		return nil
+	}
+	return []finding{{
+		Check: "log time", Result: warned,
+		Detail: fmt.Sprintf("it is %v in the future, because a leader's clock was ahead", ahead.Round(time.Second)),
+		Advice: "until that time, changes get a wrong date and gray releases cannot be checked; see docs/runbooks.md#a-clock-is-wrong",
+	}}
+}

@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
 	"github.com/rollcall-io/rollcall/internal/limits/memlimit"
+	"github.com/rollcall-io/rollcall/internal/protocol/contextpath"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
 )
 
@@ -43,7 +44,17 @@ func newMetrics(o Options) *prometheus.Registry {
 
 // effective are the settings in force, for the line that is logged at start. The secret
 // itself is never among them, only the name of its file.
+// Doctor compares some of them with those of earlier releases, so a name keeps the form of its value.
 func (o Options) effective() []any {
+	contextPath, _ := contextpath.Parse(o.ContextPath) // Validate has accepted it
+	auditLog := "on"
+	if o.Audit.Path == "off" {
+		auditLog = "off"
+	}
+	var webhooks []string
+	for _, h := range o.Webhooks.Hooks {
+		webhooks = append(webhooks, h.Name)
+	}
 	return []any{
 		"version", o.Version, "node_id", o.NodeID, "data_dir", o.DataDir,
 		"http_addr", o.HTTPAddr, "http_fast_path", o.HTTPFastPath, "plain_sockets", o.PlainSockets, "v1_compat", o.V1Compat,
@@ -65,6 +76,10 @@ func (o Options) effective() []any {
 		"backup_dir", o.Backup.Dir, "backup_s3_url", o.Backup.S3URL,
 		"backup_interval", o.Backup.Interval, "backup_keep", o.Backup.Keep, "backup_recipients", len(o.BackupRecipients),
 		"trace_endpoint", o.Trace.Endpoint, "trace_sample", o.Trace.Sample,
+		"context_path", contextPath.String(), "external_url", strings.TrimRight(o.ExternalURL, "/"), "audit_log", auditLog,
+		"auth_admin_password_file", o.AuthAdminPasswordFile, "oidc_name_claim", o.OIDC.NameClaim, "webhooks", strings.Join(webhooks, ","),
+		"dns_domain", strings.ToLower(strings.TrimSuffix(o.DNS.Domain, ".")), "dns_namespaces", strings.Join(o.DNS.Namespaces, ","),
+		"dns_recursors", strings.Join(o.DNS.Recursors, ","), "dns_ttl", o.DNS.TTL, "dns_udp_size", o.DNS.UDPSize,
 		"dns_addr", o.DNS.Addr, "debug_addr", o.DebugAddr, "log_level", o.LogLevel, "log_format", o.LogFormat,
 	}
 }

@@ -77,7 +77,7 @@ func TestSignIn_ExplainAndDoctorNameTheCauses(t *testing.T) {
 	}
 	report := s.Exec("doctor")
 	says(t, report.Stdout, "ldap n1 ok", "oidc n1 ok", "/api/v1/oidc/callback", "ldap n2 FAIL", "ou=typo", "oidc n2 FAIL", "invalid_client",
-		"settings differ from those of n1", "the role ops, which", `"dev:*:configs/*" of the role dev`)
+		"warn --ldap-* or --oidc-* is ", "these digests differ", "the role ops, which", `"dev:*:configs/*" of the role dev`)
 	if report.Code != cli.ExitFailure || strings.Contains(report.Stdout, "search-secret") {
 		t.Errorf("exit %d:\n%s", report.Code, report.Stdout)
 	}

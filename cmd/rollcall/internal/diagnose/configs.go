@@ -7,7 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-// checkConfigs warns of the hold, of nodes that do not serve configurations, and of roles that may read them
+// checkConfigs warns of the hold, of a cluster that serves no configurations, and of roles that may read them
 // only because a permission names no kind of resource.
 func checkConfigs(nodes []apiv1.NodeDiagnostics) (findings []finding) {
 	if slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return n.AwaitsImport }) {
@@ -27,8 +27,9 @@ func checkConfigs(nodes []apiv1.NodeDiagnostics) (findings []finding) {
 			"restore a backup, or publish what `rollcall configs hold` lists and then add --release"})
 	}
 	var roles []string
+	served := slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return !n.ConfigServiceOff })
 	for _, n := range nodes {
-		if n.ConfigServiceOff {
+		if !served { // compareSettings names a node that differs from the others
 			findings = append(findings, finding{"configurations", n.ID, warned,
 				"--config-service=false: clients of this node keep to their snapshots",
 				"restart without the flag once the configurations are imported or restored"})

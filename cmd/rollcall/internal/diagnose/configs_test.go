@@ -7,11 +7,11 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-func TestCheckConfigs_NamesANodeThatIsOffAndEachWideRoleOnce(t *testing.T) {
+func TestCheckConfigs_NamesNodesThatAreAllOffAndEachWideRoleOnce(t *testing.T) {
 	found := checkConfigs([]apiv1.NodeDiagnostics{
-		{ID: "n1", WideRoles: []string{"ops", "shop"}}, {ID: "n2", ConfigServiceOff: true, WideRoles: []string{"ops", "shop"}},
+		{ID: "n1", ConfigServiceOff: true, WideRoles: []string{"ops", "shop"}}, {ID: "n2", ConfigServiceOff: true, WideRoles: []string{"ops", "shop"}},
 	})
-	if len(found) != 2 || found[0].Node != "n2" || !strings.HasSuffix(found[1].Detail, ": ops, shop") {
+	if len(found) != 3 || found[1].Node != "n2" || !strings.HasSuffix(found[2].Detail, ": ops, shop") {
 		t.Errorf("got %+v", found)
 	}
 	if found := checkConfigs([]apiv1.NodeDiagnostics{{ID: "n1"}}); found != nil {
@@ -27,10 +27,9 @@ func TestCheckConfigs_ReportsTheHoldOnce(t *testing.T) {
 }
 
 func TestDoctor_NamesANodeThatLacksTheVariablesOfTheOthers(t *testing.T) {
-	nodes := []apiv1.NodeDiagnostics{{ID: "n1", Auth: true, ConfigHold: true, AwaitsImport: true}, {ID: "n2", ConfigHold: true}}
-	for says, found := range map[string][]finding{"absent": checkConfigs(nodes), "accounts are off": checkOpenNodes(nodes)} {
-		if last := found[len(found)-1]; last.Node != "n2" || !strings.Contains(last.Detail, says) {
-			t.Errorf("want %q of n2: %+v", says, found)
-		}
+	nodes := []apiv1.NodeDiagnostics{{ID: "n1", ConfigHold: true, AwaitsImport: true}, {ID: "n2", ConfigHold: true}}
+	found := checkConfigs(nodes)
+	if last := found[len(found)-1]; last.Node != "n2" || !strings.Contains(last.Detail, "absent") {
+		t.Errorf("n2 is not named: %+v", found)
 	}
 }

@@ -16,20 +16,10 @@ func checkCredentials(nodes []apiv1.NodeDiagnostics, now time.Time) (findings []
 	for _, n := range nodes {
 		findings = append(findings, checkCertificates(n, now)...)
 	}
+	someStrict := slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return n.Auth && n.StrictPasswordChange })
 	for _, n := range nodes {
-		findings = append(findings, checkPasswordChange(n)...)
-	}
-	return findings
-}
-
-// checkOpenNodes names nodes without accounts in a cluster that has them, as after a replacement with other variables.
-func checkOpenNodes(nodes []apiv1.NodeDiagnostics) (findings []finding) {
-	guarded := slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return n.Auth })
-	for _, n := range nodes {
-		if guarded && !n.Auth {
-			findings = append(findings, finding{"passwords", n.ID, warned,
-				"other nodes ask for a login, but this one does not report that it does: if its accounts are off, anyone can read and change everything through it",
-				"set --auth (ROLLCALL_AUTH) on all nodes"})
+		if n.StrictPasswordChange == someStrict { // compareSettings names the others
+			findings = append(findings, checkPasswordChange(n)...)
 		}
 	}
 	return findings

@@ -55,7 +55,7 @@ func newDoctor() *cobra.Command {
 		Short:   "Check ports, secrets, clocks, disks, limits and versions, and say what to do",
 		Long: `Check the setup of every member. Each member dials the advertised peer address of all
 members and those in its --join, which tests ports, secrets and certificates; this machine
-dials their client ports.
+dials their client ports. The settings that must be equal are compared.
 Point --addr at a node that cannot join to learn why. The exit code is 1 if a check fails;
 warnings do not count.`,
 		Example: "  rollcall doctor\n  rollcall doctor --addr n4 -o json",
@@ -65,7 +65,7 @@ warnings do not count.`,
 			return err
 		}
 		var d apiv1.Diagnostics
-		if err := s.API.Do(ctx, survey("diagnostics"), &d); err != nil {
+		if err := s.API.Do(ctx, survey("diagnostics", "details", "true"), &d); err != nil {
 			return err
 		}
 		if !st.Ready {
@@ -73,7 +73,7 @@ warnings do not count.`,
 		}
 		findings := slices.Concat(examine(st, d), checkCredentials(d.Nodes, time.Now()), checkFounding(d.Nodes), checkOldMembers(d.Nodes),
 			checkNacosImage(d.Nodes), checkTokens(d.Nodes, time.Now()), checkSigningKey(ctx, s, d.Nodes),
-			checkRecoveredVoters(st), checkOpenNodes(d.Nodes), checkLists(d.Nodes), checkConfigs(d.Nodes), checkSignIn(ctx, s.API, d.Nodes, st.FeatureLevel),
+			checkRecoveredVoters(st), compareSettings(d.Nodes), checkLists(d.Nodes), checkConfigs(d.Nodes), checkSignIn(ctx, s.API, d.Nodes, st.FeatureLevel),
 			checkPermissions(ctx, s.API, st, d.Nodes), checkServices(ctx, s.API), reachAll(ctx, s.API, d.Nodes))
 		findings = slices.Concat(findings, checkWebhooks(ctx, s.API), checkSites(ctx, s, st.Links))
 		findings = append(findings, checkClients(ctx, s.API)...)

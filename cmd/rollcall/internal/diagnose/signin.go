@@ -28,18 +28,7 @@ func checkSignIn(ctx context.Context, c *api.Client, nodes []apiv1.NodeDiagnosti
 	if err := c.Do(ctx, checks, &results); err != nil {
 		findings = append(findings, finding{signInCheck, "", failed, notChecked(err), "run doctor again"})
 	}
-	return slices.Concat(findings, compareSignIn(nodes), judgeSources(nodes, results))
-}
-
-func compareSignIn(nodes []apiv1.NodeDiagnostics) (findings []finding) {
-	for _, n := range nodes {
-		if n.SignIn != nodes[0].SignIn {
-			findings = append(findings, finding{signInCheck, n.ID, warned,
-				"its ldap or oidc settings differ from those of " + nodes[0].ID + ", so a person's roles depend on the node that takes the login",
-				"give all nodes the same settings; rollcall serve --check prints them"})
-		}
-	}
-	return findings
+	return append(findings, judgeSources(nodes, results)...)
 }
 
 func judgeSources(nodes []apiv1.NodeDiagnostics, results []apiv1.SignInChecks) (findings []finding) {

@@ -1,0 +1,42 @@
+//go:build upgrade
+
+package e2e
+
+import (
+	"regexp"
+	"slices"
+	"testing"
+
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/test/wait"
+)
+
+// The earlier version reports fewer settings. Doctor must find the one that differs and no other, through either version.
+func TestUpgrade_DoctorComparesTheSettingsOfBothVersions(t *testing.T) {
+	if *previousLevel < command.LevelTokens {
+		t.Skip("this earlier version has no doctor")
+	}
+	c := nodes.New(t, binary, 3)
+	for _, n := range c.Nodes() {
+		n.Command = append(previousCommand(t), "--empty-service-ttl=90s", "--trusted-proxies=10.0.0.0/8,192.0.2.1")
+	}
+	c.Nodes()[2].Command = []string{binary, "--grpc-addr=off", "--empty-service-ttl=1m30s", "--trusted-proxies=192.0.2.1/32,10.0.0.0/8",
+		"--context-path=nacos/", "--session-ttl=40s"}
+	for _, n := range c.Nodes() {
+		n.Start()
+	}
+	c.WaitReady(c.Nodes()...)
+	difference := regexp.MustCompile(`--\S+ is [^:]*, but [^:]* on [\w,]+`)
+	want := []string{"--session-ttl is 40s, but 30s on n1,n2"}
+	for _, n := range c.Nodes() {
+		c.Until("a healthy cluster through "+n.ID, func() bool {
+			code, _ := c.Run(wait.Patience, "status", "--addr", n.HTTP)
+			return code == 0
+		})
+		code, report := c.Run(wait.Patience, "doctor", "--addr", n.HTTP)
+		if code != 0 || !slices.Equal(difference.FindAllString(report, -1), want) {
+			t.Errorf("through %s, doctor exits with %d; want 0 and only %q:\n%s", n.ID, code, want, report)
+		}
+	}
+}

@@ -76,7 +76,7 @@ warnings do not count.`,
 			checkRecoveredVoters(st), compareSettings(d.Nodes), checkLists(d.Nodes), checkConfigs(d.Nodes), checkSignIn(ctx, s.API, d.Nodes, st.FeatureLevel),
 			checkPermissions(ctx, s.API, st, d.Nodes), checkServices(ctx, s.API), reachAll(ctx, s.API, d.Nodes))
 		findings = slices.Concat(findings, checkWebhooks(ctx, s.API), checkSites(ctx, s, st.Links))
-		findings = append(findings, checkClients(ctx, s.API)...)
+		findings = slices.Concat(findings, checkClients(ctx, s.API), checkAddresses(ctx, s.API))
 		if err := s.Print(findings, func(t *output.Text) { renderFindings(t, findings) }); err != nil {
 			return err
 		}

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -57,7 +58,7 @@ func newStatus() *cobra.Command {
 		if *watch {
 			return s.Follow(ctx, func() (time.Duration, error) { return *interval, refresh(ctx, s) })
 		}
-		st, err := readStatus(ctx, s.API)
+		st, err := readStatusAndAddresses(ctx, s.API)
 		if err != nil {
 			return err
 		}
@@ -69,7 +70,7 @@ func newStatus() *cobra.Command {
 }
 
 func refresh(ctx context.Context, s *cli.Session) error {
-	st, err := readStatus(ctx, s.API)
+	st, err := readStatusAndAddresses(ctx, s.API)
 	if err != nil {
 		return err
 	}
@@ -89,6 +90,19 @@ func refresh(ctx context.Context, s *cli.Session) error {
 // local is a read that needs no leader.
 func local(resource string, query ...string) api.Request {
 	return api.Request{Path: api.Path(strings.Split(resource, "/")...), Query: api.Query(query...), Local: true}
+}
+
+// readStatusAndAddresses adds a problem if the addresses lead to several clusters. It asks them meanwhile, since one may hang.
+func readStatusAndAddresses(ctx context.Context, c *api.Client) (status, error) {
+	var clusters map[string][]string
+	var asking sync.WaitGroup
+	asking.Go(func() { clusters, _ = c.Clusters(ctx) })
+	st, err := readStatus(ctx, c)
+	asking.Wait()
+	if problem := mixedClusters(clusters); problem != "" {
+		st.Problems = append(st.Problems, problem)
+	}
+	return st, err
 }
 
 func readStatus(ctx context.Context, c *api.Client) (status, error) {

@@ -1,0 +1,33 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"sync"
+
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+)
+
+// Clusters asks all addresses at once, if there are several, and returns them by the id of their cluster. It leaves out an
+// address that is down or whose node has no cluster yet. refused are those that did not accept the caller.
+func (c *Client) Clusters(ctx context.Context) (clusters map[string][]string, refused []string) {
+	if len(c.bases) < 2 {
+		return nil, nil
+	}
+	statuses := make([]apiv1.Status, len(c.bases))
+	errs := make([]error, len(c.bases))
+	var asking sync.WaitGroup
+	for node := range c.bases {
+		asking.Go(func() { errs[node] = c.only(node).Do(ctx, Request{Path: Path("status"), Local: true}, &statuses[node]) })
+	}
+	asking.Wait()
+	clusters = map[string][]string{}
+	for node, base := range c.bases {
+		if code := Status(errs[node]); code == http.StatusUnauthorized || code == http.StatusForbidden {
+			refused = append(refused, base)
+		} else if id := statuses[node].ClusterID; id != "" {
+			clusters[id] = append(clusters[id], base)
+		}
+	}
+	return clusters, refused
+}

@@ -1,0 +1,65 @@
+package diagnose
+
+import (
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/server"
+	"github.com/rollcall-io/rollcall/test/freeport"
+)
+
+func TestStatusAndDoctor_FailForAddressesOfTwoClusters(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, Commands, nil)
+		s.Until("doctor", clitest.Succeeds)
+		n1, n2 := c.Members()[0], c.Members()[1]
+		stranger := c.StartNeighbour(1, nil).Agreed()
+		ours := n1.HTTP + ", " + n2.HTTP + " in cluster " + n1.Node.Raft().Status().ClusterID
+		theirs := stranger.HTTP + " in cluster " + stranger.Node.Raft().Status().ClusterID
+		for _, order := range [][]string{{n1.HTTP, n2.HTTP, stranger.HTTP}, {stranger.HTTP, n1.HTTP, n2.HTTP}} {
+			for _, command := range []string{"status", "doctor"} {
+				r := s.Exec(command + " --addr " + strings.Join(order, ","))
+				says(t, r.Stdout+r.Stderr, "the addresses belong to different clusters", ours, theirs)
+				if r.Code != cli.ExitFailure {
+					t.Errorf("%s %v exits with %d", command, order, r.Code)
+				}
+			}
+		}
+	})
+}
+
+func TestStatusAndDoctor_PassOverAddressesWithoutACluster(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, Commands, nil)
+		s.Until("doctor", clitest.Succeeds)
+		other := c.StartNeighbour(3, nil)
+		for _, m := range other.Members() {
+			m.Stop()
+			m.Wipe()
+		}
+		empty := other.Members()[0]
+		empty.Start()
+		addrs := " --addr " + c.Members()[0].HTTP + "," + empty.HTTP + "," + freeport.FreeAddress(t)
+		s.Must("status" + addrs)
+		if report := s.Must("doctor" + addrs); strings.Contains(report, "addresses ") {
+			t.Errorf("a finding about the addresses:\n%s", report)
+		}
+	})
+}
+
+func TestDoctor_WarnsOfAnAddressThatRefusesToNameItsCluster(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		s, c := clitest.Live(t, Commands, nil)
+		s.Until("doctor", clitest.Succeeds)
+		guarded := c.StartNeighbour(1, func(o *server.Options) {
+			o.Auth = true
+			o.Stdout = io.Discard
+		}).Agreed()
+		report := s.Must("doctor --addr " + c.Members()[0].HTTP + "," + guarded.HTTP)
+		says(t, report, "addresses - warn not checked: "+guarded.HTTP+" refused")
+	})
+}

@@ -44,7 +44,7 @@ func (a *API) holding(c consumers.Consumer, q explain.Question) apiv1.Holding {
 	case c.Holds.List == consumers.List{}:
 		list = "it has not been sent a list here (" + reasonText(c.Why) + "), and may hold an earlier one"
 	default:
-		list = fmt.Sprintf("it has been behind for %v (%s)", a.Now().Sub(h.Consumer.Since).Round(time.Second), reasonText(c.Why))
+		list = fmt.Sprintf("it has been behind for %v (%s)", time.Since(h.Consumer.Since).Round(time.Second), reasonText(c.Why))
 		held, known := history.Held(&c)
 		if named := (waits.Targets{{IP: q.IP, Port: q.Port}}); known && q.IP != "" {
 			h.Has = yesOrNo(slices.ContainsFunc(held, func(in *registry.Instance) bool { return named.Has(in.Address) }))

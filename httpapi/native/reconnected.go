@@ -35,7 +35,7 @@ func (a *API) addReconnection(c *rest.Call, answer *explain.Answer, q explain.Qu
 	}
 	for _, n := range a.Roster.Connections(c, report.ConnectionQuery{ClientIP: client.Addr}) {
 		if a.maySucceed(n, client, earliest) {
-			age := max(0, a.Now().Sub(n.Opened)).Round(time.Second)
+			age := max(0, time.Since(n.Opened)).Round(time.Second)
 			answer.Summary += notRegisteredAgain
 			answer.Facts = append(answer.Facts, explain.Fact{Check: "connection", Detail: fmt.Sprintf(
 				"%s (%s) has been connected to %s for %s without an instance; it may be another process on that host", client.Addr, client.Agent, n.Node, age)})

@@ -47,16 +47,20 @@ func (t *Tracker) voters() (voters clocks.Voters) {
 }
 
 // CheckClock comes before a leader's first entry, because the log's time never goes back. Unless a majority is known to
-// agree, it asks the members that have not responded since the start, for up to a second.
+// agree, it asks the voters that have not responded since the start, for up to a second. It does that only once.
 func (t *Tracker) CheckClock(ctx context.Context) {
 	if t.opts.Clock.Compare(t.voters()).Agreed {
+		return
+	}
+	if t.clockChecked.Swap(true) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, pollPeer)
 	defer cancel()
 	var group sync.WaitGroup
 	for _, s := range t.opts.Local.Others() {
-		if response, _ := t.LastProgress(member.NodeOf(s.ID)); response != nil {
+		response, _ := t.LastProgress(member.NodeOf(s.ID))
+		if response != nil || s.Suffrage != raft.Voter {
 			continue
 		}
 		group.Go(func() {
@@ -71,6 +75,7 @@ func (t *Tracker) CheckClock(ctx context.Context) {
 		})
 	}
 	group.Wait()
+	t.opts.Clock.Compare(t.voters()) // Run may have got a response meanwhile
 }
 
 // WrongClock reports whether this node has stepped back because of its clock.

@@ -70,7 +70,8 @@ type Tracker struct {
 	progress progress
 	restart  restart
 
-	wrongClock atomic.Bool // the result of judgeClock
+	wrongClock   atomic.Bool // the result of judgeClock
+	clockChecked atomic.Bool // CheckClock has waited for the voters
 }
 
 // New makes a tracker.

@@ -15,6 +15,8 @@ const (
 	// tolerance is how far a clock may be from an agreeing majority, and how far it may jump unchecked. It is above
 	// agreement, so that a clock near the limit does not keep changing between right and wrong.
 	tolerance = 2 * agreement
+	// patience is how long after a jump a silent voter may still contradict it.
+	patience = 3 * time.Second
 )
 
 // Reading is the response of another voter.
@@ -116,7 +118,8 @@ func (k *Keeper) Compare(voters Voters) Verdict {
 	// The trusted time stays for as long as a voter supports it, or those who might have not responded.
 	trusted := time.Duration(k.trusted.Load())
 	supported := slices.ContainsFunc(others, func(other time.Duration) bool { return (other - trusted).Abs() <= tolerance })
-	abandoned := heard >= quorum && !supported
+	askedAll := heard == voters.Count || time.Since(k.jumped) >= patience
+	abandoned := heard >= quorum && askedAll && !supported
 	if abandoned || (own-trusted).Abs() <= tolerance {
 		k.trusted.Store(int64(own))
 	}

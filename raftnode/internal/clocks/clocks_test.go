@@ -56,6 +56,7 @@ func TestCompare(t *testing.T) {
 		"a jump, and one voter is down":     {0, zone, 3, offsets{0}, false, 0},
 		"a jump while cut off":              {0, zone, 3, nil, false, 0},
 		"a jump among older versions":       {0, zone, 3, offsets{old, old}, false, zone},
+		"a jump, and only an older one yet": {0, zone, 3, offsets{old}, false, 0},
 		"a jump of a lone node":             {0, zone, 1, nil, false, zone},
 		"two voters that differ":            {zone, zone, 2, offsets{0}, false, zone},
 		"the others differ too":             {zone, zone, 3, offsets{0, 2 * agreement}, false, zone},

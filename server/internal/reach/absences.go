@@ -28,6 +28,10 @@ type absent struct {
 	Remembers bool `json:",omitempty"`
 	// Crashed are the members that have lately lost what they knew of consumers, by a crash, a new disk or their removal.
 	Crashed []string `json:",omitempty"`
+	// Clock is its wall clock in nanoseconds since 1970, and 0 while it refuses clients.
+	Clock int64 `json:",omitempty"`
+	// AfterJump is how much longer a jump of that clock is a cause for doubt.
+	AfterJump time.Duration `json:",omitempty"`
 }
 
 // forgetful is Restarted without the reporting node itself, if that remembers its consumers.
@@ -51,6 +55,7 @@ type absences struct {
 	crashed          map[string]time.Time
 	incarnations     map[string]string
 	looked, served   bool
+	clock            clockWatch
 	began            time.Time // to serve; the last look until then
 }
 
@@ -64,10 +69,11 @@ func newAbsences(o Options) *absences {
 func (a *absences) look() absent {
 	a.resumeIfReady()
 	remembers := a.resumed.Load()
-	node, now := a.opts.Node, time.Now()
+	node := a.opts.Node
 	members, records, serves := node.Members(), a.opts.State.Members(), node.Condition().Serves()
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	now := time.Now() // under the lock, so that a jump of the clock is seen once
 	// Its clients may be on their way from its start on, and those without another node from when it serves.
 	if a.opts.Restarted && (!a.looked || serves && !a.served) {
 		a.restarted[node.ID()] = now
@@ -94,10 +100,17 @@ func (a *absences) look() absent {
 	a.noteCrashes(members, now)
 	maps.DeleteFunc(a.restarted, func(_ string, at time.Time) bool { return now.Sub(at) >= a.opts.ComeBack })
 	maps.DeleteFunc(a.heard, func(id string, at time.Time) bool { return now.Sub(at) >= a.opts.ComeBack && !isMember(members, id) })
-	return absent{
-		Silent: ages(a.heard, now), Restarted: ages(a.restarted, now), Serving: now.Sub(a.began), Remembers: remembers,
-		Crashed: slices.Sorted(maps.Keys(a.crashed)),
+	if a.clock.look(now, now.UnixNano()) {
+		a.opts.Memory.DropFuture()
 	}
+	out := absent{
+		Silent: ages(a.heard, now), Restarted: ages(a.restarted, now), Serving: now.Sub(a.began), Remembers: remembers,
+		Crashed: slices.Sorted(maps.Keys(a.crashed)), AfterJump: a.clock.doubtFor(a.opts.ComeBack),
+	}
+	if serves {
+		out.Clock = now.UnixNano()
+	}
+	return out
 }
 
 // noteCrashes keeps the members whose consumers nobody can name, for as long as those would be named. It needs mu.
@@ -172,6 +185,7 @@ func doubts(responses map[string]response, members []report.Member, records rost
 			doubt("%s does not respond, and its consumers may need another %v to come back", id, seconds(comeBack-ago))
 		}
 	}
+	c.Incomplete = append(c.Incomplete, clockDoubts(responses)...)
 	slices.Sort(c.Incomplete)
 	slices.Sort(c.Lost)
 	return c

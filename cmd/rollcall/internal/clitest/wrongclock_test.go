@@ -195,6 +195,14 @@ func (s *clockSite) wantLoginAt(issuer, other *cluster.Member) {
 	}
 }
 
+func (s *clockSite) wantDoctorFails(naming string) {
+	s.T.Helper()
+	r := s.Exec("doctor")
+	if r.Code != cli.ExitFailure || !regexp.MustCompile(`clocks .*FAIL .*`+naming).MatchString(r.Stdout) {
+		s.T.Errorf("doctor: %+v", r)
+	}
+}
+
 func describeOffset(offset time.Duration) string {
 	if offset > 0 {
 		return "8h0m0s ahead of"
@@ -226,9 +234,7 @@ func TestWrongClock_NodeStepsBackAndReturns(t *testing.T) {
 					}
 					s.wantMetric(m, fmt.Sprint("rollcall_clock_offset_seconds ", offset.Seconds()))
 					s.Fails("status", cli.ExitFailure, m.ID+" is not ready: ")
-					if r := s.Exec("doctor"); r.Code != cli.ExitFailure || !regexp.MustCompile(`clocks .*FAIL .*`+m.ID).MatchString(r.Stdout) {
-						s.T.Errorf("doctor: %+v", r)
-					}
+					s.wantDoctorFails(m.ID)
 					s.wantWrite(s.Agreed())
 
 					s.setClock(m, 0)
@@ -269,9 +275,7 @@ func TestWrongClock_WritesGoOnWhenASecondNodeIsLost(t *testing.T) {
 					s.Must("members transfer-leader --to " + wrong.ID + " --addr " + right.HTTP)
 					time.Sleep(time.Minute)
 					s.wantWrite(wrong)
-					if r := s.Exec("doctor --addr " + right.HTTP); !regexp.MustCompile(`clocks .*FAIL`).MatchString(r.Stdout) {
-						s.T.Errorf("doctor: %+v", r)
-					}
+					s.wantDoctorFails(wrong.ID)
 				})
 			})
 		}
@@ -319,7 +323,7 @@ func TestWrongClock_ThreeDifferentClocksStopNothing(t *testing.T) {
 			s.wantReadiness(m, http.StatusOK, "")
 			s.wantWrite(m)
 		}
-		s.Fails("doctor", cli.ExitFailure, "failed")
+		s.wantDoctorFails("")
 	})
 }
 

@@ -36,7 +36,10 @@ func TestStatusAndDoctor_PassOverAddressesWithoutACluster(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s, c := clitest.Live(t, Commands, nil)
 		s.Until("doctor", clitest.Succeeds)
-		other := c.StartNeighbour(3, nil)
+		other := c.StartNeighbour(3, func(o *server.Options) {
+			o.Auth = true
+			o.Stdout = io.Discard
+		})
 		for _, m := range other.Members() {
 			m.Stop()
 			m.Wipe()
@@ -51,7 +54,7 @@ func TestStatusAndDoctor_PassOverAddressesWithoutACluster(t *testing.T) {
 	})
 }
 
-func TestDoctor_WarnsOfAnAddressThatRefusesToNameItsCluster(t *testing.T) {
+func TestStatusAndDoctor_FailForAnAddressThatRefusesToNameItsCluster(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s, c := clitest.Live(t, Commands, nil)
 		s.Until("doctor", clitest.Succeeds)
@@ -59,7 +62,12 @@ func TestDoctor_WarnsOfAnAddressThatRefusesToNameItsCluster(t *testing.T) {
 			o.Auth = true
 			o.Stdout = io.Discard
 		}).Agreed()
-		report := s.Must("doctor --addr " + c.Members()[0].HTTP + "," + guarded.HTTP)
-		says(t, report, "addresses - warn not checked: "+guarded.HTTP+" refused")
+		for _, command := range []string{"status", "doctor"} {
+			r := s.Exec(command + " --addr " + c.Members()[0].HTTP + "," + guarded.HTTP)
+			says(t, r.Stdout+r.Stderr, "different clusters", "refused by "+guarded.HTTP)
+			if r.Code != cli.ExitFailure {
+				t.Errorf("%s exits with %d", command, r.Code)
+			}
+		}
 	})
 }

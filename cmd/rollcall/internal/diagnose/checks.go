@@ -23,7 +23,7 @@ const (
 // examine judges what the members reported. It is a pure function.
 func examine(st status, d apiv1.Diagnostics) []finding {
 	findings := append(checkCluster(st, d), checkVersions(d.Nodes), checkClocks(d.Nodes))
-	findings = append(findings, checkLogTime(d.Nodes)...)
+	findings = append(findings, checkLogTime(d.Nodes, st.Leader)...)
 	for _, n := range d.Nodes {
 		findings = append(findings, checkPeers(n)...)
 	}

@@ -34,7 +34,7 @@ func TestExamine_EachFaultGivesOneFindingWithAdvice(t *testing.T) {
 		n2.ID = "n2"
 		spoil(&n1)
 		got := ""
-		for _, f := range examine(status{}, apiv1.Diagnostics{Nodes: []node{n1, n2}}) {
+		for _, f := range examine(status{Status: apiv1.Status{Leader: "n1"}}, apiv1.Diagnostics{Nodes: []node{n1, n2}}) {
 			if f.Result != passed {
 				got += f.Check + " " + f.Result
 			}

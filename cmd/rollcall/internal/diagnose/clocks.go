@@ -2,6 +2,7 @@ package diagnose
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
@@ -35,12 +36,14 @@ func checkClocks(nodes []apiv1.NodeDiagnostics) finding {
 	return f
 }
 
-// checkLogTime has a finding only while the log's time is in the future.
-func checkLogTime(nodes []apiv1.NodeDiagnostics) []finding {
-	var ahead time.Duration
-	for _, n := range nodes {
-		ahead = max(ahead, time.Duration(n.LogAhead))
+// checkLogTime has a finding only while the log's time is in the future. It goes by the leader, since a follower whose clock
+// is slow finds every new entry in the future.
+func checkLogTime(nodes []apiv1.NodeDiagnostics, leader string) []finding {
+	i := slices.IndexFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return n.ID == leader })
+	if i < 0 {
+		return nil
 	}
+	ahead := time.Duration(nodes[i].LogAhead)
 	if ahead <= maxLogAhead {
 		return nil
 	}

@@ -91,6 +91,9 @@ func (s equalSetting) judge(holders map[string][]string) (findings []finding) {
 		detail := fmt.Sprintf("--%s is %s, but %s on %s: %s", s.flag, value, usual, others, s.effect)
 		advice := fmt.Sprintf("restart %s with --%s as on %s; if you are changing it, go on one member at a time until all have the new value",
 			strings.Join(holders[value], ","), s.flag, others)
+		if s.want == "" && len(holders[value]) == len(holders[usual]) { // nothing says which is right
+			advice = fmt.Sprintf("decide which --%s is right, and restart the members that have the other", s.flag)
+		}
 		for _, id := range holders[value] {
 			findings = append(findings, finding{cmp.Or(s.check, settingsCheck), id, cmp.Or(s.result, warned), detail, advice})
 		}

@@ -94,12 +94,12 @@ func local(resource string, query ...string) api.Request {
 
 // readStatusAndAddresses adds a problem if the addresses lead to several clusters. It asks them meanwhile, since one may hang.
 func readStatusAndAddresses(ctx context.Context, c *api.Client) (status, error) {
-	var clusters map[string][]string
+	var problem string
 	var asking sync.WaitGroup
-	asking.Go(func() { clusters, _ = c.Clusters(ctx) })
+	asking.Go(func() { problem = mixedClusters(c.Clusters(ctx)) })
 	st, err := readStatus(ctx, c)
 	asking.Wait()
-	if problem := mixedClusters(clusters); problem != "" {
+	if problem != "" {
 		st.Problems = append(st.Problems, problem)
 	}
 	return st, err

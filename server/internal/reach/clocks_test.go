@@ -1,0 +1,50 @@
+package reach
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+)
+
+func TestClockWatch_AJumpIsDoubtedUntilConsumersHaveComeBack(t *testing.T) {
+	for step, want := range map[time.Duration]time.Duration{8 * time.Hour: time.Minute, -8 * time.Hour: time.Minute, time.Minute: 0} {
+		var w clockWatch
+		start := time.Now()
+		lookAfter := func(passed, step time.Duration) bool {
+			return w.look(start.Add(passed), start.Add(passed+step).UnixNano())
+		}
+		if lookAfter(0, 0) || lookAfter(time.Hour, 0) {
+			t.Error("a steady clock has jumped")
+		}
+		if jumped := lookAfter(time.Hour, step); jumped != (want != 0) {
+			t.Errorf("a step of %v: %v", step, jumped)
+		}
+		lookAfter(time.Hour+30*time.Second, step)
+		if got := w.doubtFor(90 * time.Second); got != want {
+			t.Errorf("30 s after a step of %v the doubt lasts for %v, want %v", step, got, want)
+		}
+	}
+}
+
+func TestClockDoubts(t *testing.T) {
+	at := func(offset time.Duration, listed int) response {
+		return response{absent: absent{Clock: int64(24*time.Hour + offset)}, Consumers: make([]consumers.Consumer, listed)}
+	}
+	for want, responses := range map[string][]response{
+		"[]":  {at(0, 1), at(time.Minute, 1), {}},
+		"[] ": {at(0, 0), at(8*time.Hour, 0)},
+		"[the clock of n2 is 8h0m0s ahead of that of n1":                         {at(0, 1), at(8*time.Hour, 0)},
+		"[the clock of n2 has jumped, and its consumers may need another 10s to": {at(0, 0), {absent: absent{AfterJump: 10 * time.Second}}},
+	} {
+		byID := map[string]response{}
+		for i, r := range responses {
+			byID[fmt.Sprint("n", i+1)] = r
+		}
+		if got := fmt.Sprint(doubts(byID, nil, nil, time.Minute).Incomplete, " "); !strings.HasPrefix(got, want) {
+			t.Errorf("%s, want %s", got, want)
+		}
+	}
+}

@@ -11,6 +11,8 @@ import (
 const (
 	// clockLook is how often a leader looks whether its clock was found wrong.
 	clockLook = 500 * time.Millisecond
+	// clockSettle outlasts the last response of a leader that has just died, so that it is not chosen as the successor.
+	clockSettle = 3 * time.Second
 	// clockRetry follows a failed handover, since each attempt holds writes back.
 	clockRetry = 10 * time.Second
 )
@@ -20,6 +22,7 @@ func (n *Node) Now() time.Time { return n.clock.Now() }
 
 // yieldForWrongClock is a leader's job: it hands the lead over once this node has stepped back because of its clock.
 func (n *Node) yieldForWrongClock(ctx context.Context, _ uint64) {
+	clock.Sleep(ctx, clockSettle)
 	for clock.Sleep(ctx, clockLook) {
 		if !n.readiness.WrongClock() {
 			continue

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/fsm"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/raftnode"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -19,12 +20,14 @@ func (n *Node) followCondition(ctx context.Context) error {
 	tick := time.NewTicker(conditionPoll)
 	defer tick.Stop()
 	var sentAway time.Time
+	var steps clock.Steps
 	for served, stopped := false, false; ; {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-tick.C:
 		}
+		n.followClock(steps.Look(n.opts.wallClock()))
 		condition := n.raft.Condition()
 		n.wasCutOff.Store(n.cutOff())
 		n.followDeparture(condition)
@@ -43,6 +46,19 @@ func (n *Node) followCondition(ctx context.Context) error {
 			sentAway = time.Now()
 		}
 	}
+}
+
+// maxStepBack is below the 10 s after which gRPC pings an idle connection.
+const maxStepBack = 5 * time.Second
+
+// followClock makes gRPC clients reconnect after the wall clock was set back, which keeps their instances. The keepalive of
+// grpc-go dates reads by that clock, so it would soon take every older connection for dead, and their instances would leave.
+func (n *Node) followClock(step time.Duration) {
+	if step > -maxStepBack || n.grpc == nil {
+		return
+	}
+	n.log.Warn("the clock was set back, so gRPC clients are made to reconnect", "by", -step.Round(time.Second))
+	n.grpc.Shed()
 }
 
 // leaderless is for how long this node has been without a leader, and 0 while it has one.

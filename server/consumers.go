@@ -27,7 +27,8 @@ func (n *Node) newReach() *reach.Reach {
 		Node: n.raft, State: n.state, Changes: n.watches, Memory: n.consumers, ComeBack: n.opts.comeBack(), CutOff: n.cutOff,
 		Incarnation: n.raft.Status().Incarnation, Restarted: n.raft.HadState(),
 		Standing: n.state.Inspector(), Fallbacks: n.state.Inspector(), Mirrors: n.state.Inspector(),
-		Timeline: n.inspector(), Now: n.raft.Now, Leads: func() bool { leader, _, _ := n.raft.Leader(); return leader == n.raft.ID() },
+		Timeline: n.inspector(), Now: n.raft.Now, WallClock: n.opts.wallClock,
+		Leads: func() bool { leader, _, _ := n.raft.Leader(); return leader == n.raft.ID() },
 	}
 	o.IsProxy = n.opts.isProxy()
 	o.Claims = func() []mistakes.Claim { return n.claims(mistakes.Claims{}) }

@@ -47,7 +47,7 @@ func newMetrics(o Options) *prometheus.Registry {
 // Doctor compares some of them with those of earlier releases, so a name keeps the form of its value.
 func (o Options) effective() []any {
 	contextPath, _ := contextpath.Parse(o.ContextPath) // Validate has accepted it
-	auditLog := "on"
+	auditLog := "enabled"
 	if o.Audit.Path == "off" {
 		auditLog = "off"
 	}

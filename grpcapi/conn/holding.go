@@ -72,7 +72,7 @@ func (c *Conn) Denied(key registry.ServiceKey) {
 func (c *Conn) Unserved(key registry.ServiceKey, clusters string, holds consumers.List) {
 	info, _ := c.Info()
 	now := time.Now().UnixNano()
-	left := consumers.Consumer{Identity: c.consumer(info, key, clusters), Why: consumers.Refused, Opened: c.opened.UnixNano(), Left: now, Dial: info.dial}
+	left := consumers.Consumer{Identity: c.consumer(info, key, clusters), Why: consumers.Refused, Opened: c.openedAt(), Left: now, Dial: info.dial}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.ended {
@@ -112,7 +112,7 @@ func (c *Conn) describe(info Info, v *view) consumers.Consumer {
 	out := consumers.Consumer{
 		Identity: c.consumer(info, v.sub.key, v.clusters), Why: consumers.Unacknowledged, Unconfirmed: h.unconfirmed, Dial: info.dial,
 		Holds: consumers.Sighting{List: consumers.List{Revision: h.held, Empty: h.heldEmpty}, At: h.at},
-		Lacks: h.lacks, Opened: c.opened.UnixNano(), Heard: c.active.Load(), Sent: max(h.sent, h.held), PushMissed: v.misses > 0,
+		Lacks: h.lacks, Opened: c.openedAt(), Heard: c.active.Load(), Sent: max(h.sent, h.held), PushMissed: v.misses > 0,
 	}
 	switch {
 	case h.oversized:
@@ -153,7 +153,7 @@ func (c *Conn) rememberClosed() {
 			held = append(held, consumers.Subscription{Subject: consumers.Subject{Service: v.sub.key, Clusters: v.clusters}, Holds: was.Holds.List, Sent: was.Sent})
 		}
 	}
-	client := consumers.Consumer{Identity: c.consumer(info, registry.ServiceKey{}, ""), Opened: c.opened.UnixNano(), Heard: c.active.Load(), Dial: info.dial}
+	client := consumers.Consumer{Identity: c.consumer(info, registry.ServiceKey{}, ""), Opened: c.openedAt(), Heard: c.active.Load(), Dial: info.dial}
 	client.Reset = c.socket.WasReset()
 	client.Exited = c.state.Exited.Load()
 	c.table.opts.Consumers.Closed(client, held)
@@ -180,7 +180,7 @@ func (r Roster) Naming(visit func(opened consumers.Sign, namespace string)) {
 		subscribes := c.views > 0
 		c.mu.Unlock()
 		id := c.consumer(info, registry.ServiceKey{}, "")
-		visit(consumers.Sign{Process: id.Process(), App: id.App, Connection: c.id, At: c.opened.UnixNano(), InUse: subscribes, Heard: c.active.Load()},
+		visit(consumers.Sign{Process: id.Process(), App: id.App, Connection: c.id, At: c.openedAt(), InUse: subscribes, Heard: c.active.Load()},
 			cmp.Or(info.namespace, registry.DefaultNamespace))
 	}
 }
@@ -213,4 +213,14 @@ func (c *Conn) eachConsumer(q *consumers.Query, visit func(consumers.Consumer)) 
 			each(sub)
 		}
 	}
+}
+
+// openedAt is when the connection was opened, in nanoseconds since 1970. If the clock has been set back past that, it counts
+// back from now. With a date in the future, no later connection could stand for this one.
+func (c *Conn) openedAt() int64 {
+	now := time.Now()
+	if at := c.opened.UnixNano(); at <= now.UnixNano() {
+		return at
+	}
+	return now.UnixNano() - int64(now.Sub(c.opened))
 }

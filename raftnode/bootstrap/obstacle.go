@@ -44,6 +44,8 @@ func explain(err error) string {
 		return "is of the other side of a recovery: copy the data directories of the old cluster's members, which may hold newer writes, then empty them"
 	case strings.Contains(text, " is of cluster "):
 		return "is of another cluster: check --join and --data-dir; after a recovery, copy this node's data directory, then empty it"
+	case strings.Contains(text, "not yet valid"), strings.Contains(text, "expired certificate"):
+		return "fails the TLS handshake, because a certificate has expired or is not yet valid: check the clocks of both nodes, and then --tls-cert-file"
 	case strings.Contains(text, "TLS"), strings.Contains(text, "tls: "), strings.Contains(text, "x509: "):
 		return "fails the TLS handshake: check --tls-cert-file and --tls-ca-file on both nodes"
 	}

@@ -17,11 +17,14 @@ import (
 	"github.com/rollcall-io/rollcall/internal/text/input"
 )
 
+// backdating makes a new certificate valid also on a machine whose clock is behind by a time zone.
+const backdating = 24 * time.Hour
+
 // template starts an hour ago, for machines whose clocks lag.
 func template(name string, validity time.Duration) *x509.Certificate {
 	now := time.Now()
 	return &x509.Certificate{
-		Subject: pkix.Name{CommonName: name}, NotBefore: now.Add(-time.Hour), NotAfter: now.Add(validity),
+		Subject: pkix.Name{CommonName: name}, NotBefore: now.Add(-backdating), NotAfter: now.Add(validity),
 		BasicConstraintsValid: true,
 	}
 }

@@ -1,4 +1,4 @@
-// Package clock holds waits that a context can end.
+// Package clock holds waits that a context can end, and notices steps of the wall clock.
 package clock
 
 import (

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/report"
 	"github.com/rollcall-io/rollcall/registry/roster"
@@ -55,8 +56,9 @@ type absences struct {
 	crashed          map[string]time.Time
 	incarnations     map[string]string
 	looked, served   bool
-	clock            clockWatch
 	began            time.Time // to serve; the last look until then
+	steps            clock.Steps
+	settled          time.Time // when the doubt after a jump of the clock ends
 }
 
 func newAbsences(o Options) *absences {
@@ -69,11 +71,10 @@ func newAbsences(o Options) *absences {
 func (a *absences) look() absent {
 	a.resumeIfReady()
 	remembers := a.resumed.Load()
-	node := a.opts.Node
+	node, now := a.opts.Node, time.Now()
 	members, records, serves := node.Members(), a.opts.State.Members(), node.Condition().Serves()
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	now := time.Now() // under the lock, so that a jump of the clock is seen once
 	// Its clients may be on their way from its start on, and those without another node from when it serves.
 	if a.opts.Restarted && (!a.looked || serves && !a.served) {
 		a.restarted[node.ID()] = now
@@ -100,15 +101,13 @@ func (a *absences) look() absent {
 	a.noteCrashes(members, now)
 	maps.DeleteFunc(a.restarted, func(_ string, at time.Time) bool { return now.Sub(at) >= a.opts.ComeBack })
 	maps.DeleteFunc(a.heard, func(id string, at time.Time) bool { return now.Sub(at) >= a.opts.ComeBack && !isMember(members, id) })
-	if a.clock.look(now, now.UnixNano()) {
-		a.opts.Memory.DropFuture()
-	}
+	afterJump := a.lookAtClock()
 	out := absent{
 		Silent: ages(a.heard, now), Restarted: ages(a.restarted, now), Serving: now.Sub(a.began), Remembers: remembers,
-		Crashed: slices.Sorted(maps.Keys(a.crashed)), AfterJump: a.clock.doubtFor(a.opts.ComeBack),
+		Crashed: slices.Sorted(maps.Keys(a.crashed)), AfterJump: afterJump,
 	}
 	if serves {
-		out.Clock = now.UnixNano()
+		out.Clock = a.opts.WallClock().UnixNano()
 	}
 	return out
 }

@@ -11,30 +11,13 @@ import (
 // What a node knows of its consumers is dated by its own wall clock.
 const maxSkew = 2 * time.Minute
 
-// clockWatch notices jumps of the wall clock against the monotonic one. The lock of its absences guards it.
-type clockWatch struct {
-	looked, jumped time.Time
-	wall           int64 // at the last look, in nanoseconds since 1970
-}
-
-// look reports whether the clock has jumped since the last look.
-func (w *clockWatch) look(now time.Time, wall int64) bool {
-	step := time.Duration(wall-w.wall) - now.Sub(w.looked)
-	jumped := !w.looked.IsZero() && step.Abs() > maxSkew
-	if jumped {
-		w.jumped = now
+// lookAtClock returns how much longer the last jump of the wall clock is a cause for doubt. It needs mu.
+func (a *absences) lookAtClock() time.Duration {
+	if a.steps.Look(a.opts.WallClock()).Abs() > maxSkew {
+		a.settled = time.Now().Add(a.opts.ComeBack)
+		a.opts.Memory.DropFuture()
 	}
-	w.looked = now
-	w.wall = wall
-	return jumped
-}
-
-// doubtFor is how much longer the node's consumers may need to be seen again after the last jump.
-func (w *clockWatch) doubtFor(comeBack time.Duration) time.Duration {
-	if w.jumped.IsZero() {
-		return 0
-	}
-	return max(0, comeBack-w.looked.Sub(w.jumped))
+	return max(0, time.Until(a.settled))
 }
 
 // clockDoubts says why the dates in the responses prove nothing. Between members whose clocks differ, a consumer that has

@@ -9,26 +9,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 )
 
-func TestClockWatch_AJumpIsDoubtedUntilConsumersHaveComeBack(t *testing.T) {
-	for step, want := range map[time.Duration]time.Duration{8 * time.Hour: time.Minute, -8 * time.Hour: time.Minute, time.Minute: 0} {
-		var w clockWatch
-		start := time.Now()
-		lookAfter := func(passed, step time.Duration) bool {
-			return w.look(start.Add(passed), start.Add(passed+step).UnixNano())
-		}
-		if lookAfter(0, 0) || lookAfter(time.Hour, 0) {
-			t.Error("a steady clock has jumped")
-		}
-		if jumped := lookAfter(time.Hour, step); jumped != (want != 0) {
-			t.Errorf("a step of %v: %v", step, jumped)
-		}
-		lookAfter(time.Hour+30*time.Second, step)
-		if got := w.doubtFor(90 * time.Second); got != want {
-			t.Errorf("30 s after a step of %v the doubt lasts for %v, want %v", step, got, want)
-		}
-	}
-}
-
 func TestClockDoubts(t *testing.T) {
 	at := func(offset time.Duration, listed int) response {
 		return response{absent: absent{Clock: int64(24*time.Hour + offset)}, Consumers: make([]consumers.Consumer, listed)}

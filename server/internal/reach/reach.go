@@ -76,7 +76,9 @@ type Options struct {
 	Fallbacks fallback.Reader
 	Mirrors   mirror.Reader
 	Memory    *consumers.Memory
-	// Now is the wall clock, and Leads reports whether this node is the leader.
+	// WallClock is the node's own, even if it is wrong.
+	WallClock func() time.Time
+	// Now is the cluster's time, and Leads reports whether this node is the leader.
 	Now   func() time.Time
 	Leads func() bool
 	// Port is nil without gRPC.

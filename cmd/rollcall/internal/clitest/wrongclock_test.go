@@ -314,6 +314,35 @@ func TestWrongClock_DoctorNamesALogTimeInTheFuture(t *testing.T) {
 	})
 }
 
+func TestWrongClock_AStepBackRenewsConnections(t *testing.T) {
+	atClockSite(t, func(s *clockSite) {
+		m := s.Members()[0]
+		before := s.Must("clients")
+		s.setClock(m, -30*time.Second)
+		time.Sleep(2 * time.Minute)
+		old := regexp.MustCompile(`\S+_`+m.ID+`_\d+`).FindAllString(before, -1)
+		after := s.Must("clients")
+		if len(old) == 0 || slices.ContainsFunc(old, func(id string) bool { return strings.Contains(after, id) }) {
+			s.T.Errorf("before:\n%s\nafter:\n%s", before, after)
+		}
+	})
+}
+
+func TestWrongClock_AJumpHoldsUpWaitsAsACrashDoes(t *testing.T) {
+	atClockSite(t, func(s *clockSite) {
+		const drain = "drain orders 10.0.9.1 --for 2h --wait --wait-timeout 5s"
+		s.Must(drain)
+		m := s.Followers()[0]
+		for _, offset := range []time.Duration{-timeZone, 0} {
+			s.setClock(m, offset)
+			time.Sleep(10 * time.Second)
+			s.Fails(drain, cli.ExitDiffers, "the clock of "+m.ID+" has jumped")
+			time.Sleep(90 * time.Second)
+			s.Must(drain)
+		}
+	})
+}
+
 func TestWrongClock_ThreeDifferentClocksStopNothing(t *testing.T) {
 	atClockSite(t, func(s *clockSite) {
 		s.setClock(s.Followers()[0], timeZone)

@@ -45,7 +45,7 @@ func checkCluster(st status, d apiv1.Diagnostics) (findings []finding) {
 		advice = "do what " + st.ID + " says above"
 	case st.Leader == "":
 		advice = "start the members that are down and read their logs; if a majority is lost for good, see rollcall members recover --help"
-	case slices.ContainsFunc(st.passed, func(n apiv1.Status) bool { return !n.Ready }):
+	case slices.ContainsFunc(st.passed, notReady), len(st.unreachable) == 0 && slices.ContainsFunc(st.Peers, notReady):
 		advice = "do what the nodes that are not ready say above"
 	}
 	for _, problem := range st.Problems {
@@ -62,6 +62,8 @@ func checkCluster(st status, d apiv1.Diagnostics) (findings []finding) {
 	}
 	return findings
 }
+
+func notReady(n apiv1.Status) bool { return !n.Ready }
 
 func checkVersions(nodes []apiv1.NodeDiagnostics) finding {
 	f, versions := finding{Check: "versions", Result: passed}, map[string]string{}
@@ -97,6 +99,9 @@ func checkPeers(n apiv1.NodeDiagnostics) (findings []finding) {
 		}
 		if strings.Contains(p.Error, "dial tcp: lookup ") {
 			f.Advice = lookupAdvice(n.ID, p)
+		}
+		if strings.Contains(p.Error, "not yet valid") || strings.Contains(p.Error, "expired certificate") {
+			f.Advice = "a certificate has expired or is not yet valid: check the clocks of the nodes, and if they are right, run rollcall tls renew"
 		}
 		findings = append(findings, f)
 	}

@@ -32,6 +32,7 @@ func checkClocks(nodes []apiv1.NodeDiagnostics) finding {
 	}
 	if worst > wrongClock {
 		f.Result = failed
+		f.Advice = "compare date -u on both, and correct the wrong clock before you restart its node; see docs/runbooks.md#a-clock-is-wrong"
 	}
 	return f
 }

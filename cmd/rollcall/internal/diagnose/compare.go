@@ -83,7 +83,7 @@ func (s equalSetting) judge(holders map[string][]string) (findings []finding) {
 		return nil
 	}
 	values := slices.Sorted(maps.Keys(holders))
-	slices.Reverse(values) // so that set, on and true win a tie
+	slices.Reverse(values) // so that set and true win a tie
 	commonest := slices.MaxFunc(values, func(a, b string) int { return len(holders[a]) - len(holders[b]) })
 	usual := cmp.Or(s.want, commonest)
 	others := strings.Join(holders[usual], ",")

@@ -84,7 +84,7 @@ func offOrOn(address string) string {
 	if address == "" {
 		return "off"
 	}
-	return "on"
+	return "enabled"
 }
 
 // zeroIs is for a setting whose zero value selects the default.

@@ -1,6 +1,5 @@
 // Package audit records who logged in and who changed what over HTTP, as JSON lines in two files that
-// rotate, and searches them. Each node records the requests that it took. The rotation
-// library runs one goroutine for each file from its first record until Close.
+// rotate, and searches them. Each node records the requests that it took.
 package audit
 
 import (
@@ -16,7 +15,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/DeRuina/timberjack"
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -28,7 +26,7 @@ const recentBytes = 2 << 20
 
 // Options say where the log is written and how much of it is kept.
 type Options struct {
-	// Path is the file. It and its directory are created with the first record.
+	// Path is the file. It and its directory are created with the first record, and again if they are moved or deleted.
 	Path string
 	// MaxMiB is the size at which the file rotates; Keep is the number of rotated files that stay.
 	MaxMiB, Keep int
@@ -85,7 +83,7 @@ func Open(o Options, node string, now func() time.Time, logger hclog.Logger) (*L
 
 func (j *journal) open(o Options) error {
 	j.path = o.Path
-	j.file = &timberjack.Logger{Filename: o.Path, MaxSize: o.MaxMiB, MaxBackups: o.Keep, FileMode: 0o600}
+	j.file = &logFile{Options: o, stat: os.Stat}
 	tail, err := readTail(o.Path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -163,7 +161,7 @@ func (j *journal) remember(r apiv1.AuditRecord, size int) {
 	}
 }
 
-// Close closes the file and stops the rotation. A nil Log has nothing to close.
+// Close closes the files. A nil Log has nothing to close.
 func (l *Log) Close() error {
 	if l == nil {
 		return nil

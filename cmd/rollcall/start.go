@@ -23,6 +23,10 @@ type start struct {
 }
 
 func (s *start) run(cmd *cobra.Command, _ []string) error {
+	var caught hangups
+	if !s.dev && !s.check {
+		caught = catchHangups()
+	}
 	flags, stderr := cmd.Flags(), cmd.ErrOrStderr()
 	warnings, err := s.readSettings(flags)
 	if err != nil {
@@ -54,6 +58,8 @@ func (s *start) run(cmd *cobra.Command, _ []string) error {
 	if s.dev {
 		return serveDev(cmd.Context(), s.opts, seeds, log, onceReady)
 	}
+	running, endHandling := caught.handle(cmd.Context(), log)
+	defer endHandling()
 	// Before the node writes anything, so that no crash leaves a directory that looks like an earlier release's.
 	if image.Mark {
 		nacosenv.Mark(s.opts.DataDir)
@@ -63,7 +69,7 @@ func (s *start) run(cmd *cobra.Command, _ []string) error {
 			return err
 		}
 	}
-	return serve(cmd.Context(), s.opts, func(ctx context.Context, node *server.Node) error { return node.Start(ctx) }, onceReady)
+	return serve(running, s.opts, func(ctx context.Context, node *server.Node) error { return node.Start(ctx) }, onceReady)
 }
 
 // readSettings completes and validates s.opts.

@@ -14,6 +14,28 @@ import (
 	"github.com/rollcall-io/rollcall/test/freeport"
 )
 
+// openTerminal returns both sides of a new pseudo-terminal. The end of the test closes what is still open.
+func openTerminal(t *testing.T) (screen, terminal *os.File) {
+	t.Helper()
+	open := func(path string) *os.File {
+		f, err := os.OpenFile(path, os.O_RDWR|unix.O_NOCTTY, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = f.Close() })
+		return f
+	}
+	screen = open("/dev/ptmx")
+	if err := unix.IoctlSetPointerInt(int(screen.Fd()), unix.TIOCSPTLCK, 0); err != nil {
+		t.Fatal(err)
+	}
+	number, err := unix.IoctlGetInt(int(screen.Fd()), unix.TIOCGPTN)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return screen, open(fmt.Sprint("/dev/pts/", number))
+}
+
 // onTerminal returns what serve has written to a terminal from its start until it is ready and has been stopped.
 func onTerminal(t *testing.T, address string, args ...string) string {
 	t.Helper()
@@ -23,14 +45,7 @@ func onTerminal(t *testing.T, address string, args ...string) string {
 			t.Fatal(err)
 		}
 	}
-	screen, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
-	must(err)
-	defer screen.Close()
-	must(unix.IoctlSetPointerInt(int(screen.Fd()), unix.TIOCSPTLCK, 0))
-	number, err := unix.IoctlGetInt(int(screen.Fd()), unix.TIOCGPTN)
-	must(err)
-	terminal, err := os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0)
-	must(err)
+	screen, terminal := openTerminal(t)
 	self, err := os.Executable()
 	must(err)
 	args = append([]string{"serve", "--data-dir", t.TempDir(), "--http-addr", address, "--grpc-addr", "127.0.0.1:0", "--push-addr", "127.0.0.1:0"}, args...)

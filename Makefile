@@ -168,7 +168,7 @@ console-daily: ## all browser scenarios; MATCH=oncall
 	test/console/run prepare
 	test/console/run daily -g '$(MATCH)'
 
-proxy-test: ## the Java SDKs and the console through nginx and HAProxy
+proxy-test: ## the Java and Node.js SDKs and the console through nginx and HAProxy
 	test/console/run prepare
 	test/console/run proxies
 

@@ -74,10 +74,12 @@ export class Cluster {
   nodes = [];
   dir = mkdtempSync(join(tmpdir(), 'rollcall-console-'));
 
-  async start({ size, auth, contextPath = '/nacos', flags, env }) {
+  /** With links, the nodes reach one another through those. */
+  async start({ size, auth, contextPath = '/nacos', flags, env, links }) {
     this.contextPath = contextPath;
     const addresses = await freeAddresses(3 * size);
     const peers = addresses.splice(0, size);
+    const advertised = links ? await links.start(peers) : peers;
     const secret = join(this.dir, 'secret');
     writeFileSync(secret, randomUUID(), { mode: 0o600 });
     this.nodes = peers.map(
@@ -89,8 +91,8 @@ export class Cluster {
             'http-addr': addresses.pop(),
             'grpc-addr': addresses.pop(),
             'peer-addr': peer,
-            advertise: peer,
-            join: peers.join(),
+            advertise: advertised[i],
+            join: advertised.join(),
             'bootstrap-expect': size,
             'cluster-secret-file': secret,
             'election-timeout': size > 1 ? '5s' : '500ms', // longer than any pause that the browser causes, if there is a rival

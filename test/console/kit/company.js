@@ -9,7 +9,7 @@ const prefix = '/tools/rollcall';
 /** Each team has a group, a role and a namespace of its name. */
 export const teams = ['shop', 'billing'];
 
-/** Gives each step of a sign-in to another node. All other requests take turns. */
+/** Gives each step of a sign-in to another node. All other requests go to any. */
 function spreadSteps(section) {
   const locations = ['start', 'callback', 'finish'].map(
     (step, i) => `location ${prefix}/api/v1/oidc/${step} { proxy_pass http://node${i + 1}:8848/api/v1/oidc/${step}; }`,

@@ -154,6 +154,9 @@ type Options struct {
 	Cluster string
 	// Username and Password, unless empty, log in.
 	Username, Password string
+	// RenewsLogin logs in again when Go's AutoRefresh does. That is also the earliest time at which Java's timer does,
+	// except that Java 2.5 also logs in after a 403. Python renews within a call, which is not modelled.
+	RenewsLogin bool
 	// Firewalled drops the UDP pushes to a client of Java1, which then learns of changes only by its polls.
 	Firewalled bool
 	// Observer may be nil.

@@ -7,7 +7,7 @@
 //
 // It leaves out:
 //   - TLS, groups of services and persistent instances
-//   - the renewal of a token, and the SDKs' own timeouts for a login, which here has that of a call
+//   - the renewal of a token without Options.RenewsLogin, and the SDKs' own timeouts for a login, which here has that of a call
 //   - files: there is no snapshot of a list or content, as in a new container
 //   - gRPC requests of more than 16 KiB, gRPC's pings, and the deadline that Go and Python send with a call
 //   - the late start of a Java or Go configuration client, which connects only for its first call

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/rollcall-io/rollcall/httpapi/internal/passwords"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -37,12 +38,27 @@ func (a *API) createUser(c *rest.Call, in *credentials) (apiv1.Result, error) {
 	return c.Commit(command.UserCreate{User: user})
 }
 
-func (a *API) setPassword(c *rest.Call, name, password string) (apiv1.Result, error) {
+func (a *API) setPassword(c *rest.Call, name, password string, dryRun bool) (out apiv1.PasswordResult, err error) {
 	user, err := a.hashed(c, name, password)
 	if err != nil {
-		return apiv1.Result{}, err
+		return out, err
 	}
-	return c.Commit(command.UserUpdate{User: user})
+	unchanged, err := passwords.IsPresent(c.Request, a.Accounts, name, password)
+	if err != nil {
+		return out, err
+	}
+	if unchanged { // also after a dry run, because the caller has learned the password
+		c.Audit("user.password.unchanged", name, nil, nil, nil)
+		return out, nil
+	}
+	present, found := a.Accounts().User(name)
+	out.EndsLogins = found && present.Hash != account.NoPassword
+	if dryRun {
+		out.Changed = true
+		return out, nil
+	}
+	out.Result, err = c.Commit(command.UserUpdate{User: user})
+	return out, err
 }
 
 // UserRef selects a user.
@@ -52,16 +68,17 @@ type UserRef struct {
 
 type passwordReset struct {
 	UserRef
-	Body apiv1.Password
+	DryRun bool `query:"dryRun" doc:"Only tell whether the password is new, and would end logins."`
+	Body   apiv1.Password
 }
 
 var errOwnPassword = rest.Errorf(apiv1.CodeForbidden, "changing your own password needs the old one: use PUT %s/whoami/password", apiv1.Prefix)
 
-func (a *API) resetPassword(c *rest.Call, in *passwordReset) (apiv1.Result, error) {
+func (a *API) resetPassword(c *rest.Call, in *passwordReset) (apiv1.PasswordResult, error) {
 	if in.User == c.Request.Caller.Name {
-		return apiv1.Result{}, errOwnPassword
+		return apiv1.PasswordResult{}, errOwnPassword
 	}
-	return a.setPassword(c, in.User, in.Body.Password)
+	return a.setPassword(c, in.User, in.Body.Password, in.DryRun)
 }
 
 func (a *API) roles(_ *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.Role], error) {

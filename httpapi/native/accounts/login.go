@@ -34,7 +34,7 @@ func (a *API) Endpoints() []rest.Endpoint {
 		rest.JSON(rest.Post("/login", "login", "Exchange a password for a token", request.Login), a.login),
 		rest.JSON(rest.Post("/logout", "logout", "Revoke the login token that you send", request.UserWrite), logout),
 		rest.JSON(rest.Get("/whoami", "whoami", "Get your roles and permissions", request.Shared), a.whoami),
-		rest.JSON(rest.Put("/whoami/password", "changePassword", "Change your password; this revokes your tokens",
+		rest.JSON(rest.Put("/whoami/password", "changePassword", "Change your password; a new one revokes your tokens",
 			request.UserWrite), a.changePassword),
 		rest.JSON(rest.Get("/users", "listUsers", "List users", read), a.users),
 		rest.JSON(rest.Post("/users", "createUser", "Create a user", write), a.createUser),
@@ -90,21 +90,26 @@ func (a *API) identity(c *rest.Call, id auth.Identity) apiv1.Identity {
 		Permissions: view.Permissions(accounts, roles...)}
 }
 
+type passwordChange struct {
+	DryRun bool `query:"dryRun" doc:"Only tell whether the password is new, and would end logins."`
+	Body   apiv1.PasswordChange
+}
+
 // changePassword asks for the old password: a token alone does not show that its owner is present.
-func (a *API) changePassword(c *rest.Call, in *struct{ Body apiv1.PasswordChange }) (apiv1.Result, error) {
+func (a *API) changePassword(c *rest.Call, in *passwordChange) (apiv1.PasswordResult, error) {
 	if !c.Enforced() {
-		return apiv1.Result{}, rest.Errorf(apiv1.CodeConflict, "accounts are off, so you are not logged in")
+		return apiv1.PasswordResult{}, rest.Errorf(apiv1.CodeConflict, "accounts are off, so you are not logged in")
 	}
 	name := c.Request.Caller.Name
 	if a.Accounts().Person(name) != nil {
-		return apiv1.Result{}, rest.Errorf(apiv1.CodeConflict, "%s is a company account: change its password where the company keeps it", name)
+		return apiv1.PasswordResult{}, rest.Errorf(apiv1.CodeConflict, "%s is a company account: change its password where the company keeps it", name)
 	}
 	id, err := c.Prove(name, in.Body.OldPassword)
 	if auth.Refused(err) || id.APIToken() != "" || err == nil && id.Name != name { // not 401: the caller's token is still good
 		err = &apiv1.Error{Code: apiv1.CodeForbidden, Field: "oldPassword", Message: "the old password is wrong"}
 	}
 	if err != nil {
-		return apiv1.Result{}, err
+		return apiv1.PasswordResult{}, err
 	}
-	return a.setPassword(c, id.Name, in.Body.Password)
+	return a.setPassword(c, id.Name, in.Body.Password, in.DryRun)
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/internal/passwords"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -185,7 +186,14 @@ func (h *Accounts) updateUser(r *request.Context) error {
 	if err := h.provePresentPassword(r, u.Name); err != nil {
 		return err
 	}
-	_, err = h.Writer.Propose(r.Context(), command.UserUpdate{User: u})
+	password, err := r.Bound("newPassword")
+	if err != nil {
+		return err
+	}
+	unchanged, err := passwords.IsPresent(r, h.Reader.Accounts, u.Name, password)
+	if err == nil && !unchanged {
+		_, err = h.Writer.Propose(r.Context(), command.UserUpdate{User: u})
+	}
 	if errors.Is(err, registry.ErrUserNotFound) {
 		return request.Illegal("user " + u.Name + " not exist!")
 	}

@@ -36,6 +36,12 @@ type PasswordChange struct {
 	Password    string `json:"password"`
 }
 
+// PasswordResult is the response to a new password. After a dry run it says what would happen.
+type PasswordResult struct {
+	Result
+	EndsLogins bool `json:"endsLogins,omitempty" doc:"The user had another password, whose logins end."`
+}
+
 // User is an account.
 type User struct {
 	Name       string   `json:"name"`

@@ -121,14 +121,14 @@ func (h overview) leases(c *rest.Call, _ *struct{}) (apiv1.Leases, error) {
 
 var switchDescriptions = map[string]string{
 	"check":                    "Mark silent instances unhealthy, evict them, and probe persistent ones.",
-	"clientBeatInterval":       "Milliseconds between beats of instances that set no interval.",
+	"clientBeatInterval":       "Milliseconds between beats of instances that set no interval. From 15000 on, they leave the lists between beats.",
 	"defaultCacheMillis":       "Milliseconds for which a client may use a list.",
 	"defaultInstanceEphemeral": "A Nacos registration that names no kind is ephemeral.",
 	"defaultPushCacheMillis":   "Milliseconds for which a client that gets pushes may use a list.",
 	"expireInstance":           "Evict instances after their delete timeout.",
 	"healthCheckTimes":         "Equal probe results in a row that change an instance's health.",
 	"lightBeatEnabled":         "Let clients send beats without a copy of the instance.",
-	"pushEnabled":              "Push changes to subscribers, by UDP and gRPC.",
+	"pushEnabled":              "Push changes to subscribers, by UDP and gRPC. Without it, gRPC consumers get no new lists.",
 }
 
 func (h overview) switches(_ *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.Switch], error) {

@@ -221,7 +221,7 @@ var allowed = map[string][]string{
 	"test/internal/robustness/judge": {"test/internal/linear"},
 	"test/internal/robustness/plan":  {},
 
-	cliTree + "admin":    commandsMay("registry", "internal/security/permcheck", "internal/security/signin/outside", "internal/text/input", cliTree+"contexts"),
+	cliTree + "admin":    commandsMay(cliTree+"plans", "registry", "internal/security/permcheck", "internal/security/signin/outside", "internal/text/input", cliTree+"contexts"),
 	cliTree + "webhooks": commandsMay(),
 	cliTree + "plans":    commandsMay(cliTree + "spell"),
 	cliTree + "spell":    {"registry", "internal/protocol/apiv1"},
@@ -231,7 +231,7 @@ var allowed = map[string][]string{
 	cliTree + "manifest": commandsMay(cliTree+"plans", "internal/traffic/...", "registry", "internal/security/permcheck", "internal/text/input", "internal/text/input/yamldoc"),
 	cliTree + "api":      {"internal/system/sockets", "internal/text/input", "internal/protocol/apiv1"},
 	cliTree + "logstore": commandsMay("raftnode/store"),
-	cliTree + "backups":  commandsMay("internal/traffic/...", "internal/security/agefile", "registry", "backup/archive", "fsm/state", "internal/system/atomicfile", "internal/config", cliTree+"backups/outline"),
+	cliTree + "backups":  commandsMay(cliTree+"plans", "internal/traffic/...", "internal/security/agefile", "registry", "backup/archive", "fsm/state", "internal/system/atomicfile", "internal/config", cliTree+"backups/outline"),
 
 	cliTree + "backups/outline": {"internal/security/keyring", "internal/security/rotation", "internal/traffic/...", "registry", "fsm/intern", "fsm/snapshot", "fsm/state", "internal/codec", "internal/codec/lineage", "internal/config", "internal/webhook/outbox"},
 
@@ -249,7 +249,7 @@ var allowed = map[string][]string{
 	cliTree + "cli":      {"internal/text/input", "internal/protocol/apiv1", cliTree + "api", cliTree + "contexts", cliTree + "output"},
 	cliTree + "clitest":  {"internal/link", "internal/testkit/memnet", cliTree + "cli", cliTree + "contexts", "server", "test/cluster", "test/wait"},
 
-	cliTree + "migrate":        commandsMay("registry", "internal/config", cliTree+"nacosdump", "internal/security/wildcard", cliTree+"manifest", cliTree+"migrate/..."),
+	cliTree + "migrate":        commandsMay(cliTree+"plans", "registry", "internal/config", cliTree+"nacosdump", "internal/security/wildcard", cliTree+"manifest", cliTree+"migrate/..."),
 	cliTree + "migrate/plan":   {"registry", "internal/protocol/apiv1"},
 	cliTree + "migrate/nacos":  {"internal/system/sockets", "internal/security/pwhash", "registry", "internal/protocol/apiv1", "internal/config", cliTree + "api", cliTree + "migrate/plan"},
 	cliTree + "migrate/bridge": {"internal/protocol/apiv1", cliTree + "api", cliTree + "migrate/plan"},

@@ -3,7 +3,9 @@ package admin
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -13,6 +15,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/plans"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/security/permcheck"
 )
@@ -111,12 +114,16 @@ func newUserDelete() *cobra.Command {
 }
 
 func newPassword() *cobra.Command {
-	return cli.Remote(cli.AddReason(&cobra.Command{
-		Use:               "password [USER]",
-		Short:             "Change your own password or, as an administrator, set a user's",
+	cmd := cli.AddReason(&cobra.Command{
+		Use:   "password [USER]",
+		Short: "Change your own password or, as an administrator, set a user's",
+		Long: "Change your own password or, as an administrator, set a user's. A new password ends all logins of the user,\n" +
+			"so move running applications to a second user first. The present password changes nothing.",
 		Example:           "  rollcall accounts password\n  rollcall accounts password deploy < password.txt",
 		ValidArgsFunction: cli.Positional(userNames()),
-	}), func(ctx context.Context, s *cli.Session, args []string) (err error) {
+	})
+	cli.AddYes(cmd)
+	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) (err error) {
 		var change apiv1.PasswordChange
 		own := len(args) == 0 || isCaller(ctx, s, args[0])
 		if own {
@@ -129,11 +136,38 @@ func newPassword() *cobra.Command {
 		}
 		if own {
 			put := api.Request{Method: http.MethodPut, Path: api.Path("whoami", "password"), Body: change}
-			return s.Change(ctx, put, "Changed your password; run rollcall login again")
+			return setPassword(ctx, s, put, "this user", "Changed your password; run rollcall login again")
 		}
 		put := write(http.MethodPut, "user", apiv1.Password{Password: change.Password}, "user", args[0])
-		return s.Change(ctx, put, "Set the password of %s", args[0])
+		return setPassword(ctx, s, put, args[0], "Set the password of "+args[0])
 	})
+}
+
+// setPassword begins with a dry run. It does not send the present password again, since an older node might get it and end the logins.
+func setPassword(ctx context.Context, s *cli.Session, put api.Request, user, done string) error {
+	trial := put
+	trial.Query = api.Query("dryRun", "true")
+	maps.Copy(trial.Query, put.Query)
+	trial.Repeatable = true
+	var plan apiv1.PasswordResult
+	err := s.API.Do(ctx, trial, &plan)
+	refusal, refused := errors.AsType[*api.Error](err)
+	switch {
+	case refused && refusal.Field == "dryRun": // up to 1.3.0, where every password ends the logins
+		plan.EndsLogins = true
+	case err != nil:
+		return err
+	case !plan.Changed:
+		return s.Done(plan.Result, "That is the present password of %s (no change)", user)
+	}
+	if plan.EndsLogins {
+		plans.WarnOfLostAccess(s, plans.LogInAs(user), "until they are restarted with the new password",
+			"create a second user with the same roles, move the applications to it, and then delete the first")
+		if err := s.ConfirmAtTerminal("Change the password?"); err != nil {
+			return err
+		}
+	}
+	return s.Change(ctx, put, "%s", done)
 }
 
 // isCaller is false after an error, which the command's own request then reports.
@@ -187,16 +221,25 @@ func permissionList(permissions []apiv1.Permission) (texts []string) {
 }
 
 func newPermission(verb, method, short, done, unchanged string) *cobra.Command {
-	return cli.Remote(cli.AddReason(&cobra.Command{
+	cmd := cli.AddReason(&cobra.Command{
 		Use:               verb + " ROLE RESOURCE r|w|rw|rd|rda",
 		Short:             short,
 		Long:              short + ". RESOURCE is NAMESPACE:GROUP:naming/SERVICE,\nNAMESPACE:GROUP:config/DATAID or NAMESPACE:*:ai/NAME,\nwhere * matches any text. r reads and w writes. For configurations, rd reads and\ndrafts changes, and rda also approves the drafts of others.",
 		Example:           "  rollcall accounts " + verb + " shop 'prod:*:naming/orders' rw",
 		ValidArgsFunction: cli.Positional(roleNames(), cli.Words(), cli.Words("r", "w", "rw", "rd", "rda")),
-	}), func(ctx context.Context, s *cli.Session, args []string) error {
+	})
+	if method == http.MethodDelete {
+		cli.AddYes(cmd)
+	}
+	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
 		namespace, _, _ := strings.Cut(args[1], ":")
 		if method == http.MethodPut && !strings.Contains(namespace, "*") {
 			if err := s.NoteNamespaceNames(ctx, namespace); err != nil {
+				return err
+			}
+		}
+		if method == http.MethodDelete {
+			if err := confirmWithdrawal(ctx, s, args[0], withoutPermission(args[1], args[2])); err != nil {
 				return err
 			}
 		}

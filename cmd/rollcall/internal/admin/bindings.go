@@ -63,12 +63,17 @@ func noteSimilarRole(ctx context.Context, s *cli.Session, name string) {
 }
 
 func newUnbind() *cobra.Command {
-	return cli.Remote(cli.AddReason(&cobra.Command{
+	cmd := cli.AddReason(&cobra.Command{
 		Use:               "unbind USER ROLE",
 		Short:             "Take a role from a user",
 		Example:           "  rollcall accounts unbind ann shop",
 		ValidArgsFunction: cli.Positional(userNames(), roleNames()),
-	}), func(ctx context.Context, s *cli.Session, args []string) error {
+	})
+	cli.AddYes(cmd)
+	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
+		if err := confirmWithdrawal(ctx, s, args[1], withoutUser(args[0])); err != nil {
+			return err
+		}
 		var result apiv1.Withdrawn
 		if err := s.API.Do(ctx, write(http.MethodDelete, "role", nil, "user", args[0], "role", args[1], "reason", s.Reason()), &result); err != nil {
 			return err

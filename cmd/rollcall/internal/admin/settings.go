@@ -4,6 +4,7 @@ package admin
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 
 	"github.com/spf13/cobra"
@@ -11,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 // Commands returns the top-level commands of this package.
@@ -35,12 +37,20 @@ func newSwitches() *cobra.Command {
 		Short:   "List and change the settings that all nodes share",
 		Example: "  rollcall switches\n  rollcall switches set pushEnabled false",
 	}
-	cmd.AddCommand(cli.Remote(cli.AddReason(&cobra.Command{
+	set := cli.AddReason(&cobra.Command{
 		Use:               "set NAME VALUE",
 		Short:             "Change a switch on all nodes",
 		Example:           `  rollcall switches set expireInstance false --reason "network maintenance"`,
 		ValidArgsFunction: cli.Positional(cli.CompleteNames("switches", func(v apiv1.Switch) string { return v.Name })),
-	}), func(ctx context.Context, s *cli.Session, args []string) error {
+	})
+	cli.AddYes(set)
+	cmd.AddCommand(cli.Remote(set, func(ctx context.Context, s *cli.Session, args []string) error {
+		if harm := harmOfSwitch(args[0], args[1]); harm != "" {
+			s.Note("Warning: %s.", harm)
+			if err := s.ConfirmAtTerminal("Go on?"); err != nil {
+				return err
+			}
+		}
 		put := write(http.MethodPut, "switch", apiv1.SwitchValue{Value: args[1]}, "name", args[0])
 		return s.Change(ctx, put, "Set %s to %s", args[0], args[1])
 	}))
@@ -50,4 +60,19 @@ func newSwitches() *cobra.Command {
 			Row:    func(v apiv1.Switch) []any { return []any{v.Name, v.Value, v.Default, v.Description} },
 		}.Fetch(ctx, s, "switches", nil)
 	})
+}
+
+// harmOfSwitch is "" for a value that costs running clients nothing, and for one that a node refuses.
+func harmOfSwitch(name, value string) string {
+	switches, err := registry.DefaultSwitches().With(name, value)
+	switch {
+	case err != nil:
+		return ""
+	case !switches.PushEnabled:
+		return "gRPC consumers get no new lists until pushes are on again, because they do not poll"
+	case switches.ClientBeatInterval >= registry.DefaultBeatTimeout:
+		return fmt.Sprintf("running HTTP providers lose their instances between two heartbeats, unless they have set a timeout "+
+			"of their own. To avoid that, stay well below %d", registry.DefaultBeatTimeout)
+	}
+	return ""
 }

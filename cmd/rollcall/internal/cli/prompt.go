@@ -14,7 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/text/input"
 )
 
-// AddYes gives cmd the flag --yes, which answers Confirm and ConfirmName.
+// AddYes gives cmd the flag --yes, which answers Confirm, ConfirmAtTerminal and ConfirmName.
 func AddYes(cmd *cobra.Command) { cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation") }
 
 // Confirm asks a question and returns an error unless the answer is y or yes.
@@ -22,6 +22,14 @@ func (s *Session) Confirm(question string) error {
 	return s.confirm(question+" [y/N] ", func(answer string) bool {
 		return strings.EqualFold(answer, "y") || strings.EqualFold(answer, "yes")
 	})
+}
+
+// ConfirmAtTerminal is Confirm for a change that scripts make without --yes. It asks only somebody who can see the question and type.
+func (s *Session) ConfirmAtTerminal(question string) error {
+	if !IsTerminal(s.Cmd.InOrStdin()) || !IsTerminal(s.Cmd.ErrOrStderr()) {
+		return nil
+	}
+	return s.Confirm(question)
 }
 
 // ConfirmName shows a warning and returns an error unless the user types name.

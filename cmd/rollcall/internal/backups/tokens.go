@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/backups/outline"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/plans"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
@@ -65,6 +66,9 @@ func warnOfEndedLogins(s *cli.Session, c outline.Credentials) {
 			"But if you are rebuilding the backup's cluster, its clients need the backup's accounts: do not pass that flag", harm)
 	} else if len(c.Passwords) > 0 {
 		s.Note("the logins of users who get an earlier password end. %s", harm)
+	}
+	if len(c.Restricted) > 0 && !c.EndsKey {
+		plans.WarnOfLostAccess(s, plans.LogInAs(c.Restricted...), "if they need a user, role or permission that the backup lacks", "pass --keep-accounts")
 	}
 	if len(c.Passwords) > 0 {
 		s.Note("if your own password is among those, you need the backup's to log in afterwards, also for an undo")

@@ -226,6 +226,9 @@ allows a failover but no outage.`,
 			return err
 		}
 		noteAbsent(ctx, s, changes)
+		if slices.ContainsFunc(changes, withdrawsAccess) {
+			plans.WarnOfLostAccess(s, "that depend on a deleted user, role or permission", "at once", "first move them to an account that the file lists")
+		}
 		if *dryRun {
 			judged.Note(plans.MostNamed)
 			refusal := judged.Refusal()
@@ -249,6 +252,10 @@ allows a failover but no outage.`,
 		applied, err := apply(ctx, s, changes)
 		return errors.Join(err, result{changes, applied}.print(s, fmt.Sprintf("Applied %d of %s.", applied, total)))
 	})
+}
+
+func withdrawsAccess(c change) bool {
+	return c.Action == remove && slices.Contains([]string{"user", "role", "permission"}, c.Kind)
 }
 
 // confirm asks once, if something is deleted or if warned is set.

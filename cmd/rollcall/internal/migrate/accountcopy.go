@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/accountsync"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/plans"
 )
 
 // accountsPart is what a copy says about accounts, besides its steps.
@@ -112,6 +113,11 @@ func (m *migration) copyAccounts(ctx context.Context, a *accounts, admins []stri
 // writeAccounts stops at the first refusal, so that no user gets a password before its rights are complete.
 func (m *migration) writeAccounts(ctx context.Context, a *accounts, choices accountsync.Choices, r *copied) error {
 	steps := accountsync.Plan(a.theirs, a.ours, choices)
+	if len(choices.Take) > 0 && slices.ContainsFunc(steps, accountsync.Step.Withdraws) { // without --take, no account in use is changed
+		if err := m.confirmWithdrawal(r.DryRun); err != nil {
+			return err
+		}
+	}
 	a.recordCopied()
 	bar := m.progress("accounts", len(steps), "item")
 	defer bar.end()
@@ -125,6 +131,15 @@ func (m *migration) writeAccounts(ctx context.Context, a *accounts, choices acco
 		r.Changes = append(r.Changes, manifest.NewStep(s.Kind, s.Name, s.Request))
 	}
 	return nil
+}
+
+func (m *migration) confirmWithdrawal(dryRun bool) error {
+	plans.WarnOfLostAccess(m.Session, "that use these accounts in rollcall", "if they need a right that Nacos lacks, or "+
+		"until they log in again if a password is taken, even an equal one", "move them to another user first, or use --keep")
+	if dryRun {
+		return nil
+	}
+	return m.ConfirmAtTerminal("Go on?")
 }
 
 // copyNames creates the missing users, without passwords and roles. a may be nil.

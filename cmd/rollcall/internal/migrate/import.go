@@ -62,6 +62,7 @@ and AI resources ai:KIND/NAMESPACE/NAME.`,
 	cmd.Flags().StringArrayVar(&f.keep, "keep", nil, "accept rollcall's side of the difference with this `name`")
 	cmd.Flags().StringArrayVar(&f.admins, "admin", nil, "with --accounts: let this `user`, an administrator in Nacos, be one in rollcall; can be repeated")
 	cmd.Flags().StringVar(&f.nacosVersion, "nacos-version", "", "the `version` of the Nacos that wrote a dump, which decides what the permission public:*:* means")
+	cli.AddYes(cmd)
 	following := f.followFlags()
 	cmd.Flags().AddFlagSet(following)
 	return withSource(cmd, time.Second, func(ctx context.Context, m *migration) error {

@@ -1,6 +1,7 @@
 package outline
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/fsm/state"
@@ -15,6 +16,8 @@ type Credentials struct {
 	// Users are those that the cluster lacks, Passwords the users who would get an earlier one, and Tokens the valid API
 	// tokens that would work again.
 	Users, Passwords, Tokens []string
+	// Restricted are the users who would be deleted, or lose a role or one of its permissions.
+	Restricted []string
 	// KeepsKey says that the cluster has replaced the backup's signing key, and SharesKey that it would have another cluster's.
 	KeepsKey, SharesKey bool
 	// EndsKey says that the cluster's present key would no longer be accepted.
@@ -35,6 +38,10 @@ func (o *Outline) addAccount(r *codec.Record, text string) {
 		return
 	case codec.RecordUser:
 		a.Users = append(a.Users, r.User.Clone())
+	case codec.RecordBinding:
+		a.Bindings = append(a.Bindings, r.Binding.Clone())
+	case codec.RecordPermission:
+		a.Permissions = append(a.Permissions, r.Permission.Clone())
 	case codec.RecordAPIToken:
 		a.Tokens = append(a.Tokens, r.APIToken.Clone())
 	}
@@ -57,6 +64,7 @@ func (c *comparison) accounts() {
 			r.Passwords = append(r.Passwords, u.Name)
 		}
 	}
+	r.Restricted = restricted(live, next)
 	c.LostTokens = c.onlyIn(live, next)
 	r.Tokens = c.onlyIn(next, live)
 	for _, s := range next.Keys.Secrets {
@@ -64,6 +72,19 @@ func (c *comparison) accounts() {
 			r.OldAccessKeys = append(r.OldAccessKeys, s.Name)
 		}
 	}
+}
+
+func restricted(live, next *account.Accounts) (users []string) {
+	for _, b := range live.Bindings {
+		kept := next.PermissionsOf(b.Role)
+		narrowed := slices.ContainsFunc(live.PermissionsOf(b.Role), func(p account.Permission) bool { return !slices.Contains(kept, p) })
+		loses := narrowed || !next.Has(b.User, b.Role)
+		if loses && !next.Has(b.User, account.RoleAdmin) {
+			users = append(users, b.User)
+		}
+	}
+	slices.Sort(users)
+	return slices.Compact(users)
 }
 
 // onlyIn names the valid API tokens of a whose secrets b would refuse.

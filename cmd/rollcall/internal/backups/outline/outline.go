@@ -36,7 +36,7 @@ func sumOf(values ...any) checksum {
 type Outline struct {
 	globals            codec.Globals
 	settings, accounts state.Sum
-	// credentials has only the signing keys, users and API tokens.
+	// credentials has only the signing keys, users, roles, permissions and API tokens.
 	credentials account.Accounts
 	services    map[registry.ServiceKey]*service
 	persistent  map[registry.InstanceKey]registration

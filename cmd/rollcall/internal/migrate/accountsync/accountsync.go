@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/security/pwhash"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
@@ -28,6 +29,14 @@ type Step struct {
 	Kind, Name string
 	// Request may hold a password hash.
 	Request api.Request
+}
+
+// Withdraws reports whether the step deletes something or replaces a password. Two hashes of one password cannot be told from two passwords.
+func (s Step) Withdraws() bool {
+	if u, isUser := s.Request.Body.(apiv1.ImportedUser); isUser {
+		return u.Replaces != "" && u.Replaces != pwhash.Fingerprint(account.NoPassword)
+	}
+	return s.Request.Method == http.MethodDelete
 }
 
 func newStep(kind, name, method string, query ...string) Step {

@@ -148,7 +148,7 @@ func refusalAdvice(r Refusal) string {
 	case r.Cause == apiv1.CauseClock:
 		return "synchronize the client's clock"
 	case r.Cause != apiv1.CauseForbidden:
-		return "restart the application so that it logs in again, or give it a valid token or access key"
+		return "restart the application so that it logs in again, with the new password if that was changed, or give it a valid token or access key"
 	case r.IsConfig():
 		return "add the permission with rollcall accounts grant, or correct spring.cloud.nacos.config.namespace or spring.cloud.nacos.config.group"
 	}

@@ -16,7 +16,9 @@ export function PasswordDialog() {
     <ChangeDialog
       action={t('Change password')}
       subject={user}
-      effect={t('Your other logins end. Applications that use this account need the new password.')}
+      effect={t(
+        'Your other logins end. Applications lose their instances, lists and configurations: move them to another user first.',
+      )}
       withoutReason
       invalid={differs}
       apply={() => changePassword(user, change)}

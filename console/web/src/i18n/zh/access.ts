@@ -8,6 +8,12 @@ export default {
   'The user keeps all other roles. The last administrator cannot be withdrawn.':
     '该用户的其他角色保持不变。不能取消最后一名管理员。',
   'An administrator may read and change everything, including accounts.': '管理员可以读取和修改所有内容，包括账号。',
+  'Running applications that depend on this lose their instances, lists and configurations. First grant what they still need.':
+    '依赖此项的应用将失去实例、服务列表和配置。请先授予它们仍然需要的权限。',
+  'Running applications of this user lose their instances, lists and configurations. Move them to a second user first.':
+    '使用此用户的应用将失去实例、服务列表和配置。请先将它们迁移到另一个用户。',
+  'A new password ends all logins. Running applications of this user lose their instances, lists and configurations until they restart with it. Move them to a second user first.':
+    '新密码会终止所有登录。使用此用户的应用将失去实例、服务列表和配置，直到用新密码重启。请先将它们迁移到另一个用户。',
   'Grant permission': '添加权限',
   'Access key (AK/SK)': '访问密钥（AK/SK）',
   'Valid for days': '有效天数',

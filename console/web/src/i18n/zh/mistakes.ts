@@ -26,7 +26,7 @@ function refusal({ cause, action, user, namespace, group, name }: Mistake) {
   const isConfig = action.endsWith('_config');
   const right = action === 'register' || action === 'write_config' ? 'w' : 'r';
   const section = `spring.cloud.nacos.${isConfig ? 'config' : 'discovery'}`;
-  const restart = '请重启应用使其重新登录，或为它提供有效的令牌或访问密钥';
+  const restart = '请重启应用使其重新登录（如果密码已更改，请使用新密码），或为它提供有效的令牌或访问密钥';
   return new Map([
     ['no_credentials', ['它没有发送凭据', `请设置 ${credentials}`]],
     ['login_refused', [user ? `它以 ${user} 登录时被拒绝` : '它的登录被拒绝', `请更正 ${credentials}，或创建该账号`]],

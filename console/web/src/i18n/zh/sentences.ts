@@ -230,14 +230,14 @@ export function change(line: Schemas['Change']) {
 
 export const switches = table({
   check: '将失联的实例标记为不健康并剔除，同时探测持久实例。',
-  clientBeatInterval: '未自行设置间隔的实例的心跳间隔（毫秒）。',
+  clientBeatInterval: '未自行设置间隔的实例的心跳间隔（毫秒）。达到 15000 时，实例会在两次心跳之间从列表中消失。',
   defaultCacheMillis: '客户端可以沿用一份实例列表的时长（毫秒）。',
   defaultInstanceEphemeral: '未指明类型的 Nacos 注册视为临时实例。',
   defaultPushCacheMillis: '接收推送的客户端可以沿用一份实例列表的时长（毫秒）。',
   expireInstance: '实例超过删除超时后将其剔除。',
   healthCheckTimes: '连续多少次相同的探测结果才会改变实例的健康状态。',
   lightBeatEnabled: '允许客户端发送不带实例信息的心跳。',
-  pushEnabled: '通过 UDP 和 gRPC 向订阅者推送变更。',
+  pushEnabled: '通过 UDP 和 gRPC 向订阅者推送变更。关闭后，gRPC 消费者收不到新的列表。',
 });
 
 /** These have no fields beside them, so they are known by their wording. */

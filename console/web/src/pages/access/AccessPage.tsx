@@ -12,6 +12,7 @@ import { Captioned } from '../../ui/text';
 import { bindingColumns, bindingsOf } from './bindings';
 import { actionNames, RoleDialog, UserDialog } from './dialogs';
 import { PermissionDialog } from './PermissionDialog';
+import { lossOfAccess } from './revoke';
 import { Tokens } from './Tokens';
 import { userColumns } from './users';
 import { t } from './words';
@@ -33,6 +34,7 @@ const permissionColumns: Column<Schemas['Permission']>[] = [
       <ConfirmButton
         action={t('Revoke')}
         subject={`${row.role}: ${row.resource}`}
+        effect={lossOfAccess()}
         danger
         apply={(reason) => api.DELETE('/permission', withQuery({ ...row, reason }))}
         report={reportRemoval}

@@ -2,7 +2,7 @@ import type { Schemas } from '../../api/client';
 import { ConfirmButton } from '../../change/ChangeButton';
 import type { Column } from '../../ui/DataTable';
 import { Captioned } from '../../ui/text';
-import { reportKept, revoke } from './revoke';
+import { lossOfAccess, reportKept, revoke } from './revoke';
 import { t } from './words';
 
 /** One way in which a role is held. Only a bound one can be revoked here. */
@@ -36,7 +36,7 @@ export const bindingColumns: Column<Binding>[] = [
         <ConfirmButton
           action={t('Revoke')}
           subject={`${user}: ${role}`}
-          effect={alsoGrouped ? t('A group also gives this role, so the user keeps it.') : undefined}
+          effect={alsoGrouped ? t('A group also gives this role, so the user keeps it.') : lossOfAccess()}
           danger
           apply={(reason) => revoke(role, user, reason)}
           report={reportKept}

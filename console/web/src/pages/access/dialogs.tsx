@@ -14,7 +14,7 @@ export const tokenActionNames = { r: 'Read', w: 'Write', rw: 'Read and write' } 
 export const actionNames = { ...tokenActionNames, rd: 'Read and draft', rda: 'Read, draft and approve' } as const;
 
 /** Creates a user, or sets the password of an existing one. */
-export function UserDialog({ existing = '' }: { existing?: string }) {
+export function UserDialog({ existing = '', hasPassword = false }: { existing?: string; hasPassword?: boolean }) {
   const [{ user, password }, bind] = useFields({ user: existing, password: '' });
   const rule = usePasswordRule();
   const apply = (reason: string): Promise<unknown> =>
@@ -26,6 +26,13 @@ export function UserDialog({ existing = '' }: { existing?: string }) {
       action={existing ? t('Set password') : t('Save')}
       title={existing ? undefined : t('New user')}
       subject={user}
+      effect={
+        hasPassword
+          ? t(
+              'A new password ends all logins. Running applications of this user lose their instances, lists and configurations until they restart with it. Move them to a second user first.',
+            )
+          : undefined
+      }
       apply={apply}
     >
       {!existing && <TextInput label={t('User')} required data-autofocus autoComplete="off" {...bind('user')} />}

@@ -17,3 +17,9 @@ export const reportKept = (result: Removal | 'kept'): Report | undefined =>
   result === 'kept'
     ? { text: t('A group also gives this role, so the user keeps it.'), partly: true }
     : reportRemoval(result);
+
+/** What the withdrawal of a role or a permission costs. */
+export const lossOfAccess = () =>
+  t(
+    'Running applications that depend on this lose their instances, lists and configurations. First grant what they still need.',
+  );

@@ -8,7 +8,7 @@ import { reportRemoval } from '../../change/removal';
 import type { Column } from '../../ui/DataTable';
 import { Captioned } from '../../ui/text';
 import { adminRole, UserDialog } from './dialogs';
-import { reportKept, revoke } from './revoke';
+import { lossOfAccess, reportKept, revoke } from './revoke';
 import { t } from './words';
 
 type User = Schemas['User'];
@@ -33,7 +33,7 @@ function PasswordButton({ user }: { user: User }) {
   if (useAwaitsLogin(user) || user.source) return null;
   return (
     <ChangeButton label={t('Set password')}>
-      {own ? <PasswordDialog /> : <UserDialog existing={user.name} />}
+      {own ? <PasswordDialog /> : <UserDialog existing={user.name} hasPassword={!user.noPassword} />}
     </ChangeButton>
   );
 }
@@ -45,7 +45,7 @@ function AdminButton({ user: { name, roles, groupRoles } }: { user: User }) {
     api.PUT('/role', withQuery({ role: adminRole, user: name, reason })).then(() => ({}));
   const withdrawal = grouped
     ? t('A group also gives this role, so the user keeps it.')
-    : t('The user keeps all other roles. The last administrator cannot be withdrawn.');
+    : `${t('The user keeps all other roles. The last administrator cannot be withdrawn.')} ${lossOfAccess()}`;
   if (grouped && !bound) return null;
   return (
     <ConfirmButton
@@ -81,8 +81,11 @@ export const userColumns: Column<User>[] = [
           action={t('Delete')}
           subject={user.name}
           effect={
-            user.source &&
-            t('Their logins end and their bound roles go. They can sign in again while a group gives them a role.')
+            user.source
+              ? t('Their logins end and their bound roles go. They can sign in again while a group gives them a role.')
+              : t(
+                  'Running applications of this user lose their instances, lists and configurations. Move them to a second user first.',
+                )
           }
           danger
           apply={(reason) => api.DELETE('/user', withQuery({ user: user.name, reason }))}

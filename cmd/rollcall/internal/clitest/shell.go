@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -33,6 +34,7 @@ type Shell struct {
 	commands   func() []*cobra.Command
 	masks      []mask
 	transcript strings.Builder
+	latest     atomic.Pointer[Job]
 }
 
 // Result is what a command printed, and its exit code.
@@ -115,6 +117,8 @@ type Job struct {
 	cancel         context.CancelFunc
 	done           sync.WaitGroup
 	code           int
+	// early is what the command had printed when its first changing request passed Through.
+	early atomic.Pointer[string]
 }
 
 // Start runs a line in the background.
@@ -131,6 +135,7 @@ func (s *Shell) Start(line string) *Job {
 	s.WhileAsked = nil
 	ctx, cancel := context.WithCancel(s.T.Context())
 	j := &Job{shell: s, cancel: cancel}
+	s.latest.Store(j)
 	j.done.Go(func() { j.code = cli.Execute(ctx, root, args, &j.stdout, &j.stderr) })
 	s.T.Cleanup(j.done.Wait)
 	return j
@@ -139,9 +144,10 @@ func (s *Shell) Start(line string) *Job {
 // Await waits until the command has printed text on either stream.
 func (j *Job) Await(text string) {
 	j.shell.T.Helper()
-	printed := func() string { return j.stdout.String() + j.stderr.String() }
-	wait.Until(j.shell.T, "output "+text, func() bool { return strings.Contains(printed(), text) }, printed)
+	wait.Until(j.shell.T, "output "+text, func() bool { return strings.Contains(j.printed(), text) }, j.printed)
 }
+
+func (j *Job) printed() string { return j.stdout.String() + j.stderr.String() }
 
 // Interrupt does what Ctrl-C does and waits for the command.
 func (j *Job) Interrupt() Result {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/netip"
 	"os"
@@ -63,7 +64,7 @@ func openShop(t *testing.T, l layout, accounts bool) *shop {
 			o.AuthAdminPasswordFile = "password"
 		}
 	}).Members()[0]
-	t.Setenv(cli.EnvName("addr"), s.node.HTTP)
+	t.Setenv(cli.EnvName("addr"), s.Through("127.0.0.1:8848"))
 	if accounts {
 		t.Setenv(cli.EnvName("user"), "admin")
 		t.Setenv(cli.EnvPassword, shopPassword)
@@ -145,23 +146,9 @@ func (s *shop) write(name, content string) {
 
 // Listed and Failed make the shop the observer of its consumers.
 func (s *shop) Listed(service string, body []byte) {
-	var sent struct {
-		ServiceInfo struct {
-			Hosts []struct {
-				IP               string
-				Weight           float64
-				Enabled, Healthy bool
-			}
-		}
-	}
-	if err := json.Unmarshal(body, &sent); err != nil {
+	weights, err := servingWeights(body)
+	if err != nil {
 		s.T.Errorf("%v: %s", err, body)
-	}
-	weights := map[string]float64{}
-	for _, host := range sent.ServiceInfo.Hosts {
-		if host.Enabled && host.Healthy {
-			weights[host.IP] += host.Weight
-		}
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -204,6 +191,19 @@ func (s *shop) login(user string) string {
 		s.T.Fatalf("the login of %s: %v %v", user, answer, err)
 	}
 	return session.AccessToken
+}
+
+// holdings names the instances and the contents that the clients have.
+func (s *shop) holdings() (all []string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, weights := range s.weights {
+		all = slices.AppendSeq(all, maps.Keys(weights))
+	}
+	for ip, text := range s.texts {
+		all = append(all, ip+" "+text)
+	}
+	return all
 }
 
 func (s *shop) String() string {

@@ -143,6 +143,7 @@ func play(t *testing.T, step step, slip slip) (outcome string) {
 			run = typeLine
 		}
 		time.Sleep(time.Second)
+		had := s.holdings()
 		first := run(s, slip.text)
 		last := first
 		if slip.twice {
@@ -150,6 +151,10 @@ func play(t *testing.T, step step, slip slip) (outcome string) {
 		}
 		time.Sleep(2 * time.Second)
 		held := s.String()
+		has := s.holdings()
+		if slices.ContainsFunc(had, func(item string) bool { return !slices.Contains(has, item) }) {
+			last.Stderr, _ = s.BeforeActing() // a warning after the harm does not count
+		}
 		outcome = "took effect"
 		if !step.took(s, first) {
 			outcome = slip.excuse(step, last)
@@ -162,7 +167,8 @@ func play(t *testing.T, step step, slip slip) (outcome string) {
 }
 
 // TestSlips checks that after one slip either the intent has taken effect as the consumers see it, or the command has failed or
-// warned, and named the cause. A slip that is itself a valid request needs only an output that says what was changed.
+// warned, and named the cause. If clients have lost something, it must have done so before it acted.
+// A slip that is itself a valid request needs only an output that says what was changed.
 func TestSlips(t *testing.T) {
 	outcomes := map[string]int{}
 	for i, step := range steps {

@@ -168,7 +168,7 @@ func TestTokenAfterANewPassword_EndsOnEveryNode(t *testing.T) {
 		}
 		everywhere(alice, http.StatusOK)
 		everywhere(bob, http.StatusOK)
-		change(http.MethodPut, url.Values{"username": {"alice"}, "newPassword": {"secret"}}.Encode())
+		change(http.MethodPut, url.Values{"username": {"alice"}, "newPassword": {"another"}}.Encode())
 		change(http.MethodDelete, "username=bob")
 		everywhere(alice, http.StatusForbidden)
 		everywhere(bob, http.StatusForbidden)

@@ -48,7 +48,10 @@ class Site {
     const logger = { debug() {}, info() {}, warn() {}, error() {} };
     for (let port = 1; port <= providers; port++) {
       for (const [name, { copies = 1 }] of Object.entries(kinds)) {
-        const client = new nacos.NacosNamingClient({ logger, serverList: Array(copies).fill(this.fronts[name].address) });
+        const client = new nacos.NacosNamingClient({
+          logger,
+          serverList: Array(copies).fill(this.fronts[name].address),
+        });
         this.clients.push(client);
         await client.ready();
         await client.registerInstance(name, { ip: '127.0.7.5', port });

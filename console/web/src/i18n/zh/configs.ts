@@ -228,7 +228,8 @@ export default {
   'No listener holds the gray text, so nothing shows that it works.': '没有监听者持有该灰度内容，无法证明它可用。',
   'Lost canaries: {n}. The gray text may be the cause.': '已失去 {n} 个灰度实例，可能由该灰度内容导致。',
   '{address} does not listen any more.': '{address} 已不再监听。',
-  '{address} may have restarted unnoticed, because the date of the text is in the future.': '{address} 可能已重启但无法判断，因为该内容的日期在未来。',
+  '{address} may have restarted unnoticed, because the date of the text is in the future.':
+    '{address} 可能已重启但无法判断，因为该内容的日期在未来。',
   '{address} does not listen at the nodes that respond.': '{address} 未在有响应的节点上监听。',
   '{address} has restarted since it got the text.': '{address} 收到该内容后重启过。',
   '{address} has not taken the text.': '{address} 尚未取得该内容。',

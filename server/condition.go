@@ -27,7 +27,7 @@ func (n *Node) followCondition(ctx context.Context) error {
 			return ctx.Err()
 		case <-tick.C:
 		}
-		n.followClock(steps.Look(n.opts.wallClock()))
+		n.followClock(steps.Look(n.opts.wallClock))
 		condition := n.raft.Condition()
 		n.wasCutOff.Store(n.cutOff())
 		n.followDeparture(condition)

@@ -3,6 +3,7 @@ package audit
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"time"
@@ -48,6 +49,7 @@ func (f *logFile) append(record []byte) (int, error) {
 		if err := f.reopen(); err != nil {
 			return 0, err
 		}
+		f.prune()
 		size = f.opened.Size()
 	}
 	limit := int64(cmp.Or(f.MaxMiB, defaultMaxMiB)) << 20
@@ -76,14 +78,27 @@ func (f *logFile) reopen() error {
 		patience = successorWait
 	}
 	_ = f.Close() // a failure must not keep the record from the next file
-	for f.open() != nil {
+	for {
+		err := f.open()
+		replaceable := errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission)
+		if !replaceable {
+			return err
+		}
 		if patience <= 0 {
 			return f.rotate()
 		}
 		time.Sleep(successorPoll)
 		patience -= successorPoll
 	}
-	return nil
+}
+
+// prune applies a Keep that was lowered. A file that stays is tried again by the next rotation.
+func (f *logFile) prune() {
+	rotated, _ := rotatedFiles(f.Path)
+	for f.Keep > 0 && len(rotated) > f.Keep {
+		_ = os.Remove(rotated[0])
+		rotated = rotated[1:]
+	}
 }
 
 // rotate moves aside what is at the path, deletes the oldest rotated files, and opens a new file. It makes the directory if need be.
@@ -96,6 +111,9 @@ func (f *logFile) rotate() error {
 }
 
 func (f *logFile) open() error {
+	if info, err := os.Stat(f.Path); err == nil && !info.Mode().IsRegular() { // opening a pipe would block
+		return fmt.Errorf("%s is not a regular file", f.Path)
+	}
 	file, err := os.OpenFile(f.Path, os.O_WRONLY|os.O_APPEND, 0)
 	if err != nil {
 		return err

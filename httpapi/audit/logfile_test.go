@@ -137,3 +137,28 @@ func TestLog_ReportsAFailedReopenAndTriesAgain(t *testing.T) {
 	l.write(apiv1.AuditRecord{Action: "after"})
 	wantActions(t, path, "after")
 }
+
+func TestLog_PrunesAtItsFirstRecord(t *testing.T) {
+	dir := t.TempDir()
+	path := filepath.Join(dir, "audit.log")
+	old := []string{filepath.Join(dir, "audit-2026-01-01T00-00-00.000-size.log"), filepath.Join(dir, "audit-2026-01-02T00-00-00.000-size.log")}
+	succeed(t, create(path), create(old[0]), create(old[1]))
+	f := &logFile{Options: Options{Path: path, MaxMiB: 1, Keep: 1}, stat: os.Stat}
+	_, err := io.WriteString(f, "{}\n")
+	succeed(t, err, f.Close())
+	if kept, err := rotatedFiles(path); err != nil || len(kept) != 1 || kept[0] != old[1] {
+		t.Errorf("it keeps %v, %v", kept, err)
+	}
+}
+
+func TestLog_MovesNoDirectoryAside(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "audit.log")
+	var logged strings.Builder
+	l := open(t, path, &logged)
+	l.write(apiv1.AuditRecord{Action: "before"})
+	succeed(t, os.Remove(path), os.Mkdir(path, 0o700))
+	l.write(apiv1.AuditRecord{Action: "homeless"})
+	if info, err := os.Stat(path); err != nil || !info.IsDir() || !strings.Contains(logged.String(), "homeless") {
+		t.Errorf("%v, %v; logged %q", info, err, logged.String())
+	}
+}

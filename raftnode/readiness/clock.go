@@ -48,14 +48,14 @@ func (t *Tracker) voters() (voters clocks.Voters) {
 
 // CheckClock comes before a leader's first entry, because the log's time never goes back. Unless a majority is known to
 // agree, it asks the voters that have not responded since the start, for up to a second. It does that only once.
-func (t *Tracker) CheckClock(ctx context.Context) {
+func (t *Tracker) CheckClock(term context.Context) {
 	if t.opts.Clock.Compare(t.voters()).Agreed {
 		return
 	}
-	if t.clockChecked.Swap(true) {
+	if t.clockChecked.Load() {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, pollPeer)
+	ctx, cancel := context.WithTimeout(term, pollPeer)
 	defer cancel()
 	var group sync.WaitGroup
 	for _, s := range t.opts.Local.Others() {
@@ -75,6 +75,7 @@ func (t *Tracker) CheckClock(ctx context.Context) {
 		})
 	}
 	group.Wait()
+	t.clockChecked.Store(term.Err() == nil)
 	t.opts.Clock.Compare(t.voters()) // Run may have got a response meanwhile
 }
 

@@ -54,8 +54,10 @@ func (a *API) setPassword(c *rest.Call, name, password string, dryRun bool) (out
 	present, found := a.Accounts().User(name)
 	out.EndsLogins = found && present.Hash != account.NoPassword
 	if dryRun {
-		out.Changed = true
-		return out, nil
+		_, err = a.Accounts().SetUser(user)
+		c.Audit("user.password.dry-run", name, nil, nil, err)
+		out.Changed = err == nil
+		return out, err
 	}
 	out.Result, err = c.Commit(command.UserUpdate{User: user})
 	return out, err

@@ -192,7 +192,8 @@ func (h *Accounts) updateUser(r *request.Context) error {
 	}
 	unchanged, err := passwords.IsPresent(r, h.Reader.Accounts, u.Name, password)
 	if err == nil && !unchanged {
-		_, err = h.Writer.Propose(r.Context(), command.UserUpdate{User: u})
+		// A caller who could take a wrong guess back by hanging up could try passwords with a token alone.
+		_, err = h.Writer.Propose(context.WithoutCancel(r.Context()), command.UserUpdate{User: u})
 	}
 	if errors.Is(err, registry.ErrUserNotFound) {
 		return request.Illegal("user " + u.Name + " not exist!")

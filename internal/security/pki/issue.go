@@ -20,7 +20,6 @@ import (
 // backdating makes a new certificate valid also on a machine whose clock is behind by a time zone.
 const backdating = 24 * time.Hour
 
-// template starts an hour ago, for machines whose clocks lag.
 func template(name string, validity time.Duration) *x509.Certificate {
 	now := time.Now()
 	return &x509.Certificate{

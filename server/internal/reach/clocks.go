@@ -7,13 +7,17 @@ import (
 	"time"
 )
 
-// maxSkew is the largest jump of a node's clock, and the largest difference between two, that waits pass over.
 // What a node knows of its consumers is dated by its own wall clock.
-const maxSkew = 2 * time.Minute
+const (
+	// maxJump is the largest step of that clock that waits pass over. A longer one makes a poller seem to have missed a poll.
+	maxJump = 10 * time.Second
+	// maxSkew is the largest difference between two members' clocks that they pass over. It is below ComeBack's default.
+	maxSkew = time.Minute
+)
 
 // lookAtClock returns how much longer the last jump of the wall clock is a cause for doubt. It needs mu.
 func (a *absences) lookAtClock() time.Duration {
-	if a.steps.Look(a.opts.WallClock()).Abs() > maxSkew {
+	if a.steps.Look(a.opts.WallClock).Abs() > maxJump {
 		a.settled = time.Now().Add(a.opts.ComeBack)
 		a.opts.Memory.DropFuture()
 	}

@@ -146,7 +146,7 @@ func newPassword() *cobra.Command {
 // setPassword begins with a dry run. It does not send the present password again, since an older node might get it and end the logins.
 func setPassword(ctx context.Context, s *cli.Session, put api.Request, user, done string) error {
 	trial := put
-	trial.Query = api.Query("dryRun", "true")
+	trial.Query = api.Query("dryRun", "true", "reason", s.Reason())
 	maps.Copy(trial.Query, put.Query)
 	trial.Repeatable = true
 	var plan apiv1.PasswordResult

@@ -59,7 +59,7 @@ func confirmWithdrawal(ctx context.Context, s *cli.Session, role string, withdra
 		return nil
 	}
 	slices.Sort(users)
-	plans.WarnOfLostAccess(s, plans.LogInAs(slices.Compact(users)...), "unless another permission covers those", "first grant what they still need")
+	plans.WarnOfLostAccess(s, plans.LogInAs(slices.Compact(users)...), "unless their other permissions are enough", "first grant what they still need")
 	return s.ConfirmAtTerminal("Go on?")
 }
 

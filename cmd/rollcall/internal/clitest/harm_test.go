@@ -67,6 +67,11 @@ func (c harmCase) play(t *testing.T) {
 		delete(losses, asked)
 	}
 	warned := c.warns != "" && strings.Contains(said, c.warns)
+	for what := range losses {
+		if c.covers != nil && !slices.Contains(c.covers, what) {
+			t.Errorf("%v have lost %s, which the warning %q does not cover", losses[what], what, c.warns)
+		}
+	}
 	switch {
 	case len(losses) > 0 && !warned:
 		t.Errorf("clients have lost %v\nbefore it acted, the command said: %s\nin all: %+v", losses, said, r)

@@ -72,8 +72,9 @@ type harmCase struct {
 	sendsNothing bool
 	// removes is what the command is asked to take from the clients.
 	removes []string
-	// warns is how it announces any other loss.
-	warns string
+	// warns is how it announces any other loss. covers, unless nil, are all the losses that this warning may stand for.
+	warns  string
+	covers []string
 }
 
 // losesAccess is in each warning about an account, and must not appear where nothing is lost.
@@ -126,9 +127,9 @@ var harmCases = []harmCase{
 	{line: "switches set expireInstance false"},
 	{line: "switches set lightBeatEnabled false"},
 	{line: "switches set defaultInstanceEphemeral false"},
-	{line: "switches set pushEnabled false", warns: "get no new lists"},
+	{line: "switches set pushEnabled false", warns: "get no new lists", covers: []string{listUpdates}},
 	{line: "switches set clientBeatInterval 10000"},
-	{line: "switches set clientBeatInterval 20000", warns: losesAccess},
+	{line: "switches set clientBeatInterval 20000", warns: losesAccess, covers: providerIPs[:1]},
 
 	{line: "configs set orders.yaml -f orders.yaml -n prod"},
 	{line: "configs edit orders.yaml -n prod", before: setEditor},
@@ -159,7 +160,7 @@ var harmCases = []harmCase{
 		}},
 
 	{line: "backup restore old.rcbak", early: savesThen("namespaces set dev")},
-	{line: "backup restore old.rcbak --exact", early: savesThen(), warns: "consumers lose the providers that registered since"},
+	{line: "backup restore old.rcbak --exact", early: savesThen(), warns: "consumers lose the providers that registered since", covers: providerIPs},
 	{line: "backup restore old.rcbak", variant: "without the user", login: afterBackup(secondUser), warns: losesAccess},
 	{line: "backup restore old.rcbak --keep-accounts", login: afterBackup(secondUser)},
 	{line: "backup restore old.rcbak", variant: "without the token", login: afterBackup(apiToken), warns: "whose clients lose access"},
@@ -169,7 +170,7 @@ var harmCases = []harmCase{
 			s.Must("accounts revoke shop prod:*:* rw")
 			savesThen("accounts grant shop prod:*:* rw")(s)
 		}},
-	{line: "backup restore old.rcbak", variant: "without a configuration", warns: "orders.yaml",
+	{line: "backup restore old.rcbak", variant: "without a configuration", warns: "orders.yaml", covers: []string{"orders.yaml"},
 		early: func(s *site) {
 			s.Must("configs delete orders.yaml -n prod --yes")
 			savesThen("configs set orders.yaml -f orders.yaml -n prod")(s)

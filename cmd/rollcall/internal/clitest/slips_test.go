@@ -153,7 +153,8 @@ func play(t *testing.T, step step, slip slip) (outcome string) {
 		held := s.String()
 		has := s.holdings()
 		if slices.ContainsFunc(had, func(item string) bool { return !slices.Contains(has, item) }) {
-			last.Stderr, _ = s.BeforeActing() // a warning after the harm does not count
+			early, _ := s.BeforeActing()
+			last.Stderr = linesIn(last.Stderr, early) // a warning after the harm does not count
 		}
 		outcome = "took effect"
 		if !step.took(s, first) {
@@ -164,6 +165,12 @@ func play(t *testing.T, step step, slip slip) (outcome string) {
 		}
 	})
 	return outcome
+}
+
+// linesIn returns those lines of a text that another has too.
+func linesIn(text, other string) string {
+	absent := func(line string) bool { return !strings.Contains(other, strings.TrimSpace(line)) }
+	return strings.Join(slices.DeleteFunc(slices.Collect(strings.Lines(text)), absent), "")
 }
 
 // TestSlips checks that after one slip either the intent has taken effect as the consumers see it, or the command has failed or

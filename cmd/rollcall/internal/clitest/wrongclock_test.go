@@ -333,7 +333,7 @@ func TestWrongClock_AJumpHoldsUpWaitsAsACrashDoes(t *testing.T) {
 		const drain = "drain orders 10.0.9.1 --for 2h --wait --wait-timeout 5s"
 		s.Must(drain)
 		m := s.Followers()[0]
-		for _, offset := range []time.Duration{-timeZone, 0} {
+		for _, offset := range []time.Duration{-timeZone, 0, 20 * time.Second} {
 			s.setClock(m, offset)
 			time.Sleep(10 * time.Second)
 			s.Fails(drain, cli.ExitDiffers, "the clock of "+m.ID+" has jumped")

@@ -134,8 +134,8 @@ func (m *migration) writeAccounts(ctx context.Context, a *accounts, choices acco
 }
 
 func (m *migration) confirmWithdrawal(dryRun bool) error {
-	plans.WarnOfLostAccess(m.Session, "that use these accounts in rollcall", "if they need a right that Nacos lacks, or "+
-		"until they log in again if a password is taken, even an equal one", "move them to another user first, or use --keep")
+	plans.WarnOfLostAccess(m.Session, "that use these accounts in rollcall", "if the import removes a right that they need, or "+
+		"replaces their password. Nacos' hash of the same password ends their logins too", "move them to another user first, or use --keep")
 	if dryRun {
 		return nil
 	}

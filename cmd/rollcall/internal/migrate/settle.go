@@ -155,11 +155,14 @@ func (m *migration) settle(ctx context.Context, f importFlags) error {
 		return err
 	}
 	r := &settled{Source: m.source.Product(), DryRun: f.dryRun}
-	if err = m.settleItems(ctx, s, winners, r); err == nil {
-		err = m.settleConfigs(ctx, configs.Items, winners, r)
-	}
-	if err == nil && users != nil {
+	if users != nil { // first, since it may ask
 		err = m.settleAccounts(ctx, users, winners, r)
+	}
+	if err == nil {
+		err = m.settleItems(ctx, s, winners, r)
+	}
+	if err == nil {
+		err = m.settleConfigs(ctx, configs.Items, winners, r)
 	}
 	if err == nil {
 		err = ai.settle(ctx, winners, r)

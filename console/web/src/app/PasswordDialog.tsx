@@ -17,7 +17,7 @@ export function PasswordDialog() {
       action={t('Change password')}
       subject={user}
       effect={t(
-        'Your other logins end. Applications lose their instances, lists and configurations: move them to another user first.',
+        'A new password ends your other logins. Applications lose their instances, lists and configurations: move them to another user first.',
       )}
       withoutReason
       invalid={differs}

@@ -60,8 +60,8 @@ export default {
   'New password': '新密码',
   'Repeat the new password': '再次输入新密码',
   'The passwords differ.': '两次输入的密码不一致。',
-  'Your other logins end. Applications lose their instances, lists and configurations: move them to another user first.':
-    '您的其他登录将失效。应用将失去实例、列表和配置：请先改用其他用户。',
+  'A new password ends your other logins. Applications lose their instances, lists and configurations: move them to another user first.':
+    '新密码会终止您的其他登录。应用将失去实例、列表和配置：请先改用其他用户。',
   'Light mode': '浅色模式',
   'Dark mode': '深色模式',
   'Logged in as {user}': '已登录：{user}',

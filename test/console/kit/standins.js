@@ -11,7 +11,7 @@ export class StandIns {
   nodes = [];
   received = [];
 
-  /** Returns a status, or nothing to close the connection without a response. It gets the node's index. */
+  /** Returns a status, 'hang', or nothing to close the connection without a response. It gets the node's index. */
   answer = () => 200;
 
   async start() {
@@ -30,6 +30,7 @@ export class StandIns {
     }
     this.received.push({ index, route: `${request.method} ${request.url}`, body: await text(request) });
     const status = this.answer(index);
+    if (status === 'hang') return;
     if (status === undefined) request.socket.destroy();
     else response.writeHead(status).end('from a node');
   }

@@ -110,6 +110,13 @@ for (const name of ['nginx', 'haproxy']) {
       expect(new Set(standIns.received.map(({ index }) => index)).size).toBe(3);
     });
 
+    // Java 1.x waits 50 s for the response to a heartbeat, and sends no other meanwhile.
+    test(`${name} repeats a heartbeat that a node does not answer`, async ({ standIns, front }) => {
+      standIns.answer = (index) => (index === 0 ? 'hang' : 200);
+      const responses = await Promise.all(Array.from({ length: 30 }, () => send(front.url, repeatable[0])));
+      expect([...new Set(responses.map(({ status }) => status))]).toEqual([200]);
+    });
+
     test(`${name} repeats no other write after a 503 or 504`, async ({ standIns, front }) => {
       for (const status of [503, 504]) {
         standIns.answer = () => status;
@@ -141,3 +148,21 @@ for (const name of ['nginx', 'haproxy']) {
     });
   });
 }
+
+// nginx has no health checks, so its repeats also meet nodes that are dead or hang.
+test.describe(() => {
+  test.use({ proxyName: 'nginx' });
+
+  test("nginx passes the last node's 503 on", async ({ standIns, front }) => {
+    await Promise.all([standIns.kill(0), standIns.kill(1)]);
+    standIns.answer = () => 503;
+    for (const route of repeatable)
+      expect(await send(front.url, route), route).toEqual({ status: 503, text: 'from a node' });
+  });
+
+  test('nginx gives up on a node that does not answer a repeated heartbeat', async ({ standIns, front }) => {
+    standIns.answer = (index) => [200, 503, 'hang'][index];
+    const responses = await Promise.all(Array.from({ length: 30 }, () => send(front.url, repeatable[0])));
+    expect([...new Set(responses.map(({ status }) => status))]).toEqual([200]);
+  });
+});

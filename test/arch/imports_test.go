@@ -223,7 +223,7 @@ var allowed = map[string][]string{
 
 	cliTree + "admin":    commandsMay(cliTree+"plans", "registry", "internal/security/permcheck", "internal/security/signin/outside", "internal/text/input", cliTree+"contexts"),
 	cliTree + "webhooks": commandsMay(),
-	cliTree + "plans":    commandsMay(cliTree + "spell"),
+	cliTree + "plans":    commandsMay(cliTree+"spell", "registry"),
 	cliTree + "spell":    {"registry", "internal/protocol/apiv1"},
 	cliTree + "catalog":  commandsMay("internal/system/sockets", cliTree+"plans", cliTree+"spell", "internal/traffic/...", "internal/observe/waits", "registry", "internal/config/secrets", "internal/text/input"),
 	cliTree + "configs":  commandsMay("registry", "registry/explain", "internal/observe/waits", "internal/system/atomicfile", "internal/config", "internal/config/configplan", "internal/config/configsyntax", "internal/config/configzip", "internal/text/input", cliTree+"nacosdump", "internal/config/secrets", cliTree+"backups"),

@@ -4,15 +4,14 @@ package admin
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 
 	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/plans"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // Commands returns the top-level commands of this package.
@@ -45,7 +44,7 @@ func newSwitches() *cobra.Command {
 	})
 	cli.AddYes(set)
 	cmd.AddCommand(cli.Remote(set, func(ctx context.Context, s *cli.Session, args []string) error {
-		if harm := harmOfSwitch(args[0], args[1]); harm != "" {
+		if harm := plans.HarmOfSwitch(args[0], args[1]); harm != "" {
 			s.Note("Warning: %s.", harm)
 			if err := s.ConfirmAtTerminal("Go on?"); err != nil {
 				return err
@@ -60,19 +59,4 @@ func newSwitches() *cobra.Command {
 			Row:    func(v apiv1.Switch) []any { return []any{v.Name, v.Value, v.Default, v.Description} },
 		}.Fetch(ctx, s, "switches", nil)
 	})
-}
-
-// harmOfSwitch is "" for a value that costs running clients nothing, and for one that a node refuses.
-func harmOfSwitch(name, value string) string {
-	switches, err := registry.DefaultSwitches().With(name, value)
-	switch {
-	case err != nil:
-		return ""
-	case !switches.PushEnabled:
-		return "gRPC consumers get no new lists until pushes are on again, because they do not poll"
-	case switches.ClientBeatInterval >= registry.DefaultBeatTimeout:
-		return fmt.Sprintf("running HTTP providers lose their instances between two heartbeats, unless they have set a timeout "+
-			"of their own. To avoid that, stay well below %d", registry.DefaultBeatTimeout)
-	}
-	return ""
 }

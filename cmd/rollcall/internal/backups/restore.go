@@ -208,6 +208,7 @@ func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error 
 	r.credentials = changes.Credentials
 	r.warn(s, now, b, changes)
 	warnOfEndedFailovers(s, changes)
+	warnOfSwitches(s, changes)
 	warnOfEndedLogins(s, changes.Credentials)
 	warnOfLostTokens(ctx, s, changes.LostTokens)
 	warnOfLostDrafts(ctx, s, now.Level)

@@ -170,6 +170,8 @@ var harmCases = []harmCase{
 			s.Must("accounts revoke shop prod:*:* rw")
 			savesThen("accounts grant shop prod:*:* rw")(s)
 		}},
+	{line: "backup restore old.rcbak", variant: "without pushes", warns: "get no new lists", covers: []string{listUpdates},
+		early: runs("switches set pushEnabled false", "backup save old.rcbak", "switches set pushEnabled true")},
 	{line: "backup restore old.rcbak", variant: "without a configuration", warns: "orders.yaml", covers: []string{"orders.yaml"},
 		early: func(s *site) {
 			s.Must("configs delete orders.yaml -n prod --yes")

@@ -35,6 +35,8 @@ type Changes struct {
 	Standing                   StandingDrains
 	Fallbacks                  []FallbackChange
 	Failovers                  EndedFailovers
+	// Switches are those that would get another value, with that value.
+	Switches []registry.Pair
 	// LostTokens are API tokens that would stop working.
 	LostTokens  []string
 	Credentials Credentials
@@ -102,6 +104,11 @@ func Compare(live, backup *Outline, r Restore) Changes {
 		c.accounts()
 	}
 	c.other("namespaces, quotas or switches", live.settings != backup.settings)
+	for _, saved := range backup.switches {
+		if !slices.Contains(live.switches, saved) {
+			c.Switches = append(c.Switches, saved)
+		}
+	}
 	c.other("settings of services", c.services())
 	c.other("persistent instances", c.persistent())
 	c.fallbacks()

@@ -36,6 +36,7 @@ func sumOf(values ...any) checksum {
 type Outline struct {
 	globals            codec.Globals
 	settings, accounts state.Sum
+	switches           []registry.Pair
 	// credentials has only the signing keys, users, roles, permissions and API tokens.
 	credentials account.Accounts
 	services    map[registry.ServiceKey]*service
@@ -143,7 +144,10 @@ func (o *Outline) add(r *codec.Record, text string) {
 	switch r.Kind {
 	case codec.RecordGlobals:
 		o.globals = r.Globals
-	case codec.RecordSwitches, codec.RecordNamespace, codec.RecordQuota:
+	case codec.RecordSwitches:
+		o.switches = r.Switches
+		o.settings.Add(state.HashOf([]byte(text)))
+	case codec.RecordNamespace, codec.RecordQuota:
 		o.settings.Add(state.HashOf([]byte(text)))
 	case codec.RecordService:
 		o.addService(r.Service)

@@ -77,6 +77,9 @@ func rotatedFiles(path string) (names []string, err error) {
 		return nil, nil
 	}
 	for _, e := range entries {
+		if filepath.Ext(e.Name()) == ".access" && ext != ".access" { // of the access log beside a path without an extension
+			continue
+		}
 		rest, found := strings.CutPrefix(e.Name(), strings.TrimSuffix(filepath.Base(path), ext)+"-")
 		if _, err := time.Parse(rotationLayout, rest[:min(len(rest), len(rotationLayout))]); found && err == nil && strings.HasSuffix(rest, ext) {
 			names = append(names, filepath.Join(dir, e.Name()))

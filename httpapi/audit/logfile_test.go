@@ -162,3 +162,14 @@ func TestLog_MovesNoDirectoryAside(t *testing.T) {
 		t.Errorf("%v, %v; logged %q", info, err, logged.String())
 	}
 }
+
+func TestRotatedFiles_OfAPathWithoutAnExtensionAreNotThoseOfTheAccessLog(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "audit")
+	const rotated = "-2026-01-01T00-00-00.000-size"
+	succeed(t, create(path+rotated), create(path+rotated+".access"))
+	for log, want := range map[string]string{path: path + rotated, accessPath(path): path + rotated + ".access"} {
+		if got, err := rotatedFiles(log); err != nil || len(got) != 1 || got[0] != want {
+			t.Errorf("%s: %v, %v", log, got, err)
+		}
+	}
+}

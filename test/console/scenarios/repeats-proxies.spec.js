@@ -149,6 +149,19 @@ for (const name of ['nginx', 'haproxy']) {
   });
 }
 
+test.describe(() => {
+  test.use({ proxyName: 'haproxy' });
+
+  // A repeat after minutes could undo a deregistration that has followed.
+  test('haproxy repeats a registration within seconds if a node does not answer', async ({ standIns, front }) => {
+    standIns.answer = (index) => (index === 0 ? 'hang' : 200);
+    const began = Date.now();
+    const responses = await Promise.all(Array.from({ length: 6 }, () => send(front.url, repeatable[2])));
+    expect([...new Set(responses.map(({ status }) => status))]).toEqual([200]);
+    expect(Date.now() - began, 'far below the general timeout of 130 s').toBeLessThan(60_000);
+  });
+});
+
 // nginx has no health checks, so its repeats also meet nodes that are dead or hang.
 test.describe(() => {
   test.use({ proxyName: 'nginx' });

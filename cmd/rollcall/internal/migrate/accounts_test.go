@@ -17,6 +17,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/configsync"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -292,6 +293,27 @@ func TestImport_OfNamesRecordsUsersAndHonoursKeep(t *testing.T) {
 		sh.Must("import --configs " + source)
 		if f := verdictOf(sh, source).Findings.blocking(); len(f) != 1 || f[0].Name != "user/shop" {
 			t.Errorf("%+v", f)
+		}
+	})
+}
+
+func TestImport_KeepOfAnAccountRecordsNoService(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours, sh := startGuarded(t)
+		var nacos listedAccounts
+		nacos.set(append(shopRows(), "users unwanted "+hashOf("old"))...)
+		source := nacos.before(theirs)
+		sh.Must("import --configs --accounts " + source)
+		ours.must("DELETE", "/auth/users?username=unwanted")
+		theirs.must("POST", "/ns/service?serviceName=on-both-sides")
+		ours.must("POST", "/ns/service?serviceName=on-both-sides")
+		record := func() string {
+			return string(ours.must("GET", "/cs/configs?search=blur&dataId=*.services&group=rollcall&pageNo=1&pageSize=10&tenant="+configsync.LedgerNamespace))
+		}
+		before := record()
+		sh.Must("import --keep user/unwanted " + source)
+		if after := record(); after != before || !strings.Contains(after, `"totalCount":1`) {
+			t.Errorf("the record was %s, and is %s", before, after)
 		}
 	})
 }

@@ -182,6 +182,7 @@ func (m *migration) printSettled(r *settled) error {
 }
 
 func (m *migration) settleItems(ctx context.Context, s *survey, winners map[string]string, r *settled) error {
+	earlier := len(r.Decisions)
 	s.presumeCopied()
 	s.extendRecord()
 	for _, it := range s.items {
@@ -203,7 +204,7 @@ func (m *migration) settleItems(ctx context.Context, s *survey, winners map[stri
 		}
 		r.Decisions = append(r.Decisions, d)
 	}
-	if r.DryRun || len(r.Decisions) == 0 || !m.configs && !s.record.AnyExists() {
+	if r.DryRun || len(r.Decisions) == earlier || !m.configs && !s.record.AnyExists() {
 		return nil
 	}
 	return s.record.Save(ctx)

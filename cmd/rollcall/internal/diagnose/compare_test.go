@@ -30,7 +30,7 @@ func says(t *testing.T, report string, texts ...string) {
 }
 
 func TestDoctor_NamesTheMemberThatLacksASetting(t *testing.T) {
-	key, err := age.GenerateX25519Identity()
+	key, err := age.GenerateHybridIdentity()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -92,7 +92,8 @@ func (f *logFile) reopen() error {
 	}
 }
 
-// prune applies a Keep that was lowered. A file that stays is tried again by the next rotation.
+// prune deletes the oldest rotated files. timberjack would count those of the access log too, if the path has no
+// extension. A file that stays is tried again by the next rotation.
 func (f *logFile) prune() {
 	rotated, _ := rotatedFiles(f.Path)
 	for f.Keep > 0 && len(rotated) > f.Keep {
@@ -103,10 +104,11 @@ func (f *logFile) prune() {
 
 // rotate moves aside what is at the path, deletes the oldest rotated files, and opens a new file. It makes the directory if need be.
 func (f *logFile) rotate() error {
-	rotator := &timberjack.Logger{Filename: f.Path, MaxBackups: f.Keep, FileMode: 0o600}
+	rotator := &timberjack.Logger{Filename: f.Path, FileMode: 0o600}
 	if err := errors.Join(f.Close(), rotator.Rotate(), rotator.Close()); err != nil {
 		return err
 	}
+	f.prune()
 	return f.open()
 }
 

@@ -173,3 +173,17 @@ func TestRotatedFiles_OfAPathWithoutAnExtensionAreNotThoseOfTheAccessLog(t *test
 		}
 	}
 }
+
+func TestRotate_KeepsTheRotatedFilesOfTheAccessLog(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "audit")
+	older := path + "-2020-01-01T00-00-00.000-size"
+	succeed(t, create(path), create(older), create(older+".access"))
+	file := logFile{Options: Options{Path: path, Keep: 1}, stat: os.Stat}
+	succeed(t, file.rotate(), file.Close())
+	if _, err := os.Stat(older + ".access"); err != nil {
+		t.Error(err)
+	}
+	if kept, err := rotatedFiles(path); err != nil || len(kept) != 1 || kept[0] == older {
+		t.Errorf("kept %v, %v; want only the file that was just rotated", kept, err)
+	}
+}

@@ -148,11 +148,16 @@ func TestArrival_AStaleNodeDoesNotOutrankAFreshOne(t *testing.T) {
 func TestArrival_ALeaderThatWasAheadDoesNotDateOtherLists(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		var ahead atomic.Int64
-		m := quietCluster(t, func(o *server.Options) {
+		c := quietCluster(t, func(o *server.Options) {
 			o.WallClock = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
-		}).Leader()
+		})
+		m := c.Leader()
 		ahead.Store(int64(1000 * time.Hour))
+		c.Until("leader that trusts its new time", func() bool { return m.Node.Raft().Now().After(time.Now().Add(time.Hour)) })
 		m.MustRegister("stock", "10.0.0.2", 80, lastingMetadata)
+		if logged := time.UnixMilli(m.Node.State().LastTime()); time.Until(logged) < time.Hour {
+			t.Fatalf("the log's time is %v, which is not ahead", logged)
+		}
 		ahead.Store(0)
 		client, held := arrive(t, m, arrivingSDK)
 		if stamp := stampOf(queryOrders(client)); stamp <= held || stamp > time.Now().Add(time.Second).UnixMilli() {

@@ -8,7 +8,6 @@ export default {
   'term {n}': '任期 {n}',
   'lag {n} ms': '延迟 {n} 毫秒',
   'index {n}': '索引 {n}',
-  'snapshot {n}': '快照 {n}',
   Node: '节点',
   Members: '成员',
   Membership: '成员身份',
@@ -16,17 +15,7 @@ export default {
   Lag: '延迟',
   'Free disk': '可用磁盘',
   Version: '版本',
-  'Healthy voters: {healthy} of {voters}. A majority needs {needed}.':
-    '{voters} 个投票节点中 {healthy} 个健康，多数派需要 {needed} 个。',
-  'Allow back': '允许重新加入',
-  'Make leader': '设为主节点',
-  'The node leaves the cluster and cannot join until it is allowed back.': '该节点将离开集群，获得允许前无法重新加入。',
   Backup: '备份',
-  'Download backup': '下载备份',
-  'One file with the whole registry. Restore it with rollcall backup restore.':
-    '单个文件包含全部注册数据。可用 rollcall backup restore 恢复。',
-  'The file is not encrypted. It holds every configuration with its secrets, the password hashes, and the key that signs in as anybody.':
-    '该文件未加密，包含所有配置及其中的敏感值、密码哈希，以及可冒充任何人登录的密钥。',
   Connected: '连接时间',
   'Last active': '最近活动',
   Subscriptions: '订阅数',

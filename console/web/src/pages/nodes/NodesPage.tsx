@@ -5,7 +5,6 @@ import { api, bodyOf, serverNow, withQuery, type Schemas } from '../../api/clien
 import { useApi } from '../../api/queries';
 import { useIsAdmin } from '../../api/session';
 import { ConfirmButton } from '../../change/ChangeButton';
-import { t } from '../../i18n';
 import type { Column } from '../../ui/DataTable';
 import { saveFile } from '../../ui/download';
 import { Page, Panel } from '../../ui/layout';
@@ -14,6 +13,7 @@ import { ErrorNotice, Notice } from '../../ui/status';
 import { Captioned, UserText } from '../../ui/text';
 import { Mirrors } from '../namespaces/Mirrors';
 import { ClusterPicture, NodeState } from './ClusterPicture';
+import { t } from './words';
 
 type Member = Schemas['Member'];
 

@@ -69,18 +69,22 @@ func keptLines(path string, before uint64) iter.Seq2[[]byte, error] {
 	}
 }
 
-// rotatedFiles are NAME-TIME-REASON.EXT beside NAME.EXT, oldest first.
-func rotatedFiles(path string) (names []string, err error) {
+// rotatedFiles are NAME-TIME-REASON.EXT beside NAME.EXT, oldest first. A name may also end in one of the suffixes.
+func rotatedFiles(path string, suffixes ...string) (names []string, err error) {
 	dir, ext := filepath.Dir(path), filepath.Ext(path)
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 	for _, e := range entries {
-		if filepath.Ext(e.Name()) == ".access" && ext != ".access" { // of the access log beside a path without an extension
+		name := e.Name()
+		for _, suffix := range suffixes {
+			name = strings.TrimSuffix(name, suffix)
+		}
+		if filepath.Ext(name) == ".access" && ext != ".access" { // of the access log beside a path without an extension
 			continue
 		}
-		rest, found := strings.CutPrefix(e.Name(), strings.TrimSuffix(filepath.Base(path), ext)+"-")
+		rest, found := strings.CutPrefix(name, strings.TrimSuffix(filepath.Base(path), ext)+"-")
 		if _, err := time.Parse(rotationLayout, rest[:min(len(rest), len(rotationLayout))]); found && err == nil && strings.HasSuffix(rest, ext) {
 			names = append(names, filepath.Join(dir, e.Name()))
 		}

@@ -95,7 +95,7 @@ func (f *logFile) reopen() error {
 // prune deletes the oldest rotated files. timberjack would count those of the access log too, if the path has no
 // extension. A file that stays is tried again by the next rotation.
 func (f *logFile) prune() {
-	rotated, _ := rotatedFiles(f.Path)
+	rotated, _ := rotatedFiles(f.Path, ".gz", ".zst") // an operator may have compressed them
 	for f.Keep > 0 && len(rotated) > f.Keep {
 		_ = os.Remove(rotated[0])
 		rotated = rotated[1:]

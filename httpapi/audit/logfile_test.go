@@ -187,3 +187,20 @@ func TestRotate_KeepsTheRotatedFilesOfTheAccessLog(t *testing.T) {
 		t.Errorf("kept %v, %v; want only the file that was just rotated", kept, err)
 	}
 }
+
+func TestRotate_AlsoPrunesFilesThatWereCompressed(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "audit.log")
+	older := filepath.Join(filepath.Dir(path), "audit-2020-01-01T00-00-00.000-size.log")
+	succeed(t, create(path), create(older+".gz"), create(older+".zst"), create(path+".1.gz"))
+	if searched, err := rotatedFiles(path); err != nil || len(searched) != 0 {
+		t.Errorf("a search would read %v, %v", searched, err)
+	}
+	file := logFile{Options: Options{Path: path, Keep: 1}, stat: os.Stat}
+	succeed(t, file.rotate(), file.Close())
+	if left, err := filepath.Glob(older + "*"); err != nil || len(left) != 0 {
+		t.Errorf("left %v, %v", left, err)
+	}
+	if _, err := os.Stat(path + ".1.gz"); err != nil {
+		t.Errorf("logrotate's file: %v", err)
+	}
+}

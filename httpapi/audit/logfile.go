@@ -92,8 +92,8 @@ func (f *logFile) reopen() error {
 	}
 }
 
-// prune deletes the oldest rotated files. timberjack would count those of the access log too, if the path has no
-// extension. A file that stays is tried again by the next rotation.
+// prune deletes the oldest rotated files beyond Keep. One that cannot be deleted is tried again by the next rotation.
+// timberjack's MaxBackups is not used: for a path without an extension, it would delete the access log's files too.
 func (f *logFile) prune() {
 	rotated, _ := rotatedFiles(f.Path, ".gz", ".zst") // an operator may have compressed them
 	for f.Keep > 0 && len(rotated) > f.Keep {

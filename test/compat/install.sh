@@ -1,4 +1,4 @@
-# Brings what the clients need to where the agents find it; test/compat/run sources this.
+# Brings what the clients need to where the agents find it; test/compat/sdk sources this.
 # Each installation has a folder of its own, named after what went into it, and a mark when
 # it is whole: so it is made once, and one that broke off is made again.
 
@@ -119,6 +119,6 @@ node_modules() { # folder
 node_agent() {
   local modules
   modules=$(once node node/package-lock.json node_modules) || return 1
-  mkdir -p "$work/node" && cp node/*.js "$work/node" && ln -s "$modules/node_modules" "$work/node/" || return 1
+  mkdir -p "$work/node" && cp node/*.js "$work/node" && ln -sfn "$modules/node_modules" "$work/node/" || return 1
   echo "$work/node/agent.js"
 }

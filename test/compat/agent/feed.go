@@ -53,7 +53,22 @@ func (f *Feed) Await(ctx context.Context, n int, want func(Line) bool) (Line, er
 		select {
 		case <-more:
 		case <-ctx.Done():
-			return Line{}, fmt.Errorf("%d callbacks and not the wanted one: %w", len(lines), ctx.Err())
+			return Line{}, fmt.Errorf("%d callbacks and not the wanted one%s: %w", len(lines), lastOf(lines), ctx.Err())
 		}
 	}
+}
+
+// lastOf describes the last callback for an error, and cuts off a large list.
+func lastOf(lines []Line) string {
+	if len(lines) == 0 {
+		return ""
+	}
+	last := lines[len(lines)-1]
+	if last.Content != "" {
+		return fmt.Sprintf("; the last had %.300q", last.Content)
+	}
+	if last.DataID != "" || last.Change != "" {
+		return fmt.Sprintf("; the last was %.300s", fmt.Sprintf("%+v", last))
+	}
+	return fmt.Sprintf("; the last had %d instances, %.300s", len(last.Hosts), fmt.Sprintf("%+v", last.Hosts))
 }

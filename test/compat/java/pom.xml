@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Says which jars each generation of the Java client needs; test/compat/run copies them
+<!-- Says which jars each generation of the Java client needs; test/compat/sdk copies them
      and compiles the agent beside them. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>

@@ -15,7 +15,7 @@ import (
 
 const (
 	dubboCallEvery = 250 * time.Millisecond
-	// dubboHost is the name under which test/compat/run has the provider bind and register.
+	// dubboHost is the name under which test/compat/sdk has the provider bind and register.
 	dubboHost = "provider.test"
 )
 

@@ -1,5 +1,5 @@
 // Command fleet changes services through unmodified Nacos SDKs while nodes and clients fail, and judges
-// the lists and configurations that consumers hold. test/compat/README.md describes what it checks.
+// the lists and configurations that consumers hold. test/compat/README.md says what fails a seed.
 package main
 
 import (

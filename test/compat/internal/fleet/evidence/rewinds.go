@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// javaLogTime is the time format that test/compat/run gives the Java agents' logger.
+// javaLogTime is the time format that test/compat/sdk gives the Java agents' logger.
 const javaLogTime = "2006-01-02_15:04:05.000-0700"
 
 // Rewinds finds in the log of a Java 1.4 SDK when it replaced a list by an older one. That SDK receives

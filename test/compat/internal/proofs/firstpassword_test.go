@@ -1,0 +1,21 @@
+package proofs
+
+import (
+	"regexp"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/test/compat/cluster"
+)
+
+// awaitFirstPassword returns the password of admin that a cluster prints when it starts with only --auth.
+func awaitFirstPassword(t *testing.T, c *cluster.Cluster) string {
+	t.Helper()
+	line := regexp.MustCompile(`shown only this once: (\S+)`)
+	var found []string
+	must(t, cluster.Poll(time.Minute, "no node has printed the first password", func() bool {
+		found = line.FindStringSubmatch(c.Logs(10_000))
+		return found != nil
+	}))
+	return found[1]
+}

@@ -5,7 +5,6 @@ import (
 	"flag"
 	"fmt"
 	"math/bits"
-	"math/rand/v2"
 	"runtime/debug"
 	"sync"
 	"sync/atomic"
@@ -16,10 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
-var (
-	oneAddress = flag.Bool("one-address", false, "all applications connect from one address, as through a proxy")
-	shuffled   = flag.Bool("shuffle-starts", false, "applications start in a fixed random order, not service by service")
-)
+var oneAddress = flag.Bool("one-address", false, "all applications connect from one address, as through a proxy")
 
 const (
 	// spareFiles is what the benchmark opens beside the connections of a fleet.
@@ -45,8 +41,6 @@ func (f *failures) count(err error) {
 		f.broken.Add(1)
 	}
 }
-
-func (f *failures) total() int { return int(f.timedOut.Load() + f.refused.Load() + f.broken.Load()) }
 
 // drain describes the counts and sets them to 0.
 func (f *failures) drain() string {
@@ -96,7 +90,6 @@ func newApplications(b *testing.B, size int, addrs []string) *applications {
 
 // start starts the applications, some at a time, and returns how long each took to make its calls.
 func (f *applications) start() []time.Duration {
-	order := rand.New(rand.NewPCG(1, 1)).Perm(len(f.all))
 	took, places := make([]time.Duration, len(f.all)), make(chan struct{}, connecting)
 	takePlace := func() {
 		select {
@@ -107,9 +100,6 @@ func (f *applications) start() []time.Duration {
 		}
 	}
 	for i := range f.all {
-		if *shuffled {
-			i = order[i]
-		}
 		takePlace()
 		began := time.Now()
 		f.running.Go(func() {

@@ -19,7 +19,7 @@ import (
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 )
 
-var fleetSize = flag.Int("clients", 20_000, "the larger fleet in BenchmarkClients, a multiple of 2000; the fleet in BenchmarkStorm and BenchmarkFleet")
+var fleetSize = flag.Int("clients", 20_000, "the larger fleet in BenchmarkClients, a multiple of 2000; the fleet in BenchmarkStorm")
 
 const (
 	perWorker = 5000

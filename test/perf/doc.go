@@ -1,5 +1,3 @@
-// Package perf measures clusters of real processes. It holds benchmarks only, so `go test`
-// runs none of it: `make bench-guard` compares counts per request with a budget, and
-// `make bench-scale` takes a large registry through snapshots, kills and restarts.
-// docs/performance.md explains both.
+// Package perf measures clusters of real processes. `go test` runs none of it: `make help` lists the targets, and
+// docs/performance.md has the figures. A benchmark stays only while a check, the README or docs/sizing.md depends on it.
 package perf

@@ -20,9 +20,9 @@ import (
 )
 
 var (
-	nodeFlags  = flag.String("node-flags", "", "further flags of the nodes in the benchmarks Storm, Fleet, Soak and SlowDisk")
-	profileDir = flag.String("profiles", "", "directory for a CPU profile of each node in the benchmarks Storm, Fleet, FallbackLending and StandingDrainDelay")
-	profileFor = flag.Duration("profile-for", 15*time.Second, "length of those profiles, from the kill or the start of the fleet")
+	nodeFlags  = flag.String("node-flags", "", "further flags of the nodes in BenchmarkStorm")
+	profileDir = flag.String("profiles", "", "directory for a CPU profile of each node in BenchmarkStorm")
+	profileFor = flag.Duration("profile-for", 15*time.Second, "length of those profiles, from the kill")
 )
 
 // startThree starts three nodes with the default settings, args and -node-flags.

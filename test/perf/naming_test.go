@@ -30,24 +30,6 @@ func (s serviceRef) call(c *grpcclient.Light, kind, fields string) ([]byte, erro
 	return c.Call(kind, fmt.Appendf(nil, `{"module":"naming","namespace":"%s","groupName":"%s","serviceName":"%s",%s}`, s.namespace, s.group, s.name, fields))
 }
 
-func (s serviceRef) change(c *grpcclient.Light, kind, ip string, port int) error {
-	_, err := s.call(c, "InstanceRequest", fmt.Sprintf(`"type":"%s","instance":{"ip":"%s","port":%d,"weight":1.0,`+
-		`"healthy":true,"enabled":true,"ephemeral":true,"clusterName":"DEFAULT","metadata":{}}`, kind, ip, port))
-	return err
-}
-
-func (s serviceRef) register(c *grpcclient.Light, ip string, port int) error {
-	return s.change(c, "registerInstance", ip, port)
-}
-
-func (s serviceRef) deregister(c *grpcclient.Light, ip string, port int) error {
-	return s.change(c, "deregisterInstance", ip, port)
-}
-
-func (s serviceRef) subscribe(c *grpcclient.Light) ([]byte, error) {
-	return s.call(c, "SubscribeServiceRequest", `"subscribe":true,"clusters":""`)
-}
-
 func (s serviceRef) query(c *grpcclient.Light) ([]byte, error) {
 	return s.call(c, "ServiceQueryRequest", `"cluster":"","healthyOnly":false`)
 }

@@ -12,7 +12,7 @@ import (
 )
 
 var (
-	instances = flag.Int("instances", 100_000, "size of the registry in BenchmarkRestore and BenchmarkScale, there at least 1000")
+	instances = flag.Int("instances", 100_000, "size of the registry in the benchmarks Beside and Scale, at least 1000")
 	members   = flag.Int("nodes", 3, "size of the cluster in BenchmarkScale, at least 3")
 )
 

@@ -13,30 +13,6 @@ var (
 	soakPace  = flag.Float64("pace", 1, "factor on the rates of a soak, at most 20")
 )
 
-// soakSettings let a light load reach the bounds of the Raft log and of the audit log in minutes.
-var soakSettings = []string{"--snapshot-entries=5000", "--trailing-logs=5000", "--audit-log-size=1", "--audit-log-keep=1"}
-
-// BenchmarkSoak keeps a constant population under ever new names, and reports how each node grows over
-// the second half of the run. It fails at its end if a call or a sample has failed.
-func BenchmarkSoak(b *testing.B) {
-	f := startThree(b, soakSettings...)
-	term, cpu := f.term(f.Nodes()), f.meterCPU(f.Nodes())
-	var all []churnNode
-	profilers := map[churnNode]string{}
-	for i, n := range f.Nodes() {
-		all = append(all, churnNode{n.ID, n.HTTP, n.GRPC, n.Dir})
-		profilers[all[i]] = f.profiler[n]
-	}
-	soak(b, all, all, func(n churnNode) ([]float64, error) {
-		if _, err := fetchOnce(profilers[n] + "/debug/pprof/heap?gc=1"); err != nil {
-			return nil, err
-		}
-		return readVitals(n)
-	})
-	figure("CPU", "%s", cpu())
-	figure("new terms", "%d", f.term(f.Nodes())-term)
-}
-
 // soak churns all nodes, and returns the samples of the second half for those that are watched.
 func soak(tb testing.TB, all, watched []churnNode, read func(churnNode) ([]float64, error)) (late map[churnNode][]vitalSample) {
 	if *soakPace <= 0 || *soakPace > 20 || *soakEvery <= 0 || *soakFor < 4**soakEvery {

@@ -13,8 +13,6 @@ import (
 	"strings"
 	"testing"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -59,22 +57,10 @@ func TestCommand_Golden(t *testing.T) {
 	}
 }
 
-// The generated code reads what the hand-written code writes, knows every field of it
-// and writes the same bytes.
-func TestCommand_GeneratedCodeAgrees(t *testing.T) {
+func TestCommand_AgreesWithTheProtoFile(t *testing.T) {
 	for name, c := range samples {
-		b := encode(t, c)
-		var m Command
-		if err := (proto.UnmarshalOptions{}).Unmarshal(b, &m); err != nil {
+		if _, err := byProtoFile(t, "rollcall.log.v1.Command", encode(t, c)); err != nil {
 			t.Errorf("%s: %v", name, err)
-			continue
-		}
-		if unknown(m.ProtoReflect()) {
-			t.Errorf("%s: unknown fields in %v", name, &m)
-		}
-		again, err := proto.MarshalOptions{Deterministic: true}.Marshal(&m)
-		if err != nil || !bytes.Equal(again, b) {
-			t.Errorf("%s: generated code writes %x, %v, want %x", name, again, err, b)
 		}
 	}
 }

@@ -10,8 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -97,17 +95,14 @@ func TestEntry_Golden(t *testing.T) {
 	}
 }
 
-func TestEntry_GeneratedCodeAgrees(t *testing.T) {
+func TestEntry_AgreesWithTheProtoFile(t *testing.T) {
 	_, packed := sampleEntry(t, 0)
-	var m Entry
-	if err := proto.Unmarshal(packed, &m); err != nil {
+	m, err := byProtoFile(t, "rollcall.log.v1.Entry", packed)
+	if err != nil {
 		t.Fatal(err)
 	}
-	if unknown(m.ProtoReflect()) || len(m.Commands) != len(samples) {
-		t.Errorf("unknown fields or commands missing in %v", &m)
-	}
-	if again, err := proto.Marshal(&m); err != nil || !bytes.Equal(again, packed) {
-		t.Errorf("generated code writes %x, %v, want %x", again, err, packed)
+	if field(m, "commands").List().Len() != len(samples) {
+		t.Errorf("commands missing in %v", m)
 	}
 }
 

@@ -8,8 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/security/keyring"
@@ -233,7 +231,7 @@ func sampleBorrower() *registry.Service {
 	return d.Service()
 }
 
-func TestRecord_RoundTripAndGeneratedCode(t *testing.T) {
+func TestRecord_RoundTripAndProtoFile(t *testing.T) {
 	for name, tc := range records {
 		got, err := codec.DecodeRecord(string(tc.bytes))
 		if tc.want.Switches != nil && reflect.DeepEqual([]registry.Pair(got.Switches), tc.want.Switches) {
@@ -242,12 +240,8 @@ func TestRecord_RoundTripAndGeneratedCode(t *testing.T) {
 		if err != nil || !reflect.DeepEqual(got, tc.want) {
 			t.Errorf("%s: %+v, %v, want %+v", name, got, err, tc.want)
 		}
-		var m Record
-		if err := proto.Unmarshal(tc.bytes, &m); err != nil || unknown(m.ProtoReflect()) {
-			t.Errorf("%s: generated code reads %v, %v", name, &m, err)
-		}
-		if again, err := proto.Marshal(&m); err != nil || !bytes.Equal(again, tc.bytes) {
-			t.Errorf("%s: generated code writes %x, %v, want %x", name, again, err, tc.bytes)
+		if _, err := byProtoFile(t, "rollcall.snapshot.v1.Record", tc.bytes); err != nil {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }
@@ -276,24 +270,24 @@ func TestDecodeRecord_Refusals(t *testing.T) {
 	}
 }
 
-func TestSnapshotFrames_RoundTripAndGeneratedCode(t *testing.T) {
+func TestSnapshotFrames_RoundTripAndProtoFile(t *testing.T) {
 	header := codec.SnapshotHeader{ClusterID: "c", Index: 1, Term: 2, Level: 3, Time: 4}
 	b := codec.AppendSnapshotHeader(nil, header)
 	if got, err := codec.DecodeSnapshotHeader(b); err != nil || got != header {
 		t.Errorf("%+v, %v, want %+v", got, err, header)
 	}
-	var h Header
-	if err := proto.Unmarshal(b, &h); err != nil || unknown(h.ProtoReflect()) || h.GetTimeMs() != 4 {
-		t.Errorf("%v, %v", &h, err)
+	h, err := byProtoFile(t, "rollcall.snapshot.v1.Header", b)
+	if err != nil || field(h, "time_ms").Int() != 4 {
+		t.Errorf("%v, %v", h, err)
 	}
 	trailer := codec.SnapshotTrailer{Records: 9, Digest: registry.Digest{15: 1}}
 	b = codec.AppendSnapshotTrailer(nil, trailer)
 	if got, err := codec.DecodeSnapshotTrailer(b); err != nil || got != trailer {
 		t.Errorf("%+v, %v, want %+v", got, err, trailer)
 	}
-	var tr Trailer
-	if err := proto.Unmarshal(b, &tr); err != nil || unknown(tr.ProtoReflect()) || tr.GetRecords() != 9 {
-		t.Errorf("%v, %v", &tr, err)
+	tr, err := byProtoFile(t, "rollcall.snapshot.v1.Trailer", b)
+	if err != nil || field(tr, "records").Uint() != 9 {
+		t.Errorf("%v, %v", tr, err)
 	}
 	if _, err := codec.DecodeSnapshotHeader([]byte{0x30, 1}); err == nil {
 		t.Error("a header with an unknown field was read")

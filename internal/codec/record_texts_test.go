@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"testing"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/config"
 )
@@ -16,9 +14,13 @@ func TestUnpack_ResolvesOnlyEarlierContentsOfTheKey(t *testing.T) {
 	}
 	p := codec.Packer{Level: codec.Level}
 	first, second := p.Pack(record("a", 3)), p.Pack(record("a", 4))
-	var stored Record
-	if err := proto.Unmarshal(second, &stored); err != nil || stored.GetConfigVersion().GetContentOf() != 3 || stored.GetConfigVersion().GetContent() != "" {
-		t.Fatalf("stored %v: %v", &stored, err)
+	stored, err := byProtoFile(t, "rollcall.snapshot.v1.Record", second)
+	if err != nil {
+		t.Fatal(err)
+	}
+	version := field(stored, "config_version").Message()
+	if field(version, "content_of").Uint() != 3 || field(version, "content").String() != "" {
+		t.Fatalf("stored %v", stored)
 	}
 	if _, err := codec.DecodeRecord(string(second)); err == nil {
 		t.Error("an unresolved reference reads as a deletion")

@@ -2,9 +2,7 @@ package server
 
 import (
 	"context"
-	"flag"
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -17,25 +15,19 @@ import (
 	"github.com/rollcall-io/rollcall/test/freeport"
 )
 
-var update = flag.Bool("update", false, "rewrite the table of docs/metrics.md")
+const metricsIntroduction = `# Metrics
 
-// TestMetrics_AreDocumented compares the table of docs/metrics.md with what a node registers,
-// also the metrics that have no value yet.
+Every node serves these metrics at ` + "`/metrics`" + `, beside the usual ones of Go and of the process.
+[deploy/prometheus](../deploy/prometheus/README.md) has alert rules and a dashboard. Where trouble shows in a metric
+without raising an alert, its row says what to look for.
+
+| metric | labels | meaning |
+|---|---|---|
+`
+
+// TestMetrics_AreDocumented compares docs/metrics.md with what a node registers, also the metrics that have no value yet.
 func TestMetrics_AreDocumented(t *testing.T) {
-	const path, tableHead = "../docs/metrics.md", "|---|---|---|\n"
-	page, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	intro, table, _ := strings.Cut(string(page), tableHead)
-	want := metricRows(t, nodeWithEverything(t).metrics)
-	if *update {
-		if err := os.WriteFile(path, []byte(intro+tableHead+want), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	} else if table != want {
-		t.Errorf("%s is out of date: go test ./server -run %s -update", path, t.Name())
-	}
+	checkPage(t, "../docs/metrics.md", metricsIntroduction+metricRows(t, nodeWithEverything(t).metrics))
 }
 
 func nodeWithEverything(t *testing.T) *Node {

@@ -1,4 +1,4 @@
-// Makes VitePress read Markdown as GitHub does.
+// Makes VitePress read Markdown as GitHub does. Both parse CommonMark, and github-slugger gives GitHub's anchors.
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -28,12 +28,19 @@ function escapeBraces(md) {
   }
 }
 
+// HTML is off, so the comment on the first line of a generated page would show as text.
+function hideGeneratedNotice(md) {
+  md.core.ruler.before('normalize', 'generated', (state) => {
+    state.src = state.src.replace(/^<!-- Code generated .*-->\n/, '');
+  });
+}
+
 export const markdown = {
   html: false,
   attrs: { disable: true },
   anchor: { slugify: (heading) => slug(heading) },
   languages: [{ name: 'haproxy', scopeName: 'source.haproxy', patterns: [] }], // plain text: the highlighter has no grammar for it
-  config: (md) => md.disable(['snippet', 'emoji']).use(rewriteLinks).use(escapeBraces),
+  config: (md) => md.disable(['snippet', 'emoji']).use(rewriteLinks).use(escapeBraces).use(hideGeneratedNotice),
 };
 
 const parser = await createMarkdownRenderer(copies, markdown, basePath());

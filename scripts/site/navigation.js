@@ -3,14 +3,14 @@
 import { linksIn, parse } from './markdown.js';
 import { address, homes, pages, resolve } from './pages.js';
 
-// These bring along the pages in their folder to which they link.
-const indexes = ['docs/decisions/README.md', 'examples/README.md'];
+// This index brings along the pages in its folder to which it links.
+const index = 'examples/README.md';
 
 const plain = (inline) => inline.children.filter(({ type }) => type !== 'html_inline').map(({ content }) => content).join('').trim();
 
 function entry(page, name) {
   const item = { text: name[0].toUpperCase() + name.slice(1), link: address(page) };
-  if (!indexes.includes(page)) return item;
+  if (page !== index) return item;
   const linked = linksIn(parse(page)).map(({ href }) => resolve(page, href)?.path);
   const below = pages.filter((path) => path !== page && path.startsWith(page.replace('README.md', '')) && linked.includes(path));
   return { ...item, collapsed: true, items: below.map((path) => ({ text: plain(parse(path)[1]), link: address(path) })) };

@@ -1,4 +1,5 @@
 // The search runs in the browser. VitePress sends it the source text of these functions, so they can use nothing around them.
+// After an update of VitePress, search from a Chinese page for a Chinese phrase and for a flag of the reference.
 import { basePath } from './markdown.js';
 import { addressesIn, chineseGuide, contributing, guide } from './navigation.js';
 

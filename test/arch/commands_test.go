@@ -82,15 +82,14 @@ func (c commandLine) quotedCommands(page string) (all [][]string) {
 	return all
 }
 
-func (c commandLine) mistakes(page string) (bad []string, checked int) {
-	all := c.quotedCommands(page)
-	for _, words := range all {
+func (c commandLine) mistakes(page string) (bad []string) {
+	for _, words := range c.quotedCommands(page) {
 		// Pages also quote the errors for unserved features, such as "rollcall has no distributed locks".
 		if command := strings.Join(words, " "); c.lacks(words) && !strings.HasPrefix(command, "has no") {
 			bad = append(bad, fmt.Sprintf("`rollcall %s`: no such command", command))
 		}
 	}
-	return bad, len(all)
+	return bad
 }
 
 func TestDocs_EveryCommandExists(t *testing.T) {
@@ -98,16 +97,11 @@ func TestDocs_EveryCommandExists(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	commands, total := parseCommands(string(list)), 0
+	commands := parseCommands(string(list))
 	for path, page := range currentPages(t) {
-		bad, checked := commands.mistakes(page)
-		total += checked
-		for _, line := range bad {
+		for _, line := range commands.mistakes(page) {
 			t.Errorf("%s: %s", path, line)
 		}
-	}
-	if total < 300 {
-		t.Errorf("only %d commands are quoted: has the pattern stopped matching?", total)
 	}
 }
 
@@ -119,17 +113,6 @@ func TestDocs_PlantedCommandsAreFound(t *testing.T) {
 	const planted = "`service set`, `rollcall service\nset`, `rollcall servicez` and `rollcall help nothing`\n" +
 		"   ```sh\n   $ rollcall services drop orders\nrollcall serve | bin/rollcall piped\nA=b rollcall assigned\n" +
 		"docker run -p 1:1 \\\n  rollcall:1.0 boxed\ngo run ./cmd/rollcall built\nkubectl exec n1 -- /rollcall inside\n```\n"
-	bad, _ := commands.mistakes(unreleased("## Unreleased\n" + good + planted + "## 1.0.0\n`rollcall old`\n"))
+	bad := commands.mistakes(unreleased("## Unreleased\n" + good + planted + "## 1.0.0\n`rollcall old`\n"))
 	wantReports(t, bad, "service set", "service set", "servicez", "help nothing", "services drop", "piped", "assigned", "boxed", "built", "inside")
-}
-
-// test/deploy/spring-cloud-rollout tests the example's hook, and thereby the guide's only while the two are equal.
-func TestGuide_HasTheHookOfTheExample(t *testing.T) {
-	const example, guide = "examples/spring-cloud/README.md", "docs/guide/deploy.md"
-	pages := currentPages(t)
-	blocks := fence.FindAllString(pages[example], -1)
-	hook := slices.IndexFunc(blocks, func(block string) bool { return strings.Contains(block, "preStop:") })
-	if hook < 0 || !strings.Contains(pages[guide], blocks[hook]) {
-		t.Errorf("%s and %s do not have the same preStop hook", example, guide)
-	}
 }

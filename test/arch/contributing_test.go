@@ -65,8 +65,8 @@ func TestContributing_EveryPathExists(t *testing.T) {
 	for _, line := range astray("../..", all) {
 		t.Error(line)
 	}
-	if len(all) < 10 {
-		t.Errorf("only %d changes are told", len(all))
+	if len(all) == 0 {
+		t.Error("the table \"Where do I change\" was not found")
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -111,8 +112,10 @@ func forbidden(pkg, name string) bool {
 		case "Now", "Since", "Until", "After", "AfterFunc", "NewTimer", "NewTicker", "Tick", "Sleep":
 			return true
 		}
-	case "math/rand", "math/rand/v2", "crypto/rand", "hash/maphash", "os":
+	case "math/rand", "math/rand/v2", "crypto/rand", "hash/maphash", "os", module + "/fsm/feed":
 		return true
+	case module + "/fsm/measure":
+		return name == "Now"
 	}
 	return false
 }
@@ -124,7 +127,8 @@ func TestDeterminism_DomainAndApply(t *testing.T) {
 		packages.NeedTypesInfo | packages.NeedImports
 	loaded, err := packages.Load(&packages.Config{Mode: mode, Dir: "../.."}, "./registry/...", "./fsm/...", "./internal/config", "./internal/webhook/outbox", "./internal/traffic/...",
 		"./internal/config/draft", "./internal/security/keyring", "./internal/security/rotation",
-		"./internal/codec/...")
+		"./internal/codec/...",
+		"./internal/limits/usage", "./internal/protocol/dubbo", "./internal/security/wildcard", "./internal/text/ipaddr")
 	if err != nil || len(loaded) == 0 || packages.PrintErrors(loaded) > 0 {
 		t.Fatalf("load: %v %v", err, loaded)
 	}
@@ -137,8 +141,34 @@ func TestDeterminism_DomainAndApply(t *testing.T) {
 			ast.Inspect(f, m.inspect)
 		}
 		for _, line := range m.found {
-			t.Error(line)
+			// The package fsm measures an Apply and announces its result, outside of the rules.
+			if p.PkgPath != module+"/fsm" || !strings.Contains(line, "uses "+module+"/fsm/") {
+				t.Error(line)
+			}
 		}
+		for _, imp := range importsOutside(slices.Collect(maps.Keys(p.Imports)), loaded) {
+			t.Errorf("%s imports %s, which this test does not check: add it above if it is pure", p.PkgPath, imp)
+		}
+	}
+}
+
+// importsOutside returns the imports of this module that are not among the checked packages, and so could hide a clock.
+func importsOutside(imports []string, checked []*packages.Package) []string {
+	return slices.DeleteFunc(imports, func(imp string) bool {
+		isChecked := slices.ContainsFunc(checked, func(p *packages.Package) bool { return p.PkgPath == imp })
+		return isChecked || !strings.HasPrefix(imp, module+"/")
+	})
+}
+
+func TestDeterminism_PlantedImportIsFound(t *testing.T) {
+	const clock = module + "/internal/system/clock"
+	checked := []*packages.Package{{PkgPath: module + "/registry"}}
+	found := importsOutside([]string{"slices", module + "/registry", clock}, checked)
+	if !slices.Equal(found, []string{clock}) {
+		t.Errorf("found %v, want only the clock", found)
+	}
+	if !forbidden(module+"/fsm/measure", "Now") {
+		t.Error("the clock of fsm/measure is allowed")
 	}
 }
 

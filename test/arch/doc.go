@@ -3,7 +3,5 @@
 // the code every replica must run alike reads no clock, draws no random number, starts no
 // goroutine and does not depend on the order of a map.
 //
-// A new package is a failure until it has a row in the table of imports_test.go, and
-// under internal one in docs/architecture.md; a new folder at the root until it has a floor
-// in floors_test.go.
+// A new folder at the root is a failure until it has a floor in floors_test.go.
 package arch

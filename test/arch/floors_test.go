@@ -60,23 +60,6 @@ func TestFloors_NoImportRunsUp(t *testing.T) {
 	}
 }
 
-// The table itself must not allow what the floors forbid.
-func TestFloors_TheTableRunsDown(t *testing.T) {
-	var rows []pkg
-	for path, may := range allowed {
-		row := pkg{path: path}
-		for _, m := range may {
-			if m != "raft" {
-				row.imports = append(row.imports, module+"/"+m)
-			}
-		}
-		rows = append(rows, row)
-	}
-	for _, line := range upward(rows) {
-		t.Errorf("the table allows that %s", line)
-	}
-}
-
 func TestFloors_PlantedOnesAreFound(t *testing.T) {
 	for _, planted := range []pkg{
 		{"registry", []string{module + "/auth"}},

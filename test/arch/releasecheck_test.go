@@ -43,7 +43,7 @@ func releaseCheckGaps(makefile, list string, outside []string) (bad []string) {
 			bad = append(bad, target+" is not in the Makefile")
 		}
 		for _, m := range makeVariable.FindAllStringSubmatch(sizes, -1) {
-			if !strings.Contains(recipe, "$("+m[1]+")") {
+			if !regexp.MustCompile(`\$\((value )?` + m[1] + `\)`).MatchString(recipe) {
 				bad = append(bad, target+" ignores "+m[1]+", and so would run at its full size")
 			}
 		}

@@ -1,6 +1,6 @@
 // Package backup takes backups of a running cluster and restores them, through any node.
 // Package archive is the file, schedule takes backups at intervals, target keeps them.
-// docs/decisions/027-restore.md explains the design.
+// "Restores" in fsm/DESIGN.md explains the design.
 package backup
 
 import (

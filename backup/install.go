@@ -3,12 +3,12 @@ package backup
 import (
 	"context"
 	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -81,14 +81,7 @@ func (s *Service) confirm(ctx context.Context, index uint64) error {
 
 // ask has the leader carry out one step.
 func (s *Service) ask(ctx context.Context, q request) (Result, error) {
-	payload, err := json.Marshal(q)
-	if err != nil {
-		return Result{}, err
-	}
-	var a answer
-	if payload, err = s.opts.Cluster.QueryLeader(ctx, Topic, payload); err == nil {
-		err = json.Unmarshal(payload, &a)
-	}
+	a, err := gather.Leader[answer](ctx, s.opts.Cluster.QueryLeader, Topic, q)
 	switch {
 	case err != nil && q.Step == stepInstall:
 		return Result{}, registry.ErrUncertain

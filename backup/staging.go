@@ -2,9 +2,7 @@ package backup
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -13,6 +11,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/backup/archive"
 	"github.com/rollcall-io/rollcall/fsm/state"
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -47,16 +46,14 @@ type answer struct {
 
 // Answer carries out one step of a restore on the leader, for the node that runs Restore.
 func (s *Service) Answer(ctx context.Context, payload []byte) ([]byte, error) {
-	var q request
-	if err := json.Unmarshal(payload, &q); err != nil {
-		return nil, fmt.Errorf("decode a step of a restore: %w", err)
-	}
-	result, err := s.staging.step(ctx, q)
-	a := answer{Result: result}
-	if err != nil && !errors.As(err, &a.Refusal) {
-		a.Failure = err.Error()
-	}
-	return json.Marshal(a)
+	return gather.Answer(payload, "decode a step of a restore", func(q request) answer {
+		result, err := s.staging.step(ctx, q)
+		a := answer{Result: result}
+		if err != nil && !errors.As(err, &a.Refusal) {
+			a.Failure = err.Error()
+		}
+		return a
+	})
 }
 
 // staging owns Options.Dir. Below command.LevelRestore it is the one restore that a leader has in progress.

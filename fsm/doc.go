@@ -1,8 +1,7 @@
 // Package fsm is the replicated state of the registry: it applies the commands of the
-// log, in batches, to registry's double map and to what stands beside it (leases,
-// tombstones, namespaces, switches, overrides, the timeline),
-// keeps the applied index together with the state,
-// feeds changes to listeners, and writes and reads snapshots.
+// log, in batches, to services, configurations, accounts and what stands beside them
+// (such as leases, sessions, namespaces, overrides and the timeline). It keeps the applied
+// index together with the state, feeds changes to listeners, and writes and reads snapshots.
 //
 // What Apply does follows from the log alone: no clock, no random number, no setting of
 // the node and no map order reaches the state, a result or an id, and nothing visible

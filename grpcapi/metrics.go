@@ -41,7 +41,7 @@ func newMetrics(reg prometheus.Registerer, s *Server) *metrics {
 	return &metrics{
 		calls: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "rollcall_grpc_calls_total",
-			Help: "Calls by type and outcome: ok; refused and denied for good; failed for now; unregistered (301); starting (300); unknown_type (302, 501).",
+			Help: "Calls by type and outcome: ok; refused and denied for good; failed for now; unregistered (301); starting (300); unknown_type (302, 501). If failed grows, commits are slow or memory is short. If unregistered grows, a balancer spreads one client's calls.",
 		}, []string{"type", "outcome"}),
 		panics: f.NewCounter(prometheus.CounterOpts{Name: "rollcall_grpc_panics_total", Help: "Calls that met a fault of this program."}),
 	}

@@ -40,6 +40,7 @@ func (s *Server) roomNeeded(c *conn.Conn, now time.Time) int64 {
 }
 
 // sendToRoom moves clients whose subscriptions were refused, as far as they fit into the order's room.
+// It cannot choose their node: SDKs compare only a named server's host with their list, so they take their next one.
 func (s *Server) sendToRoom(order report.Shed) (moved int) {
 	now := time.Now()
 	for _, c := range s.conns.All() {

@@ -1,5 +1,6 @@
 // Package health tracks heartbeats and leases of ephemeral instances on the leader, expires
-// them, and runs the active probes of persistent instances.
+// them, and runs the active probes of persistent instances. An instance that was registered
+// over gRPC lives by its connection's session instead, which health/session keeps alive.
 //
 // When a lease was last renewed is known to the leader alone, in a table in memory that is
 // made when its term begins and dropped when it ends (health/lease). Beats never enter the

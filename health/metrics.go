@@ -53,7 +53,7 @@ func newMetrics(reg prometheus.Registerer, m *Monitor) *metrics {
 		},
 		takeovers: counter("takeovers_total", "Times that this node took over the leases."),
 		compensation: counter("pause_compensation_seconds_total",
-			"Time taken out of all leases because a scan came late."),
+			"Time taken out of all leases because a scan came late. If it grows, the process is being paused, as by a CPU limit."),
 		flipsDown: flips.WithLabelValues("unhealthy"), flipsUp: flips.WithLabelValues("healthy"),
 		evictions: counter("evictions_total", "Instances that this leader evicted."),
 		skipped:   counter("skipped_total", "Flips and evictions that a guard in the state left out."),

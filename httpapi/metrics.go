@@ -55,7 +55,7 @@ func newMetrics(reg *prometheus.Registry) (*metrics, error) {
 		},
 	}
 	m.refusals = prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "rollcall_http_auth_refusals_total", Help: "Requests refused for want of a permission, by reason."}, []string{"reason"})
+		Name: "rollcall_http_auth_refusals_total", Help: "Requests refused for want of a permission, by reason. If it jumps, a client has an old password or somebody is guessing."}, []string{"reason"})
 	m.all, m.scrapes = reg, make(chan struct{}, maxScrapes)
 	for _, c := range []prometheus.Collector{m.refusals, m.requests, m.seconds, m.panics, m.lists.Hits, m.lists.Misses, m.lists.Bytes} {
 		if err := reg.Register(c); err != nil {

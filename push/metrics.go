@@ -47,12 +47,12 @@ func register[C prometheus.Collector](reg prometheus.Registerer, c C) C {
 func commitToSent(reg prometheus.Registerer, transport string) prometheus.Observer {
 	return register(reg, prometheus.NewHistogramVec(prometheus.HistogramOpts{
 		Name: subsystem + "commit_to_sent_seconds", Buckets: delayBuckets,
-		Help: "Time from applying the oldest change in a push on this node to handing it to the network.",
+		Help: "Time from applying the oldest change in a push on this node to handing it to the network. With a p99 above 0.1, the node is overloaded or a service changes constantly.",
 	}, []string{"transport"})).WithLabelValues(transport)
 }
 
 func newMetrics(reg prometheus.Registerer, p *Pusher) *metrics {
-	packets := counters(reg, "packets_total", "UDP pushes by outcome: sent; of those that were sent, acked, unacked after the retry or when the subscriber left, superseded by a newer one before their acknowledgement.", "outcome")
+	packets := counters(reg, "packets_total", "UDP pushes by outcome: sent; of those that were sent, acked, unacked after the retry or when the subscriber left, superseded by a newer one before their acknowledgement. If unacked grows, pushes or their acknowledgements get lost.", "outcome")
 	drops := counters(reg, "drops_total", "UDP pushes that were not sent: too long for a datagram, refused by the socket, not encodable, to an address that a client named and that acknowledges nothing.", "reason")
 	strays := counters(reg, "stray_acks_total", "Datagrams that acknowledge nothing: not in the form of one, or of no packet that waits.", "reason")
 	m := &metrics{

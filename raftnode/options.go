@@ -116,7 +116,7 @@ type Options struct {
 	// WriteTimeout bounds a write whose context has no earlier deadline.
 	WriteTimeout time.Duration
 	// VisibleWait is how long an answer is held for a member that has not applied the write. It grows with
-	// the round trip; decision 006.
+	// the round trip; see raftnode/DESIGN.md.
 	VisibleWait time.Duration
 	// MaxHolders bounds the writes that wait for a leader.
 	MaxHolders int

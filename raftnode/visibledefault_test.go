@@ -44,10 +44,3 @@ func TestVisible_AtTheDefaultWaitAStaleReadIsCounted(t *testing.T) {
 		t.Errorf("%d reads did not find their write, and no wait was counted as missed", stale)
 	}
 }
-
-// BenchmarkVisible_AtTheDefaultWait counts the reads that miss their write; see docs/performance.md.
-func BenchmarkVisible_AtTheDefaultWait(b *testing.B) {
-	stale, missed := readAtTheDefaultWait(startOnSockets(b, calmElection), b.N)
-	b.ReportMetric(float64(stale), "stale-reads")
-	b.ReportMetric(float64(missed), "missed-waits")
-}

@@ -139,7 +139,8 @@ func (a Address) DatumKey() string {
 }
 
 // Position is the place of a command in the log: Raft index, then number of the
-// command in its entry. Positions order all events of the registry.
+// command in its entry, from 0. A batch of publishes takes one number for each of them.
+// Positions order all events of the registry.
 type Position struct {
 	Index uint64
 	Seq   uint32

@@ -97,7 +97,8 @@ func parseMillis(text string) (uint32, bool) {
 	return uint32(min(n, MaxTimeout)), true
 }
 
-// LeaseRef names one grant of a lease.
+// LeaseRef names one grant of a lease. A new lease gets the lowest free number from 1 on, so that the
+// number follows from the state.
 type LeaseRef struct {
 	Number uint32
 	Grant  Position

@@ -3,8 +3,6 @@ package server
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"fmt"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -12,8 +10,8 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/server/gather"
 )
 
 // openAudit opens the audit log, unless it is off, and wraps Raft in the recorder through which
@@ -95,16 +93,10 @@ func (a auditLogs) local(ctx context.Context, s audit.Search) (audit.Found, erro
 
 // answer serves another member's search.
 func (a auditLogs) answer(ctx context.Context, question []byte) ([]byte, error) {
-	var s audit.Search
-	if err := json.Unmarshal(question, &s); err != nil {
-		return nil, fmt.Errorf("question about %s: %w", auditTopic, err)
-	}
-	if s.Bytes == 0 {
-		return json.Marshal(a.n.audit.Recent(s.Query))
-	}
-	found, err := a.local(ctx, s)
-	if err != nil {
-		return nil, err
-	}
-	return json.Marshal(found)
+	return gather.AnswerOrFail(question, "question about "+auditTopic, func(s audit.Search) (any, error) {
+		if s.Bytes == 0 {
+			return a.n.audit.Recent(s.Query), nil
+		}
+		return a.local(ctx, s)
+	})
 }

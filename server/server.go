@@ -1,9 +1,9 @@
-// Package server puts a node together: state machine, Raft, leases and HTTP, in the order in
-// which they start and stop. It is what cmd and the cluster tests embed; it decides
-// nothing else.
+// Package server puts a node together: the state machine, Raft, health checks, push, the HTTP,
+// gRPC and DNS ports and the links to other clusters, in the order in which they start and stop.
+// It is what cmd and the cluster tests embed. It also sets the defaults, answers the questions
+// of other nodes, and runs the leader's jobs, such as raising the feature level.
 //
-// Goroutines of its own: the HTTP server's accept loop, the beat collector, the renewal
-// of sessions, the pusher and the watches, and with accounts their set-up, all in one group that Stop ends and waits for.
+// The loops of these parts run in one group of goroutines, which Stop ends and waits for.
 package server
 
 import (

@@ -188,6 +188,7 @@ type inventory struct {
 
 // inventoryOf ignores other clusters, so the empty backups of a wiped cluster never push out
 // those of the lost one. It ignores the future, so a clock that was wrong stops no backups.
+// Plain and encrypted files are one series.
 func inventoryOf(names []string, prefix string, now time.Time) (have inventory) {
 	slices.Sort(names)
 	for _, name := range names {

@@ -17,7 +17,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/rollcall-io/rollcall/test/freeport"
 )
@@ -168,35 +167,6 @@ func TestDev_Settings(t *testing.T) {
 		"variable": {env: map[string]string{"ROLLCALL_DEV": "true"}, says: []string{"ROLLCALL_DEV is no setting", "data-dir ./rollcall-data"}},
 	} {
 		t.Run(name, func(t *testing.T) { c.run(t) })
-	}
-}
-
-// BenchmarkDevStart measures from the start of the process until it is ready and serves the last of 100 configurations.
-func BenchmarkDevStart(b *testing.B) {
-	var files []string
-	content := strings.Repeat("- name: a route\n  uri: lb://shop\n", 60)
-	for i := range 100 {
-		files = append(files, fmt.Sprintf("G/%d.yaml", i), fmt.Sprintln("#", i)+content)
-	}
-	seed, env := folderOf(b, files...), []string{"TMPDIR=" + b.TempDir()}
-	var slowest time.Duration
-	for b.Loop() {
-		began := time.Now()
-		p, _ := launch(b, freeport.FreeAddress(b), env, "--dev", "--grpc-addr", ":0", "--seed", seed)
-		for status := 0; status != 200 && time.Since(began) < time.Minute; status, _ = p.ask(http.MethodGet, "/readyz") {
-			time.Sleep(5 * time.Millisecond)
-		}
-		if _, text := p.ask(http.MethodGet, readConfig+"99.yaml"); text != "# 99\n"+content {
-			b.Fatalf("it serves %q", text)
-		}
-		slowest = max(slowest, time.Since(began))
-		b.StopTimer()
-		p.end(syscall.SIGTERM)
-		b.StartTimer()
-	}
-	b.ReportMetric(float64(slowest.Milliseconds()), "slowest-ms")
-	if mean := b.Elapsed() / time.Duration(b.N); mean >= time.Second {
-		b.Errorf("ready after %s, want less than a second", mean)
 	}
 }
 

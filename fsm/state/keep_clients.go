@@ -9,8 +9,11 @@ import (
 )
 
 // keeper puts what running clients have registered into the state of a backup. All that it decides is
-// a rule of Apply; docs/formats.md lists them. It changes next, with its digest and ledger, and only
-// reads live.
+// a rule of Apply. It changes next, with its digest and ledger, and only reads live.
+//
+// Present ephemeral instances stay, and displace what the backup has at their addresses. Those of the backup join a
+// service only if it has no healthy instance now, and only as far as its limit leaves room. Services get the backup's
+// settings. Edits and overrides follow their instances, but a key that is drained now keeps its present ones.
 type keeper struct {
 	next, live *State
 	// foreign says that the backup is another cluster's. The connections of this cluster are either
@@ -67,7 +70,8 @@ func (k *keeper) added(key registry.InstanceKey) bool {
 	return !k.kept(key) && isEphemeral(k.next.Reg.Instance(key))
 }
 
-// revives reports whether claims of a backup's session may return; "" stands for heartbeats.
+// revives reports whether claims of a backup's session may return; "" stands for heartbeats. They do only
+// from a foreign backup, and only if this cluster has no record or mark of that session.
 func (k *keeper) revives(session string) bool {
 	if session == "" {
 		return true

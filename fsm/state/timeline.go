@@ -12,6 +12,7 @@ import (
 // and in a ring for each service. A ring outlives its service. The zero value is empty.
 type Timeline struct {
 	// Minutes are the counts of the last minutes that had events, the oldest first.
+	// They are kept apart, because the retained events undercount when much happens.
 	Minutes []timeline.Minute
 
 	rings          map[registry.ServiceKey]*eventRing

@@ -64,7 +64,7 @@ func newMetrics(reg prometheus.Registerer, t *Table) *metrics {
 		func() float64 { return float64(t.subscriptions.Load()) })
 	pushes := f.NewCounterVec(prometheus.CounterOpts{
 		Name: "rollcall_grpc_pushes_total",
-		Help: "Lists pushed over gRPC by outcome: sent; acked; unacked when no or a bad acknowledgement came in time.",
+		Help: "Lists pushed over gRPC by outcome: sent; acked; unacked when no or a bad acknowledgement came in time. If unacked grows, pushes or their acknowledgements get lost.",
 	}, []string{"outcome"})
 	f.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "rollcall_grpc_pushes_waiting", Help: "Lists that wait for their turn in the push budget.",
@@ -77,7 +77,7 @@ func newMetrics(reg prometheus.Registerer, t *Table) *metrics {
 	}, []string{"encoding"})
 	notices := f.NewCounterVec(prometheus.CounterOpts{
 		Name: "rollcall_grpc_config_pushes_total",
-		Help: "Changes of configurations pushed over gRPC by outcome: sent; acked; unacked when no or a bad acknowledgement came in time.",
+		Help: "Changes of configurations pushed over gRPC by outcome: sent; acked; unacked when no or a bad acknowledgement came in time. If unacked grows, pushes or their acknowledgements get lost.",
 	}, []string{"outcome"})
 	return &metrics{
 		notices:    noticeTally{notices.WithLabelValues("sent"), notices.WithLabelValues("acked"), notices.WithLabelValues("unacked")},
@@ -85,7 +85,7 @@ func newMetrics(reg prometheus.Registerer, t *Table) *metrics {
 		totals: totals{ended: make(map[string]uint64)},
 		open: f.NewGaugeVec(prometheus.GaugeOpts{Name: "rollcall_grpc_connections", Help: "Connections of clients, by module and kind of client."},
 			[]string{"module", "client"}),
-		ended: f.NewCounterVec(prometheus.CounterOpts{Name: "rollcall_grpc_connections_ended_total", Help: "Connections that ended, by reason."},
+		ended: f.NewCounterVec(prometheus.CounterOpts{Name: "rollcall_grpc_connections_ended_total", Help: "Connections that ended, by reason. If silent or blocked grows, clients vanish or do not read."},
 			[]string{"reason"}),
 		pushes: pushes.WithLabelValues("sent"), acks: pushes.WithLabelValues("acked"), unacked: pushes.WithLabelValues("unacked"),
 		retries: f.NewCounter(prometheus.CounterOpts{Name: "rollcall_grpc_push_retries_total", Help: "Lists sent again because they were not acknowledged."}),

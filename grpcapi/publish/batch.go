@@ -39,6 +39,7 @@ func (m *Manager) perCommand() int {
 
 // next appends to parts the first want that waits and those that can share its command, up to most.
 // Registrations and withdrawals share none, because only the former end with their connection.
+// So a full quota can refuse a registration although a withdrawal that waits behind it would have made room.
 func (s *session) next(parts []part, most int) []part {
 	s.mu.Lock()
 	defer s.mu.Unlock()

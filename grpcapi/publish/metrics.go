@@ -24,7 +24,7 @@ func newMetrics(reg prometheus.Registerer, m *Manager) *metrics {
 		defer m.mu.Unlock()
 		return float64(len(m.gone))
 	})
-	gauge("sessions_closing", "Sessions that wait for the command that closes them.", func() float64 { return float64(m.closer.depth()) })
+	gauge("sessions_closing", "Sessions that wait for the command that closes them. If it stays above 0, no leader accepts the closes.", func() float64 { return float64(m.closer.depth()) })
 	gauge("publishes_held", "Calls that wait for their commit.", func() float64 { return float64(m.held.Load()) })
 	return &metrics{
 		commands:  counter("publish_commands_total", "Commands that publish or withdraw, tries included. A batch counts once for each service."),

@@ -19,6 +19,8 @@ const (
 	// AcceptWithoutLeader is how long after the last answered batch beats of known
 	// instances are still taken. An ordinary change of leaders is over by then; longer, and
 	// clients would hang on to a node that is cut off.
+	// After a partition, an instance whose heartbeat timeout is below this plus two intervals may turn unhealthy
+	// briefly. The default timeouts leave room.
 	AcceptWithoutLeader = 3 * time.Second
 	// keepBuffered is how long a beat waits for a leader, or half its Timeout if that is more. The leader counts it as new, so a much older one would
 	// make an instance healthy again that has died since.

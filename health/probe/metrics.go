@@ -19,7 +19,7 @@ func NewMetrics(reg prometheus.Registerer) *Metrics {
 			Name: "rollcall_health_probe_targets", Help: "Persistent instances that this node probes.",
 		}),
 		changes: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "rollcall_health_probe_changes_total", Help: "Changes of health that probes proposed.",
+			Name: "rollcall_health_probe_changes_total", Help: "Changes of health that probes proposed. If it keeps growing, hosts flap or probes fail under load.",
 		}),
 	}
 	for o, name := range map[Outcome]string{Up: "up", Down: "down", Refused: "refused"} {

@@ -30,7 +30,7 @@ func newMetrics(reg prometheus.Registerer, m *Manager) *metrics {
 		auto.NewGaugeFunc(prometheus.GaugeOpts{Name: subsystem + name, Help: help}, of)
 	}
 	closes := auto.NewCounterVec(prometheus.CounterOpts{
-		Name: subsystem + "closes_total", Help: "Sessions that this leader closed, by reason: node_lost, excepted, superseded.",
+		Name: subsystem + "closes_total", Help: "Sessions that this leader closed, by reason: node_lost, excepted, superseded. If excepted grows, a node's own closes did not reach the log.",
 	}, []string{"reason"})
 	gauge("sessions", "Sessions in this node's state.", func() float64 { return float64(m.Status().Sessions) })
 	gauge("fenced", "1 while this node sends its gRPC clients elsewhere.", func() float64 {
@@ -42,7 +42,7 @@ func newMetrics(reg prometheus.Registerer, m *Manager) *metrics {
 	return &metrics{
 		aged: make(map[string]bool),
 		age: auto.NewGaugeVec(prometheus.GaugeOpts{
-			Name: subsystem + "renew_age_seconds", Help: "Time since a node last renewed its sessions, on the leader.",
+			Name: subsystem + "renew_age_seconds", Help: "Time since a node last renewed its sessions, on the leader. Above 3, that node cannot renew its gRPC sessions.",
 		}, []string{"node"}),
 		lost: closes.WithLabelValues("node_lost"), excepted: closes.WithLabelValues("excepted"),
 		superseded: closes.WithLabelValues("superseded"),

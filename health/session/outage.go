@@ -18,6 +18,7 @@ func (s stopwatch) at(now, interval, outage time.Duration) stopwatch {
 }
 
 // exceptions times this node's sessions without a connection, by id, so that a new leader need not start them afresh.
+// Only this node knows those ages, so they do start afresh if it is lost and the leader changes too.
 type exceptions map[string]stopwatch
 
 // at returns the ages of ids for a renewal at time now, and what replaces e if that succeeds.

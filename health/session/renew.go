@@ -131,7 +131,7 @@ func (m *Manager) renewed(f *failure) {
 
 // shed makes clients try other nodes. A node that reaches no peer cannot tell a lost quorum
 // from a partition behind which a leader is about to close its sessions. Clients can: they find
-// the majority if there is one, and otherwise come back. See docs/decisions/021.
+// the majority if there is one, and otherwise come back. See health/DESIGN.md.
 func (m *Manager) shed(cause error) {
 	if c := m.opts.Connections; c != nil && c.Connected() > 0 {
 		m.log.Warn("sessions cannot be renewed: clients are asked to reconnect", "err", cause)

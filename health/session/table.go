@@ -18,6 +18,8 @@ const (
 	// silentAfter is the age from which a node is listed as silent.
 	silentAfter = 3 * time.Second
 	// leastGrace is what a leader gives in any case: two renewals of a living node.
+	// So a dead node's sessions end only if some leaders last longer than this. With a new leader every 5 s they end
+	// within the TTL plus 12 s.
 	leastGrace = 2 * time.Second
 )
 

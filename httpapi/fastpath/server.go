@@ -1,5 +1,5 @@
 // Package fastpath serves the requests that a fleet sends all day without net/http's cost per
-// request: its goroutine, its contexts and some twenty allocations (decision 047).
+// request: its goroutine, its contexts and some twenty allocations (see httpapi/DESIGN.md).
 //
 // It calls the handler of an http.Server, so routing, accounts and metrics are the same on both
 // paths. It accepts only short, plain HTTP/1.1 requests for a fixed set of paths, and it never

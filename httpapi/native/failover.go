@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/observe/problems"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -139,11 +140,14 @@ func (h troubles) misnamedInLinks(c *rest.Call) []apiv1.FailoverFinding {
 	add := func(format string, args ...any) {
 		findings = append(findings, apiv1.FailoverFinding{Problem: fmt.Sprintf(format, args...), Advice: advice})
 	}
+	idOfName := func(text string) string {
+		return strings.Join(mistakes.NamespacesNamed(h.State.Namespaces(), text), " or ")
+	}
 	var links []string
 	status := h.Links.Status()
 	for _, m := range status.Mirrors {
 		links = append(links, m.Link)
-		if id := h.idOfName(m.Source); id != "" && m.Instances == 0 {
+		if id := idOfName(m.Source); id != "" && m.Instances == 0 {
 			add("link %s mirrors %s, which is the name of the namespace with the id %s here, and the mirror is empty", m.Link, m.Source, id)
 		}
 	}
@@ -155,7 +159,7 @@ func (h troubles) misnamedInLinks(c *rest.Call) []apiv1.FailoverFinding {
 	for _, name := range slices.Compact(links) {
 		for _, lent := range h.Links.End(name, func(string) bool { return true }).Lends {
 			_, created := form.NamespaceRecord(h.State.Namespaces(), lent)
-			if id := h.idOfName(lent); id != "" {
+			if id := idOfName(lent); id != "" {
 				add("link %s lends %s, which is the name of the namespace with the id %s", name, lent, id)
 			} else if !created && lent != registry.DefaultNamespace && len(h.State.Services(lent))+configs[lent] == 0 {
 				add("link %s lends namespace %s, which does not exist", name, lent)
@@ -163,15 +167,4 @@ func (h troubles) misnamedInLinks(c *rest.Call) []apiv1.FailoverFinding {
 		}
 	}
 	return findings
-}
-
-// idOfName is the namespace that has a text as its display name. It is "" if none has, or if one was created with that id.
-func (a *API) idOfName(text string) string {
-	all := a.State.Namespaces()
-	_, created := form.NamespaceRecord(all, text)
-	i := slices.IndexFunc(all, func(n registry.Namespace) bool { return strings.EqualFold(n.Name, text) })
-	if created || i < 0 || text == registry.DefaultNamespace {
-		return ""
-	}
-	return all[i].ID
 }

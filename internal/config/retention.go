@@ -161,6 +161,7 @@ func (c *Config) surplus() int {
 
 // markReturns marks the versions whose text a later one has, whatever their attributes, and the deletions
 // of these. A gray version does not stand in for a formal one.
+// Attributes do not count, so that changing them pushes out no other text.
 func (c *Config) markReturns(parts []part) {
 	if len(parts) == 1 && !c.Versions[0].Deleted() {
 		return

@@ -13,7 +13,7 @@ const duplicatePause = time.Second
 // WatchForDuplicate returns an error when another process runs on a copy of this data directory
 // and has this member's place in the cluster, and nil when ctx ends. Two such processes could
 // vote twice in one term. Only a node without a leader searches, because the leader replicates to
-// the process that has the place. See docs/decisions/037-copied-data-directory.md.
+// the process that has the place. See raftnode/DESIGN.md.
 func WatchForDuplicate(ctx context.Context, b *Bootstrap) error {
 	for {
 		if b.opts.Observer.Load().ID == "" && len(b.opts.Local.Others()) > 0 {

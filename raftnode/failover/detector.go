@@ -4,7 +4,7 @@
 // A voter has lost the leader when it has heard nothing for a quarter of the election
 // timeout and the leader's port refuses connections, or when it has heard nothing for the
 // whole timeout. The package only decides when an election starts; Raft decides who wins,
-// and its timers remain as the fallback. See docs/decisions/016-fast-failover.md.
+// and its timers remain as the fallback. See raftnode/DESIGN.md.
 //
 // Its goroutines belong to Detector.Run.
 package failover

@@ -4,13 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/raftnode/proposer"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/roster"
@@ -108,11 +108,7 @@ func (m *Manager) askLeader(ctx context.Context, c roster.Change) (v verdict) {
 
 // Answer handles Topic for another node. It never forwards.
 func (m *Manager) Answer(ctx context.Context, question []byte) ([]byte, error) {
-	var c roster.Change
-	if err := json.Unmarshal(question, &c); err != nil {
-		return nil, fmt.Errorf("read membership change: %w", err)
-	}
-	return json.Marshal(m.decide(ctx, c))
+	return gather.Answer(question, "read membership change", func(c roster.Change) verdict { return m.decide(ctx, c) })
 }
 
 // decide carries out a change if this node leads.

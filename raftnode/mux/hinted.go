@@ -12,6 +12,7 @@ import (
 const headStart = 250 * time.Millisecond
 
 // dialHinted tries a member's name, and also its hint if the name fails or is silent. The error is that of the name.
+// A hint's use is logged, since doctor reaches the member the same way and would not show the failing name.
 func (m *Mux) dialHinted(ctx context.Context, kind Kind, address string, target Identity) (*Conn, error) {
 	if h, found := m.opts.Hints.For(address); found {
 		target.Node = cmp.Or(target.Node, h.Node) // another member may have been given its old IP address

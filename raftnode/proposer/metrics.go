@@ -40,6 +40,6 @@ func NewMetrics(reg prometheus.Registerer) *Metrics {
 		resolved:       counters("forward_resolved_total", "Registrations and deregistrations that the leader did not answer, and that were found applied or were repeated.", "outcome"),
 		forwardSeconds: histogram("forward_seconds", "Time of one call that carried commands to the leader.", seconds),
 		unchanged:      counter("reregistrations_unchanged_total", "Registrations acknowledged without a log entry because nothing would change."),
-		unknown:        counter("unknown_outcomes_total", "Writes that ended with an unknown outcome."),
+		unknown:        counter("unknown_outcomes_total", "Writes that ended with an unknown outcome. If it grows without leader changes, writes time out before they commit."),
 	}
 }

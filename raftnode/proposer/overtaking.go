@@ -73,6 +73,8 @@ func eachEffect(cmd command.Command, visit func(registry.InstanceKey, effects)) 
 
 // overtaking keeps a repeat from undoing a write that reached the new leader before it. The state cannot show
 // these: an identical registration leaves no trace there. Safe for concurrent use.
+// The notes begin with the new term, so a repeat can still follow a write that the old leader committed while the
+// first copy was stalled. That is linearizable: the first copy never took effect, and its caller is still waiting.
 type overtaking struct {
 	// window is for how long after a term's first write a repeat can arrive.
 	window time.Duration

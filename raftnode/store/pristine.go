@@ -59,6 +59,8 @@ func (s *Store) Pristine() (c raft.Configuration, only bool, err error) {
 
 // ForgetPristine drops what Pristine describes; the store is as good as new then. Raft
 // must not run. After a crash in between Pristine still holds.
+// raft.BootstrapCluster writes the term before the first entry, and raft.HasExistingState takes the term alone
+// for state. A node that crashed between the two writes would wait for a leader forever.
 func (s *Store) ForgetPristine() error {
 	if _, only, err := s.Pristine(); err != nil || !only {
 		return errors.Join(errors.New("there is more than the first configuration"), err)

@@ -25,6 +25,7 @@ type Snapshots struct {
 }
 
 // openSnapshots opens the store after it dropped what a crash left half written.
+// The library skips unfinished snapshots and never removes them, so each such crash would leak disk space.
 func openSnapshots(opts Options) (*Snapshots, error) {
 	dir := filepath.Join(opts.Dir, "snapshots")
 	entries, err := os.ReadDir(dir)
@@ -73,6 +74,7 @@ func (s *Snapshots) Create(version raft.SnapshotVersion, index, term uint64, con
 		return nil, err
 	}
 	// The library syncs the snapshot's two files and its name, but not the names of the files.
+	// After a power cut the snapshot could be empty, although the log behind it is gone.
 	if err := atomicfile.SyncDir(filepath.Join(s.dir, sink.ID()+temporary)); err != nil {
 		s.observe("snapshot", 0, err)
 		return nil, errors.Join(err, sink.Cancel())

@@ -6,6 +6,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
+// checkStall fails while a store call hangs. Raft's heartbeats do not depend on the disk, so a leader whose disk
+// hangs would stay leader and stop all writes. Once it falls silent, it is replaced.
 func (t *Transport) checkStall() error {
 	if t.opts.Hanging() > StallAfter {
 		return ErrDiskStalled

@@ -71,7 +71,7 @@ func New(opts Options) *Tracker {
 	f := promauto.With(opts.Metrics)
 	t := &Tracker{opts: opts, wait: opts.Wait, look: make(chan struct{}, 1), lines: make(map[raft.ServerID]*line)}
 	f.NewCounterFunc(prometheus.CounterOpts{
-		Name: "rollcall_visible_missed_total", Help: "Times that a member fell out of contact because it had not applied an acknowledged write in time.",
+		Name: "rollcall_visible_missed_total", Help: "Times that a member fell out of contact because it had not applied an acknowledged write in time. If it grows, a slow member serves reads that miss acknowledged writes.",
 	}, func() float64 { return float64(t.Missed()) })
 	f.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "rollcall_visible_out_of_contact", Help: "Members for which write responses do not wait, on the leader.",

@@ -64,7 +64,8 @@ type Result struct {
 	Attempt uint64
 }
 
-// Entry is the content of one log entry.
+// Entry is the content of one log entry. A command that names a term is compared with the term that Raft
+// gave the entry, not with the proposer's.
 type Entry struct {
 	// Node and Term are those of the proposer.
 	Node string

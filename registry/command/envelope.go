@@ -6,6 +6,7 @@ import (
 
 // Envelope is a command with a note for the timeline, a condition, or both. It holds only kinds
 // that are Recorded, so envelopes do not nest.
+// As fields of the commands themselves, note and condition would need a second version of each.
 type Envelope struct {
 	Command Command
 	Note    Note

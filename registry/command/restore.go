@@ -21,8 +21,8 @@ type RestoreSwitch struct {
 	Size uint64
 	// KeepAccounts keeps the users, permissions, tokens and log-outs that the cluster has then.
 	KeepAccounts bool
-	// KeepLive keeps what running clients have registered then, by the rules in docs/formats.md. It
-	// needs LevelLiveClients.
+	// KeepLive keeps what running clients have registered then, by the rules at keeper in
+	// fsm/state/keep_clients.go. It needs LevelLiveClients.
 	KeepLive bool
 }
 

@@ -3,7 +3,7 @@ package command
 import "github.com/rollcall-io/rollcall/registry"
 
 // ServiceCreate makes a service by hand, which then stays when empty. There already:
-// ErrServiceExists.
+// ErrServiceExists. A service whose record only borrows does not count as there.
 type ServiceCreate struct {
 	Key  registry.ServiceKey
 	Spec registry.ServiceSpec
@@ -29,7 +29,8 @@ type ServiceMinimum struct {
 // with instances: ErrServiceNotEmpty; with a minimum: ErrInvalid. A non-zero IfRevision is the clean-up of empty
 // services: it acts only if the revision still is that, the service is empty, has no minimum and was
 // not made by hand, else ErrGuardFailed. A namespace without a record is forgotten with
-// its last service.
+// its last service. From LevelOutages on, a deletion without IfRevision also dismisses the service's outage,
+// and succeeds if only that is left. A service that borrows loses only its settings.
 type ServiceDelete struct {
 	Key        registry.ServiceKey
 	IfRevision uint64
@@ -49,5 +50,6 @@ type NamespaceCreate struct{ Namespace registry.Namespace }
 type NamespaceUpdate struct{ Namespace registry.Namespace }
 
 // NamespaceDelete removes record and quota, and forgets the namespace. Not there:
-// ErrNamespaceNotFound; with services: ErrNamespaceNotEmpty, its reason says how many.
+// ErrNamespaceNotFound; with services: ErrNamespaceNotEmpty, its reason says how many. Configurations,
+// standing drains and a fallback refuse it too. Drafts and the histories of deleted configurations go with it.
 type NamespaceDelete struct{ ID string }

@@ -5,8 +5,6 @@ package diagnostics
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -15,9 +13,9 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/report"
-	"github.com/rollcall-io/rollcall/server/gather"
 )
 
 // Topic is the topic of all questions between nodes in this package.
@@ -81,23 +79,23 @@ type question struct {
 
 // Answer answers a question of Topic.
 func (n Node) Answer(ctx context.Context, payload []byte) ([]byte, error) {
-	var q question
-	if err := json.Unmarshal(payload, &q); err != nil {
-		return nil, fmt.Errorf("decode a question about diagnostics: %w", err)
-	}
+	return gather.AnswerOrFail(payload, "decode a question about diagnostics", func(q question) (any, error) { return n.respond(ctx, q) })
+}
+
+func (n Node) respond(ctx context.Context, q question) (any, error) {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	switch q.Kind {
 	case askClock:
-		return json.Marshal(n.Now())
+		return n.Now(), nil
 	case askReport:
-		return json.Marshal(n.report(ctx, q.Details))
+		return n.report(ctx, q.Details), nil
 	case askDigest:
-		return json.Marshal(n.digest(ctx, q.Index))
+		return n.digest(ctx, q.Index), nil
 	case askServices:
-		return json.Marshal(n.services())
+		return n.services(), nil
 	case askConfigs:
-		return json.Marshal(n.configs(q.Index, q.Parts))
+		return n.configs(q.Index, q.Parts), nil
 	}
 	return nil, registry.Invalid("kind", q.Kind, "not known here")
 }

@@ -1,12 +1,13 @@
 // Package gather puts a question to all members and collects their answers, both as JSON.
+// Packages other than server use internal/protocol/gather, which does the work.
 package gather
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"slices"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 )
 
 // patience bounds the wait for other members.
@@ -42,27 +43,10 @@ func (t Topic[Q, A]) From(ctx context.Context, q Q, expected []string) (answers 
 func Others[A any](
 	ctx context.Context, ask func(context.Context, string, []byte) map[string][]byte, topic string, q any, timeout time.Duration,
 ) map[string]A {
-	responses := map[string]A{}
-	query, err := json.Marshal(q)
-	if err != nil {
-		return responses
-	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	for id, text := range ask(ctx, topic, query) {
-		var response A
-		if json.Unmarshal(text, &response) == nil {
-			responses[id] = response
-		}
-	}
-	return responses
+	return gather.Others[A](ctx, ask, topic, q, timeout)
 }
 
 // Answer answers another member's question. It fails for one that cannot be read.
 func (t Topic[Q, A]) Answer(_ context.Context, question []byte) ([]byte, error) {
-	var q Q
-	if err := json.Unmarshal(question, &q); err != nil {
-		return nil, fmt.Errorf("question about %s: %w", t.Name, err)
-	}
-	return json.Marshal(t.Local(q))
+	return gather.Answer(question, "question about "+t.Name, t.Local)
 }

@@ -5,13 +5,12 @@ package lastbeats
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/server/gather"
 )
 
 // Topic is what nodes ask each other under.
@@ -90,18 +89,17 @@ func (s Source) asked(ctx context.Context, refs []registry.LeaseRef) []time.Dura
 
 // Answer answers another node's question. It fails for one that cannot be read.
 func (s Source) Answer(_ context.Context, text []byte) ([]byte, error) {
-	var q question
-	if err := json.Unmarshal(text, &q); err != nil {
-		return nil, fmt.Errorf("question about last beats: %w", err)
-	}
+	return gather.AnswerOrFail(text, "question about last beats", s.respond)
+}
+
+func (s Source) respond(q question) (r reply, err error) {
 	if len(q.Leases) > atOnce {
-		return nil, fmt.Errorf("question about last beats: %d leases, the limit is %d", len(q.Leases), atOnce)
+		return r, fmt.Errorf("question about last beats: %d leases, the limit is %d", len(q.Leases), atOnce)
 	}
 	refs := make([]registry.LeaseRef, 0, len(q.Leases))
 	for _, l := range q.Leases {
 		refs = append(refs, registry.LeaseRef{Number: uint32(l[0]), Grant: registry.Position{Index: l[1], Seq: uint32(l[2])}})
 	}
-	var r reply
 	if ages, leads := s.Ages(refs); leads {
 		r.Ages = make([]int64, 0, len(ages))
 		for _, age := range ages {
@@ -112,5 +110,5 @@ func (s Source) Answer(_ context.Context, text []byte) ([]byte, error) {
 			r.Ages = append(r.Ages, ms)
 		}
 	}
-	return json.Marshal(r)
+	return r, nil
 }

@@ -2,10 +2,9 @@ package peers
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/report"
 )
@@ -24,18 +23,11 @@ type Probes struct {
 func (p Probes) Times(ctx context.Context, key registry.ServiceKey) (times map[string]report.ProbeTimes) {
 	ctx, cancel := context.WithTimeout(ctx, 500*time.Millisecond)
 	defer cancel()
-	question, _ := json.Marshal(key) // two strings
-	if answer, err := p.QueryLeader(ctx, TopicProbeTimes, question); err != nil || json.Unmarshal(answer, &times) != nil {
-		return nil
-	}
+	times, _ = gather.Leader[map[string]report.ProbeTimes](ctx, p.QueryLeader, TopicProbeTimes, key)
 	return times
 }
 
 // Answer answers another node. It fails for a question that cannot be read.
 func (p Probes) Answer(question []byte) ([]byte, error) {
-	var key registry.ServiceKey
-	if err := json.Unmarshal(question, &key); err != nil {
-		return nil, fmt.Errorf("question about probe times: %w", err)
-	}
-	return json.Marshal(p.Local(key))
+	return gather.Answer(question, "question about probe times", p.Local)
 }

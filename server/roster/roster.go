@@ -5,16 +5,14 @@ package roster
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/registry/notify"
 	"github.com/rollcall-io/rollcall/registry/report"
-	"github.com/rollcall-io/rollcall/server/gather"
 )
 
 const (
@@ -74,11 +72,7 @@ func (r Roster) Subscribers(ctx context.Context, q notify.SubscriberQuery, every
 
 // Answer serves another node's question. It fails on malformed JSON.
 func (r Roster) Answer(text []byte) ([]byte, error) {
-	var q question
-	if err := json.Unmarshal(text, &q); err != nil {
-		return nil, fmt.Errorf("decode roster question: %w", err)
-	}
-	return json.Marshal(r.local(q))
+	return gather.Answer(text, "decode roster question", r.local)
 }
 
 func (r Roster) local(q question) (a answer) {

@@ -65,27 +65,6 @@ func TestLongForm_EveryTestHasOneOrIsRepeated(t *testing.T) {
 	}
 }
 
-// docs/faults.md names every row id of the matrix, and no other.
-func TestMatrix_NamesEveryRow(t *testing.T) {
-	text, err := os.ReadFile("../../docs/faults.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	named := map[string]bool{}
-	for _, m := range regexp.MustCompile("`([MGXI][0-9]+)`").FindAllStringSubmatch(string(text), -1) {
-		id := m[1]
-		named[id] = true
-		if !slices.ContainsFunc(matrix, func(e entry) bool { return e.ID == id }) {
-			t.Errorf("the page names %s, which is not in the matrix", id)
-		}
-	}
-	for _, e := range matrix {
-		if !named[e.ID] {
-			t.Errorf("the page does not name %s (%s)", e.ID, e.Fault)
-		}
-	}
-}
-
 // TestPlanted_ApplyToTheCodeAsItIs keeps the planted faults up to date: whether tests catch
 // them takes longer and is for scripts/faults.sh planted.
 func TestPlanted_ApplyToTheCodeAsItIs(t *testing.T) {

@@ -1,5 +1,7 @@
 // Command faults runs the tests that make faults and prints one table of what was tried
 // and what held. It is what scripts/faults.sh runs; it ends with 1 when anything failed.
+// figures.Row explains the columns, and a dash means not measured. Disk faults need root, and partitions
+// between processes also ip and iptables; without them those rows are skipped.
 package main
 
 import (

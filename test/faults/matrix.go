@@ -9,7 +9,8 @@ type entry struct {
 	Tests []string // package, point, name of the test
 }
 
-// matrix is every fault that is tried. docs/faults.md explains the numbers.
+// matrix is every fault that is tried. A heartbeat shows an instance alive only if it got status 200, and then from
+// the time it was sent. A write of unknown outcome may or may not have taken effect.
 var matrix = []entry{
 	{"M1", "leader killed under load", []string{"test/e2e.TestLeaderKilled_NoAcknowledgedWriteIsLostAndNobodyExpires"}},
 	{"M1", "any node killed under load", []string{"test/e2e.TestAnyNodeKilled_NoAcknowledgedWriteIsLostAndSessionsNeverGoBack"}},

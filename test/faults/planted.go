@@ -22,6 +22,9 @@ import (
 //	simulation: rules of the judge, of which some seed must break one
 //	sites: 2, if those are the seeds with two linked clusters
 //
+// A fault has no simulation line if the simulation cannot reach it: it needs a route that the model clients do not
+// use, a pause or a race of milliseconds, or stays within the time that the judge allows.
+//
 // It is applied to copies of the files, which the compiler is shown in place of them: the
 // tree itself is never changed.
 

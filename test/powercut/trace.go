@@ -1,6 +1,9 @@
 // Package powercut simulates power cuts. It records the system calls of a real process with
 // strace, replays them on a model of a disk, and yields the directories that a power cut could
-// leave after each call. See docs/faults.md; test/powercut/run runs the tests.
+// leave after each call. test/powercut/run runs the tests.
+//
+// A fake file system would miss the files that bbolt and Raft open themselves, and a recorder of a block device
+// would show only one file system's behaviour.
 package powercut
 
 import (

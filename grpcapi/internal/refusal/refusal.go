@@ -1,5 +1,5 @@
 // Package refusal responds to naming requests that a node does not serve, so that a refusal costs a client only
-// what was refused. Decision 068 describes what each SDK does with each response.
+// what was refused. grpcapi/DESIGN.md describes what each SDK does with each response.
 //
 // The package starts no goroutine, and no method waits.
 package refusal

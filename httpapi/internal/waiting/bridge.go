@@ -25,7 +25,9 @@ func isCopy(in *registry.Instance) bool {
 // HasEnabledOriginal reports whether an instance is the bridge's copy of one that Nacos hands out, whatever is drained here.
 func HasEnabledOriginal(in *registry.Instance) bool { return isCopy(in) && in.Registered().Enabled }
 
-// bridgedCopy finds one of the wait's instances whose original is enabled.
+// bridgedCopy finds one of the wait's instances whose original is enabled. A hook's PUT can replace the copy, which
+// hides the original's state. Waits then go on failing until the bridge has written the copy again or restoredWithin
+// has passed since the instance expired. An enabled registration ends that at once.
 func (w *Wait) bridgedCopy(key registry.ServiceKey) (registry.Address, bool) {
 	escapes := func(in *registry.Instance) bool { return HasEnabledOriginal(in) && w.Request.Selects(in) }
 	for _, in := range instancesOf(w.State.Service(key)) {

@@ -29,6 +29,9 @@ func (r report) addTo(out *apiv1.Rollout) {
 	if !r.Failed() {
 		out.Warnings = slices.Concat(out.Warnings, r.aboutServices(out.Total+out.LeftOutTotal), r.aboutTargets(), r.unseen(), r.aboutMembers())
 	}
+	if r.missesSomething() {
+		out.Warnings = append(out.Warnings, r.aboutNamespace(out.Namespace)...)
+	}
 	describe := func(c consumers.Consumer, as waits.Exclusion) apiv1.Subscriber {
 		s := view.Consumer(c, r.State.Service(c.Service), false)
 		s.Application = r.Names.Consumer(new(topology.PeerOf(&c.Identity)), c.Service.Namespace).Text

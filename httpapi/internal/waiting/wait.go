@@ -106,6 +106,7 @@ func (w *Wait) Run(change Change) (apiv1.Rollout, error) {
 		return out, err
 	}
 	if why := change.missing(w); why != "" {
+		out.Warnings = w.aboutNamespace(out.Namespace)
 		return waits.Decide(waits.Proof{Change: waits.Refuted(why)}, out), nil
 	}
 	w.began = time.Now()
@@ -159,6 +160,7 @@ func (w *Wait) awaitHere(out *apiv1.Rollout, ifNone string) (waits.Proof, error)
 		out.Warnings = append(out.Warnings, wasEmpty)
 	}
 	if len(w.Request.Services) == 0 {
+		out.Warnings = append(out.Warnings, w.aboutNamespace(out.Namespace)...)
 		return waits.Proof{Consumers: waits.Excused(ifNone)}, nil
 	}
 	if why := w.servedElsewhere(); why != "" {

@@ -5,7 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
+	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/registry"
@@ -33,7 +35,7 @@ func (r report) aboutServices(consumers int) (warnings []string) {
 			continue
 		case !r.crossed && service != nil && slices.Contains(r.Unknown, key):
 			warning = "No such instance is known, so the wait was for all changes so far: check its address and cluster. " +
-				"No provider has lately served at " + targetsText(r.Request.Instances) + " under this name, group and namespace." + r.meantNamespace(key)
+				"No provider has lately served at " + targetsText(r.Request.Instances) + " under this name, group and namespace."
 		case service == nil && len(r.Request.Services) > 1:
 			warning = "This service does not exist: check its name, group and namespace."
 		case service == nil && consumers == 0:
@@ -156,13 +158,26 @@ func leavesNothing(s *registry.Service) bool {
 	})
 }
 
-// meantNamespace gives the id if a service's namespace is the display name of another in which the caller may read it.
-func (r report) meantNamespace(key registry.ServiceKey) string {
-	for _, n := range r.State.Namespaces() {
-		meant := registry.ServiceKey{Namespace: n.ID, Grouped: key.Grouped}
-		if n.ID != key.Namespace && strings.EqualFold(n.Name, key.Namespace) && r.Call.MayRead(meant) {
-			return " That namespace is the name of the one with the id " + n.ID + ", and requests take the id."
-		}
+// aboutNamespace gives the ids of the namespaces that have a wait's namespace as their display name, if the caller may see them.
+func (w *Wait) aboutNamespace(namespace string) []string {
+	ids := slices.DeleteFunc(mistakes.NamespacesNamed(w.State.Namespaces(), namespace), w.hides)
+	if w.crossed || len(ids) == 0 {
+		return nil
 	}
-	return ""
+	return []string{fmt.Sprintf("%q is the name of the namespace with the id %s, and requests take the id.", namespace, strings.Join(ids, " or "))}
+}
+
+// hides reports whether the caller may read neither a whole namespace nor any of its services.
+func (w *Wait) hides(namespace string) bool {
+	readable := func(s *registry.Service) bool { return w.Call.MayRead(s.Key) }
+	return !w.Call.May(auth.Read, auth.Namespace(namespace)) && !slices.ContainsFunc(w.State.Services(namespace), readable)
+}
+
+// missesSomething reports whether the wait names an unknown instance, or a service without any.
+func (r report) missesSomething() bool {
+	empty := func(k registry.ServiceKey) bool {
+		s := r.State.Service(k).Served()
+		return s == nil || s.Len() == 0
+	}
+	return len(r.Unknown) > 0 || len(r.aboutTargets()) > 0 || slices.ContainsFunc(r.Request.Services, empty)
 }

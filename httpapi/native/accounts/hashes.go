@@ -22,6 +22,8 @@ func (a *API) fingerprints(_ *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.
 }
 
 // importUser may be repeated. It never takes a password away, so an administrator who can log in remains.
+// The fingerprint is compared here and not in Apply, so a password that is set in the milliseconds between can be replaced.
+// Login tokens are bound to the hash, so a deleted user who is imported with the same hash gets the unexpired ones back.
 func (a *API) importUser(c *rest.Call, in *struct{ Body apiv1.ImportedUser }) (apiv1.Result, error) {
 	body := in.Body
 	if err := pwhash.Check(body.Hash); err != nil && (body.Hash != "" || body.Replaces != "") {

@@ -11,7 +11,8 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 )
 
-// nacosVersion is the edition whose answers the v1 routes give by default.
+// nacosVersion is the edition whose answers the v1 routes give by default. They report it instead of rollcall's
+// own version, because clients and tools choose their requests by it.
 const nacosVersion = "1.4.7"
 
 // Core answers the routes of the core of Nacos: the members and the state of a node.

@@ -3,13 +3,11 @@ package airegistry
 import (
 	"fmt"
 	"testing"
-	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
-	"github.com/rollcall-io/rollcall/internal/testkit/turns"
 )
 
 // releaser fills a namespace, and returns a function that releases one more name. Two registries take turns, as two
@@ -41,23 +39,4 @@ func TestRelease_AllocatesNoMoreAmongManyNames(t *testing.T) {
 	if many > 1.5*few {
 		t.Errorf("%.0f allocations among 1,000 names, and %.0f among 100", many, few)
 	}
-}
-
-// BenchmarkReleaseNewName leaves out Raft and the network, whose constant cost would hide a growing one.
-func BenchmarkReleaseNewName(b *testing.B) {
-	const releases = 20
-	micros := map[int]turns.Series{}
-	for b.Loop() {
-		for _, names := range turns.Alternate(turns.Enough, 100, 1000) {
-			release := releaser(b, names)
-			start := time.Now()
-			for range releases {
-				release()
-			}
-			micros[names] = append(micros[names], float64(time.Since(start).Microseconds())/releases)
-		}
-	}
-	b.ReportMetric(micros[100].Median(), "µs/among-100")
-	b.ReportMetric(micros[1000].Median(), "µs/among-1000")
-	b.ReportMetric(micros[1000].Over(micros[100]).Median(), "ratio")
 }

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -86,9 +87,7 @@ func (e *Editor) Propose(ctx context.Context, cmd command.Command) (command.Resu
 func (e *Editor) askLeader(ctx context.Context, set command.QuotaSet) (command.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, 3*patience)
 	defer cancel()
-	question, _ := json.Marshal(set.Quota) // a text and numbers
-	response, err := e.cluster.QueryLeader(ctx, Topic, question)
-	var o outcome
+	o, err := gather.Leader[outcome](ctx, e.cluster.QueryLeader, Topic, set.Quota)
 	switch {
 	case errors.Is(err, registry.ErrNoLeader):
 		return command.Result{}, err
@@ -97,7 +96,7 @@ func (e *Editor) askLeader(ctx context.Context, set command.QuotaSet) (command.R
 			return command.Result{}, err
 		}
 		return e.cluster.Propose(ctx, e.complete(set.Quota))
-	case err != nil || json.Unmarshal(response, &o) != nil:
+	case err != nil:
 		return command.Result{}, registry.ErrUncertain.Because("the leader's response was lost: the quota may or may not have changed")
 	case o.Err != nil:
 		return command.Result{}, o.Err

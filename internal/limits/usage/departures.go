@@ -17,7 +17,7 @@ const (
 
 // Departures remembers the instances that were removed without a deregistration: their connection
 // ended, their node was lost or their heartbeats stopped. Their clients may come back, and must find
-// their place again. The zero value is empty.
+// their place again. A node knows of no departure from before it installed a snapshot. The zero value is empty.
 type Departures struct{ newer, older generation }
 
 type generation struct {

@@ -20,7 +20,8 @@ type Case struct {
 	mu    *sync.Mutex
 }
 
-// Cases returns the consumers that are due for a review.
+// Cases returns the consumers that are due for a review. The first comes after two thirds of the Memory's time, by
+// default 60 s. Settle repeats it every 45 s, or every 15 s while it cannot decide.
 func (m *Memory) Cases() (cases []Case) {
 	now := time.Now().UnixNano()
 	oldest := m.oldest()

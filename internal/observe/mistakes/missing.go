@@ -32,7 +32,7 @@ func (s *Search) watches() *Watches {
 	w := &Watches{Stem: config.Stem(s.DataID), Address: s.Address}
 	for _, n := range s.Namespaces {
 		for _, spelling := range []string{n.Name, strings.ToLower(n.Name), strings.ToUpper(n.Name)} {
-			if s.namedBy(spelling).ID != "" {
+			if len(NamespacesNamed(s.Namespaces, spelling)) > 0 {
 				w.Namespaces = append(w.Namespaces, spelling)
 			}
 		}
@@ -43,17 +43,18 @@ func (s *Search) watches() *Watches {
 	return w
 }
 
-// namedBy is the namespace whose name a client gives as an id that nobody has created, or zero.
-func (s *Search) namedBy(id string) (meant registry.Namespace) {
-	for _, n := range s.Namespaces {
-		if n.ID == id || id == registry.DefaultNamespace {
-			return registry.Namespace{}
+// NamespacesNamed returns the ids of the namespaces whose display name, in any case, was given in place of an id.
+// There are none if the text is the id of the default namespace or of one that somebody has created.
+func NamespacesNamed(created []registry.Namespace, text string) (ids []string) {
+	for _, n := range created {
+		if n.ID == text || text == registry.DefaultNamespace {
+			return nil
 		}
-		if strings.EqualFold(n.Name, id) {
-			meant = n
+		if strings.EqualFold(n.Name, text) {
+			ids = append(ids, n.ID)
 		}
 	}
-	return meant
+	return ids
 }
 
 // family is the readable configurations with the stem of a key.
@@ -93,15 +94,18 @@ type miss struct {
 	Absent
 	near  config.Key
 	meant registry.Namespace
+	// named has the ids of the namespaces whose name the client gives, of which meant is the likeliest.
+	named []string
 }
 
 // distance is least within the namespace that the client means.
 func (m miss) distance() int {
 	const far = 10
-	switch m.near.Namespace {
-	case "":
+	if m.near.Namespace == "" {
 		return 2 * far
-	case cmp.Or(m.meant.ID, m.Key.Namespace):
+	}
+	inAsked := len(m.named) == 0 && m.near.Namespace == m.Key.Namespace
+	if inAsked || slices.Contains(m.named, m.near.Namespace) {
 		return len(differences(m.Key, m.near))
 	}
 	return far + len(differences(m.Key, m.near))
@@ -109,24 +113,45 @@ func (m miss) distance() int {
 
 // nearest also keeps to the configuration that the search is about, unless the client asks for that itself.
 func (s *Search) nearest(a Absent) miss {
-	best := miss{Absent: a, meant: s.namedBy(a.Key.Namespace)}
+	best := miss{Absent: a, named: NamespacesNamed(s.Namespaces, a.Key.Namespace)}
 	for _, other := range s.family(a.Key) {
 		elsewhere := other.Namespace != a.Key.Namespace || other.Group != a.Key.Group
 		if a.Spare && elsewhere || s.DataID != "" && !s.selects(Config(a.Key, false)) && !s.selects(Config(other, false)) {
 			continue
 		}
-		if candidate := (miss{a, other, best.meant}); candidate.distance() < best.distance() {
+		if candidate := (miss{Absent: a, near: other, named: best.named}); candidate.distance() < best.distance() {
 			best = candidate
 		}
 	}
-	// Somebody who publishes under the name has made it work, unless the other namespace has what the client lacks.
-	inMeant := Config(a.Key, false)
-	inMeant.Namespace = best.meant.ID
-	lacksAll := !s.Configs.Inhabited(a.Key.Namespace) && s.Configs.Inhabited(best.meant.ID) && s.MayRead(inMeant)
-	if best.near.Namespace != best.meant.ID && !lacksAll {
-		best.meant = registry.Namespace{}
+	best.named = slices.DeleteFunc(best.named, func(id string) bool {
+		visible := s.Admin || s.Configs.Inhabited(id)
+		readable := visible && s.MayRead(best.in(id))
+		return id != best.near.Namespace && !readable
+	})
+	best.meant = s.meant(best)
+	if best.meant.ID == "" {
+		best.named = nil
 	}
 	return best
+}
+
+// meant is zero if somebody has made the name work by publishing under it, unless a named namespace has what the client lacks.
+func (s *Search) meant(m miss) (meant registry.Namespace) {
+	for _, n := range s.Namespaces {
+		switch {
+		case !slices.Contains(m.named, n.ID):
+		case n.ID == m.near.Namespace:
+			return n
+		case !s.Configs.Inhabited(m.Key.Namespace) && s.Configs.Inhabited(n.ID):
+			meant = n
+		}
+	}
+	return meant
+}
+
+// in is the configuration that the client asks for, in another namespace.
+func (m miss) in(namespace string) Subject {
+	return Config(config.Key{Namespace: namespace, Group: m.Key.Group, DataID: m.Key.DataID}, false)
 }
 
 // kind makes no problem of a read, whose record outlasts the application.
@@ -139,10 +164,10 @@ func (m miss) kind() string {
 
 func (s *Search) showsMiss(m miss) bool {
 	asked := Config(m.Key, false)
-	inMeant := asked
-	inMeant.Namespace = m.meant.ID
 	hasNear := m.near != config.Key{}
-	selected := s.selects(asked) || hasNear && s.selects(Config(m.near, false)) || m.meant.ID != "" && s.selects(inMeant)
+	selectsNear := hasNear && s.selects(Config(m.near, false))
+	selectsNamed := slices.ContainsFunc(m.named, func(id string) bool { return s.selects(m.in(id)) })
+	selected := s.selects(asked) || selectsNear || selectsNamed
 	return selected && (hasNear || m.meant.ID != "") && s.wants(m.kind()) && s.MayRead(asked) && !s.exists(m.Key)
 }
 
@@ -195,9 +220,10 @@ func (m miss) mistake() apiv1.Mistake {
 		out.NearMiss = &apiv1.ConfigNearMiss{ConfigKey: apiv1.ConfigKey(m.near), Differs: strings.Join(differs, ", ")}
 	}
 	if m.meant.ID != "" {
+		ids := strings.Join(m.named, " or ")
 		out.MeantNamespace = m.meant.ID
-		out.Summary += fmt.Sprintf(". %q is the name of the namespace with the id %s. Commands and clients take the id", m.meant.Name, m.meant.ID)
-		out.Advice = "set spring.cloud.nacos.config.namespace and spring.cloud.nacos.discovery.namespace to " + m.meant.ID
+		out.Summary += fmt.Sprintf(". %q is the name of the namespace with the id %s. Commands and clients take the id", m.meant.Name, ids)
+		out.Advice = "set spring.cloud.nacos.config.namespace and spring.cloud.nacos.discovery.namespace to " + ids
 		return out
 	}
 	out.Summary += ", but " + Config(m.near, false).label() + " does"

@@ -6,6 +6,7 @@ import (
 	"time"
 )
 
+// These were read in the sources of Java 2.5.1 and 3.0.3, Go 2.3.5, and Python 2.0.11 and 3.2.0.
 var (
 	// Java reconnects once for a failed health check and once more for the broken stream.
 	java   = GRPC{Redo: 3 * time.Second, ReplacesWithin: 3 * time.Second, SeesTypedFailures: true}

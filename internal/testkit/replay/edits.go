@@ -30,6 +30,7 @@ var runtimeEdits = []edit{
 	{file: "runtime/sema.go", declaration: "internal_sync_nanotime", checksum: "3da9c97ebbf4", insert: "if replay.on { return 1 }"},
 
 	// No order depends on an address: neither that of a map, nor that in which a select locks its channels.
+	// An integer in a map's key that happens to equal a heap address would be taken for one.
 	{file: "runtime/alg.go", declaration: "alginit", checksum: "c951ba3e1d28", insert: "if true { replayFixHashes(); return }"},
 	{file: "runtime/hash64.go", declaration: "memhashFallback", checksum: "4dd891afc150", insert: "if hash, done := replayHash(p, seed, s); done { return hash }"},
 	{file: "runtime/hash64.go", declaration: "memhash64Fallback", checksum: "96508f7851bd", insert: "if hash, done := replayHash(p, seed, 8); done { return hash }"},

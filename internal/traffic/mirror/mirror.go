@@ -22,6 +22,8 @@ const (
 )
 
 // Mirror marks a namespace whose instances only a link writes. Times are milliseconds since 1970, on the leader's clock.
+// Apply refuses other writes there, apart from drains and the cleanup of empty services. A restore drops the backup's
+// mirrors, and keeps the cluster's mirrors, loans and keeps.
 type Mirror struct {
 	// Source is the namespace in the other cluster.
 	Namespace, Link, Source string

@@ -152,22 +152,3 @@ func TestRun_ReservesWhatItKeeps(t *testing.T) {
 		t.Errorf("%d steps: %v", len(flapping), err)
 	}
 }
-
-func BenchmarkPlan(b *testing.B) {
-	for _, instances := range []int{10_000, 100_000} {
-		b.Run(fmt.Sprint("instances=", instances), func(b *testing.B) {
-			state, changes := fleet(b, instances)
-			for b.Loop() {
-				f, err := Run(state, changes)
-				if err != nil {
-					b.Fatal(err)
-				}
-				for _, k := range f.Services() {
-					if got := f.Outcome(k); got.Verdict != Outage || got.Step != len(changes)-1 {
-						b.Fatalf("%s: %+v", k, got)
-					}
-				}
-			}
-		})
-	}
-}

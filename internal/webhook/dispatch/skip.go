@@ -2,13 +2,13 @@ package dispatch
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/internal/webhook/render"
 	"github.com/rollcall-io/rollcall/registry"
@@ -64,10 +64,9 @@ func (d *Dispatcher) Skip(ctx context.Context, name, id string) (apiv1.WebhookMe
 	}
 	ctx, cancel := context.WithTimeout(ctx, testTimeout+time.Second)
 	defer cancel()
-	question, _ := json.Marshal(skipQuestion{name, id}) // texts always have an encoding
-	var r skipResponse
-	switch response, err := d.opts.Cluster.QueryLeader(ctx, TopicSkip, question); {
-	case err != nil || json.Unmarshal(response, &r) != nil || r.Uncertain:
+	r, err := gather.Leader[skipResponse](ctx, d.opts.Cluster.QueryLeader, TopicSkip, skipQuestion{name, id})
+	switch {
+	case err != nil || r.Uncertain:
 		return apiv1.WebhookMessage{}, registry.ErrUncertain.Because("no leader has confirmed the skip: rollcall webhooks shows whether the message still waits")
 	case r.Skipped == nil:
 		return apiv1.WebhookMessage{}, registry.ErrGuardFailed.Because(r.Problem)
@@ -77,26 +76,26 @@ func (d *Dispatcher) Skip(ctx context.Context, name, id string) (apiv1.WebhookMe
 
 // AnswerSkip responds to TopicSkip. If the sender delivers the message at the same time, the outbox counts it once.
 func (d *Dispatcher) AnswerSkip(ctx context.Context, text []byte) ([]byte, error) {
-	var q skipQuestion
-	if err := json.Unmarshal(text, &q); err != nil {
-		return nil, fmt.Errorf("question about a skip: %w", err)
-	}
+	return gather.Answer(text, "question about a skip", func(q skipQuestion) skipResponse { return d.skip(ctx, q) })
+}
+
+func (d *Dispatcher) skip(ctx context.Context, q skipQuestion) skipResponse {
 	t := d.find(q.Name)
 	if t == nil {
-		return json.Marshal(skipResponse{Problem: ErrNoSuchWebhook.Error()})
+		return skipResponse{Problem: ErrNoSuchWebhook.Error()}
 	}
 	b, _ := d.backlog(t.Name, 1)
 	m, past := d.refused(t, b)
 	if m == nil || !sameMessage(m.ID, q.ID) {
-		return json.Marshal(skipResponse{Problem: "nothing was skipped: that is not the message which the receiver refuses now"})
+		return skipResponse{Problem: "nothing was skipped: that is not the message which the receiver refuses now"}
 	}
 	_, term, _ := d.opts.Cluster.Leader()
 	if _, err := d.opts.Cluster.ProposeAsLeader(ctx, term, outbox.Advance{Name: t.Name, Progress: past}); errors.Is(err, registry.ErrGuardFailed) {
-		return json.Marshal(skipResponse{Problem: "nothing was skipped: the webhook has moved on"})
+		return skipResponse{Problem: "nothing was skipped: the webhook has moved on"}
 	} else if err != nil {
-		return json.Marshal(skipResponse{Uncertain: true})
+		return skipResponse{Uncertain: true}
 	}
 	d.opts.Log.Warn("skipped a message that a webhook's receiver refuses", "webhook", t.Name, "id", m.ID, "type", m.Type)
 	t.resume()
-	return json.Marshal(skipResponse{Skipped: m})
+	return skipResponse{Skipped: m}
 }

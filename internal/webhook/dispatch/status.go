@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -18,13 +19,14 @@ import (
 const TopicStatus = "webhook status"
 
 // Status is the leader's view, or without a leader this node's. It blocks for a few seconds at most.
-func (d *Dispatcher) Status(ctx context.Context) (status apiv1.Webhooks) {
+func (d *Dispatcher) Status(ctx context.Context) apiv1.Webhooks {
 	asking, cancel := context.WithTimeout(ctx, askTimeout+time.Second)
 	defer cancel()
-	if answer, err := d.opts.Cluster.QueryLeader(asking, TopicStatus, nil); err == nil && json.Unmarshal(answer, &status) == nil {
-		return status
+	status, err := gather.Leader[apiv1.Webhooks](asking, d.opts.Cluster.QueryLeader, TopicStatus, gather.Raw(""))
+	if err != nil {
+		return d.view(ctx, false)
 	}
-	return d.view(ctx, false)
+	return status
 }
 
 // AnswerStatus responds to TopicStatus.

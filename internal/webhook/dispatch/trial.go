@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -25,10 +26,9 @@ var ErrNoSuchWebhook = errors.New("the leader has no such webhook in its setting
 func (d *Dispatcher) Test(ctx context.Context, name string) (apiv1.WebhookTest, error) {
 	ctx, cancel := context.WithTimeout(ctx, testTimeout+time.Second)
 	defer cancel()
-	var result *apiv1.WebhookTest
-	answer, err := d.opts.Cluster.QueryLeader(ctx, TopicTest, []byte(name))
+	result, err := gather.Leader[*apiv1.WebhookTest](ctx, d.opts.Cluster.QueryLeader, TopicTest, gather.Raw(name))
 	switch {
-	case err != nil || json.Unmarshal(answer, &result) != nil:
+	case err != nil:
 		return apiv1.WebhookTest{}, registry.ErrNoLeader.Because("no leader that knows webhooks responds")
 	case result == nil:
 		return apiv1.WebhookTest{}, ErrNoSuchWebhook

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -36,15 +37,8 @@ func (d *Dispatcher) names() (names []string) {
 
 // survey returns the names of webhooks by member, for those members that respond, this one included.
 func (d *Dispatcher) survey(ctx context.Context) map[string][]string {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
-	byMember := map[string][]string{d.opts.Cluster.ID(): d.names()}
-	for id, answer := range d.opts.Cluster.QueryPeers(ctx, TopicNames, nil) {
-		var names []string
-		if json.Unmarshal(answer, &names) == nil {
-			byMember[id] = names
-		}
-	}
+	byMember := gather.Others[[]string](ctx, d.opts.Cluster.QueryPeers, TopicNames, gather.Raw(""), askTimeout)
+	byMember[d.opts.Cluster.ID()] = d.names()
 	return byMember
 }
 

@@ -1,6 +1,6 @@
 // Package hints remembers the IP address from which each member has just called. A replaced pod keeps its name and gets
 // a new IP address, and DNS caches return the old one for half a minute. A hint is never stored, and whoever dials
-// it must verify the member there. See decision 075.
+// it must verify the member there. See raftnode/DESIGN.md.
 package hints
 
 import (

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
@@ -49,14 +50,8 @@ func (t *Table) Run(ctx context.Context, peers Peers) {
 }
 
 func (t *Table) ask(ctx context.Context, peers Peers) {
-	ctx, cancel := context.WithTimeout(ctx, askEvery)
-	defer cancel()
 	asked := time.Now()
-	for _, answer := range peers.QueryPeers(ctx, Topic, nil) {
-		var all map[string]shared
-		if json.Unmarshal(answer, &all) != nil {
-			continue
-		}
+	for _, all := range gather.Others[map[string]shared](ctx, peers.QueryPeers, Topic, gather.Raw(""), askEvery) {
 		for address, s := range all {
 			if _, known := t.For(address); !known {
 				t.note(address, call{s.Hint, asked.Add(-s.Age)})

@@ -1,6 +1,6 @@
 // Package resume lets a node that restarts without a majority serve what it had applied. Raft stores no
 // commit index, so a running node records how far it has applied, and a restarted one replays its log that
-// far. See docs/decisions/060-stale-reads-after-a-restart.md. Keeper.Run is its only goroutine.
+// far. See raftnode/DESIGN.md. Keeper.Run is its only goroutine.
 package resume
 
 import (

@@ -1,5 +1,5 @@
 // Package succession lets a recovered cluster end the one that it replaced, and keeps a mistaken recovery
-// from ending a healthy one. See docs/decisions/059-recovery-ends-the-old-cluster.md. It starts no
+// from ending a healthy one. See raftnode/DESIGN.md. It starts no
 // goroutine that outlives a call.
 package succession
 

@@ -2,7 +2,7 @@
 //
 // Framing and the recovery of torn writes come from hashicorp/raft-wal's segment package.
 // This package adds the list of segments and the means to tell damage from a torn write:
-// a checksum per entry and a high-water mark per file. See docs/decisions/017-log-store.md.
+// a checksum per entry and a high-water mark per file. See raftnode/DESIGN.md.
 //
 // It starts no goroutine.
 package wal

@@ -4,13 +4,12 @@ package checks
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/rollcall-io/rollcall/health/probe"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -83,10 +82,8 @@ func ask[K, V any](ctx context.Context, leader Leader, topic string, keys []K, l
 	defer cancel()
 	values := make([]V, 0, len(keys))
 	for part := range slices.Chunk(keys, batch) {
-		request, _ := json.Marshal(part) // keys are strings and numbers
-		response, err := leader.QueryLeader(ctx, topic, request)
-		var got []V
-		if err != nil || json.Unmarshal(response, &got) != nil || len(got) != len(part) {
+		got, err := gather.Leader[[]V](ctx, leader.QueryLeader, topic, part)
+		if err != nil || len(got) != len(part) {
 			break
 		}
 		values = append(values, got...)
@@ -95,10 +92,8 @@ func ask[K, V any](ctx context.Context, leader Leader, topic string, keys []K, l
 }
 
 func serve[K, V any](request []byte, local func([]K) ([]V, bool)) ([]byte, error) {
-	var keys []K
-	if err := json.Unmarshal(request, &keys); err != nil {
-		return nil, fmt.Errorf("request about health checks: %w", err)
-	}
-	values, _ := local(keys) // none from a deposed leader
-	return json.Marshal(values)
+	return gather.Answer(request, "request about health checks", func(keys []K) []V {
+		values, _ := local(keys) // none from a deposed leader
+		return values
+	})
 }

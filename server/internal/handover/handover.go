@@ -1,5 +1,5 @@
 // Package handover lets a running member pass its clients to the others before it is removed. Afterwards it could only
-// refuse them, and a load balancer needs seconds to notice that. It starts no goroutines. See decision 075.
+// refuse them, and a load balancer needs seconds to notice that. It starts no goroutines. See raftnode/DESIGN.md.
 package handover
 
 import (

@@ -1,5 +1,5 @@
 // Package linker is a node's part in links between clusters. Every node lends namespaces and carries waits across; the leader
-// keeps the mirrors. docs/decisions/074-links.md has the reasons. No goroutine outlives Run.
+// keeps the mirrors. internal/link/DESIGN.md has the reasons. No goroutine outlives Run.
 package linker
 
 import (

@@ -2,17 +2,15 @@ package reach
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/observe/waits"
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
 	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/server/gather"
 )
 
 // maxEvidence bounds the closed subscriptions, and the connections, in one node's response.
@@ -119,17 +117,17 @@ func (q *question) mayReplace(c *consumers.Consumer) bool {
 
 // Answer serves another node's question. It fails on malformed JSON.
 func (r *Reach) Answer(text []byte) ([]byte, error) {
-	var q question
-	if err := json.Unmarshal(text, &q); err != nil {
-		return nil, fmt.Errorf("question about consumers: %w", err)
-	}
+	return gather.Answer(text, "question about consumers", r.respond)
+}
+
+func (r *Reach) respond(q question) response {
 	if q.Stopping {
 		r.opts.Memory.Prolong()
 	}
 	if q.Counted != nil {
 		q.Bars = []waits.Bar{{Want: *q.Counted}}
 	}
-	return json.Marshal(r.local(q))
+	return r.local(q)
 }
 
 func (r *Reach) local(q question) response {

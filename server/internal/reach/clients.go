@@ -2,7 +2,6 @@ package reach
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -14,13 +13,13 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/observe/problems"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/planner"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/timeline"
-	"github.com/rollcall-io/rollcall/server/gather"
 )
 
 const (
@@ -51,11 +50,7 @@ type clientsResponse struct {
 
 // AnswerClients serves another node's question. It fails on malformed JSON.
 func (r *Reach) AnswerClients(text []byte) ([]byte, error) {
-	var q clientsQuestion
-	if err := json.Unmarshal(text, &q); err != nil {
-		return nil, fmt.Errorf("question about clients: %w", err)
-	}
-	return json.Marshal(r.localClients(q))
+	return gather.Answer(text, "question about clients", r.localClients)
 }
 
 func (r *Reach) facts(view *topology.View, clients *topology.Report) problems.Facts {

@@ -19,7 +19,7 @@ const overdue = time.Minute
 
 var (
 	behindDesc = prometheus.NewDesc("rollcall_consumers_behind",
-		"Subscriptions and watches on this node that have lacked a change of their service for over a minute.", []string{"protocol"}, nil)
+		"Subscriptions and watches on this node that have lacked a change of their service for over a minute. If it stays above 0, `rollcall subscribers -A --state behind` says which and why.", []string{"protocol"}, nil)
 	problemsDesc = prometheus.NewDesc("rollcall_problems",
 		"Problems of services in the whole cluster, as rollcall problems lists them. The leader counts them every 5 s while it is scraped; other nodes report 0.", []string{"kind"}, nil)
 	serviceProblemsDesc = prometheus.NewDesc("rollcall_service_problems",

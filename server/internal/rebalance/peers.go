@@ -2,11 +2,10 @@ package rebalance
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/registry/report"
 )
 
@@ -31,11 +30,7 @@ type response struct {
 
 // Answer serves another node's question. It fails on malformed JSON.
 func (b *Balancer) Answer(_ context.Context, text []byte) ([]byte, error) {
-	var q question
-	if err := json.Unmarshal(text, &q); err != nil {
-		return nil, fmt.Errorf("decode a question about rebalancing: %w", err)
-	}
-	return json.Marshal(b.respond(q))
+	return gather.Answer(text, "decode a question about rebalancing", b.respond)
 }
 
 func (b *Balancer) respond(q question) (r response) {
@@ -58,16 +53,9 @@ func (b *Balancer) respond(q question) (r response) {
 
 // askAll returns the responses by node, this one included. A malformed one counts as none.
 func (b *Balancer) askAll(ctx context.Context, q question) map[string]response {
-	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
-	defer cancel()
-	all := map[string]response{b.cluster.ID(): b.respond(q)}
-	text, _ := json.Marshal(q) // plain fields always encode
-	for id, reply := range b.cluster.QueryPeers(ctx, Topic, text) {
-		var r response
-		if json.Unmarshal(reply, &r) == nil {
-			all[id] = r
-		}
-	}
+	own := b.respond(q)
+	all := gather.Others[response](ctx, b.cluster.QueryPeers, Topic, q, peerTimeout)
+	all[b.cluster.ID()] = own
 	return all
 }
 

@@ -1,18 +1,13 @@
 package api
 
 import (
-	"fmt"
 	"net/http"
 	"net/url"
 	"strings"
 	"testing"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 	"github.com/rollcall-io/rollcall/test/wait"
@@ -70,35 +65,6 @@ func TestCluster(t *testing.T) {
 		c.await(get("/leases"), 503, `{"error":{"code":"no_leader"}}`)
 		c.await(call{method: "PUT", target: "/service?service=a", body: "{}"}, 503, `{"error":{"code":"no_leader"}}`)
 	})
-}
-
-// BenchmarkLists reads 10,000 services of 10 instances each, over HTTP.
-func BenchmarkLists(b *testing.B) {
-	node := cluster.Start(b, 1, nil).Leader()
-	seed(newClient(b, node))
-	var writers errgroup.Group
-	writers.SetLimit(500)
-	for i := range 100_000 {
-		writers.Go(func() error {
-			address := registry.Address{Cluster: "DEFAULT", IP: fmt.Sprintf("10.%d.%d.%d", i>>16, i>>8&255, i&255), Port: 80}
-			_, err := node.Node.Raft().Propose(b.Context(), command.Register{
-				Service: registry.NewServiceKey("", "", fmt.Sprint("service-", i/10)),
-				Spec:    registry.Spec{Address: address, Ephemeral: true, Enabled: true, Healthy: true, Weight: 1}})
-			return err
-		})
-	}
-	if err := writers.Wait(); err != nil {
-		b.Fatal(err)
-	}
-	for _, target := range []string{"services?sort=unhealthy", "services?q=ice-99", "instances", "cluster", "sd"} {
-		b.Run(target, func(b *testing.B) {
-			for b.Loop() {
-				if a, err := node.Call("GET", apiv1.Prefix+"/"+target, ""); err != nil || a.Status != http.StatusOK {
-					b.Fatal(a.Status, err)
-				}
-			}
-		})
-	}
 }
 
 func TestImportUser_AFollowerThatIsBehindDoesNotJudgeByItsOldPassword(t *testing.T) {

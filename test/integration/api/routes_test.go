@@ -140,6 +140,9 @@ func TestEveryRoute_ChecksPermissions(t *testing.T) {
 				a := c.insist(r)
 				if a.Status != status {
 					t.Errorf("%s as %q: %d %s, want %d", op, user, a.Status, a.Body, status)
+					if user == "bob" && op.method == http.MethodGet && a.Status == http.StatusOK {
+						t.Log("check his permission; only a route that filters what it returns belongs in openToUsers")
+					}
 				}
 				for _, hidden := range []string{"orders", "10.0.0.1"} {
 					if strings.Contains(a.Body, hidden) && !strings.Contains(r.target, hidden) {

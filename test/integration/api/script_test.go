@@ -14,7 +14,8 @@ import (
 )
 
 // TestScripts plays each file of testdata against a fresh node. A step is a line
-// `USER METHOD TARGET [BODY]`, lines `+ Header: value`, and a line `= STATUS [JSON]` (see contains).
+// `USER METHOD TARGET [BODY]`, lines `+ Header: value`, and a line `= STATUS [JSON]` (see contains in harness_test.go).
+// The users are admin, and alice and bob, who have no roles.
 // $ETAG, $NEXT, $DRAFT and $KEY are those of the last answer that had one. Together the scripts must make every
 // kind of change; TestEveryRoute_ChecksPermissions makes every read.
 func TestScripts(t *testing.T) {

@@ -1,7 +1,6 @@
 package requests
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -14,18 +13,6 @@ import (
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
-
-// setUp sends what an administrator asks for, each `path?params`, and waits until it holds
-// everywhere.
-func (g *guarded) setUp(t testing.TB, posts ...string) {
-	t.Helper()
-	for _, target := range posts {
-		if status, text := request(t, g.Leader(), http.MethodPost, "/nacos/v1/auth/"+target, g.token(t, "admin", time.Now())); status != http.StatusOK {
-			t.Fatalf("%s: %d %s", target, status, text)
-		}
-	}
-	g.Sync()
-}
 
 // TestWrongLoginsFromOneAddress_LockNobodyOut: fifty wrong passwords for made-up users from
 // one address locked out, for up to five minutes, the right ones from there, as a login and
@@ -105,41 +92,6 @@ func basic(t *testing.T, m *cluster.Member, from, user, password string) (int, s
 	}
 	req.SetBasicAuth(user, password)
 	return sendFrom(from, req)
-}
-
-// BenchmarkFirstLoginInAFlood reports the slowest of 13 right first logins while 80 threads try
-// wrong passwords from many addresses. auth.TestFloodOfWrongLogins_RightFirstLoginsPass holds
-// the same to one second in virtual time. Run it with -benchtime 1x.
-func BenchmarkFirstLoginInAFlood(b *testing.B) {
-	g := startGuarded(b)
-	const rights = 13
-	var posts []string
-	for i := range rights {
-		posts = append(posts, fmt.Sprintf("users?username=first%d&password=secret", i))
-	}
-	g.setUp(b, posts...)
-	m := g.Followers()[0]
-	ctx, cancel := context.WithCancel(context.Background())
-	var guessers sync.WaitGroup
-	defer guessers.Wait()
-	defer cancel()
-	for i := range 80 {
-		guessers.Go(func() {
-			for j := 0; ctx.Err() == nil; j++ {
-				_, _, _ = loginUntil(ctx, m, fmt.Sprintf("127.9.%d.%d", i+1, j%250+1), fmt.Sprint("made-up-", i), "guess")
-			}
-		})
-	}
-	var slowest time.Duration
-	for i := range rights {
-		start := time.Now()
-		status, text, _ := login(m, fmt.Sprintf("127.8.0.%d", i+1), fmt.Sprint("first", i), "secret")
-		if status != http.StatusOK {
-			b.Errorf("right login %d: %d %s", i, status, text)
-		}
-		slowest = max(slowest, time.Since(start))
-	}
-	b.ReportMetric(slowest.Seconds(), "slowest-s")
 }
 
 // TestTokenAfterANewPassword_EndsOnEveryNode: a token of a user who has another password

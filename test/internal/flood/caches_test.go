@@ -12,7 +12,7 @@ import (
 // The filler sends each cache more than a node with memoryLimit may keep, from as little state as possible.
 const longLists, largeContents, toolVersions = 20, 12, 16
 
-// filler fills what docs/decisions/061-memory-in-flight.md lists as memory outside the budget, through one node.
+// filler fills the caches and queues that lie outside the budget (see internal/limits/DESIGN.md), through one node.
 type filler struct {
 	tb   testing.TB
 	node *nodes.Node

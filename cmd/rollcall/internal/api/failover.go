@@ -11,6 +11,8 @@ import (
 	"net/http/httptrace"
 	"sync/atomic"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
 // roundPause separates two rounds over all nodes.
@@ -48,7 +50,7 @@ func (c *Client) failover(ctx context.Context, r Request, take func(*http.Respon
 			reachable = reachable || sent
 			failures[node] = fmt.Errorf("  %s: %w", c.bases[node], err)
 		}
-		if !reachable || c.once.Load() || time.Until(deadline) < roundPause || !Pause(ctx, roundPause) {
+		if !reachable || c.once.Load() || time.Until(deadline) < roundPause || !clock.Sleep(ctx, roundPause) {
 			return nil, unavailable(failures, reachable, r.reads() && !r.Local && !c.cfg.Stale)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
 const (
@@ -81,7 +82,7 @@ func startRebalance(ctx context.Context, s *cli.Session, plan apiv1.RebalancePla
 func awaitRebalance(ctx context.Context, s *cli.Session, run apiv1.Rebalance) (apiv1.Rebalance, error) {
 	for heard := time.Now(); run.State == apiv1.RebalanceRunning; {
 		var now apiv1.Rebalance
-		if !api.Pause(ctx, rebalancePoll) {
+		if !clock.Sleep(ctx, rebalancePoll) {
 			err := s.API.Do(context.WithoutCancel(ctx), rebalanceRequest(http.MethodDelete), &now)
 			return now, err
 		}

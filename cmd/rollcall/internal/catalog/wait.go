@@ -20,6 +20,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/plans"
 	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
 const (
@@ -216,7 +217,7 @@ func (w wait) follow(ctx context.Context, last *apiv1.Rollout, ask func() (apiv1
 		if r.Failure != "" {
 			return errFailed
 		}
-		if r.Done || !time.Now().Before(w.deadline) || err != nil && (!errors.Is(err, api.ErrUnavailable) || !api.Pause(ctx, retryPause)) {
+		if r.Done || !time.Now().Before(w.deadline) || err != nil && (!errors.Is(err, api.ErrUnavailable) || !clock.Sleep(ctx, retryPause)) {
 			return err
 		}
 	}

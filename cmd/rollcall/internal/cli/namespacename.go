@@ -3,10 +3,11 @@ package cli
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/registry"
 )
 
 // NoteNamespaceNames tells the user the id that was meant when one of ids is the name of another namespace, or
@@ -34,8 +35,9 @@ func (s *Session) NoteNamesAmong(all []apiv1.Namespace, ids []string) {
 		}
 		exists := slices.ContainsFunc(all, func(n apiv1.Namespace) bool { return n.ID == id })
 		onlyBorrows := slices.ContainsFunc(all, func(n apiv1.Namespace) bool { return n.ID == id && len(n.Fallbacks) > 0 && n.Instances+n.Configs == 0 })
+		named := NamespacesNamed(all, id)
 		for _, n := range all {
-			if n.ID != id && strings.EqualFold(n.Name, id) {
+			if slices.Contains(named, n.ID) {
 				s.Note("%q is the name of the namespace with the id %s. Commands and clients take the id.", n.Name, n.ID)
 			} else if !exists && Resembles(id, n.ID) {
 				s.Note("There is no namespace %q so far. Did you mean %s?", id, n.ID)
@@ -44,4 +46,15 @@ func (s *Session) NoteNamesAmong(all []apiv1.Namespace, ids []string) {
 			}
 		}
 	}
+}
+
+// NamespacesNamed is mistakes.NamespacesNamed for the API's list, which also has namespaces that are only in use.
+func NamespacesNamed(all []apiv1.Namespace, text string) []string {
+	var records []registry.Namespace
+	for _, n := range all {
+		if n.Manual || n.ID != text {
+			records = append(records, registry.Namespace{ID: n.ID, Name: n.Name})
+		}
+	}
+	return mistakes.NamespacesNamed(records, text)
 }

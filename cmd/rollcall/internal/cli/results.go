@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
 // AddReason gives cmd the flag --reason, which Write sends along.
@@ -169,7 +170,7 @@ func (s *Session) Follow(ctx context.Context, step func() (time.Duration, error)
 			lost = false
 			s.Note("The cluster is available again.")
 		}
-		if !api.Pause(ctx, pause) {
+		if !clock.Sleep(ctx, pause) {
 			return nil
 		}
 	}

@@ -23,7 +23,7 @@ func InSection(f *pflag.Flag, rank int, title string) {
 }
 
 // withFlagSections regroups the flags in cobra's usage text. A usage template could do the same, but
-// text/template makes the linker keep every exported method of the program (decision 040).
+// text/template makes the linker keep every exported method of the program (see scripts/goflags.sh).
 func withFlagSections(usage func(*cobra.Command) error) func(*cobra.Command) error {
 	return func(cmd *cobra.Command) error {
 		var text strings.Builder

@@ -209,6 +209,10 @@ func TestFailover_ADisplayNameIsNoID(t *testing.T) {
 		s.says("doctor", 0, "warn +link l mirrors prod, which "+hint)
 		s.says("doctor", 0, "warn +link l lends namespace typo, which does not exist")
 		s.says("doctor", 0, "rollcall namespaces set "+id+" --fallback other-prod")
+		s.Must("namespaces create twin --name Prod")
+		s.says("doctor", 0, "warn +link l lends prod, which "+hint+" or twin")
+		s.says("doctor", 0, "warn +link l mirrors prod, which "+hint+" or twin")
+		s.says("doctor", 0, "(?s)set "+id+" --fallback other-prod.*set twin --fallback other-prod")
 		for _, section := range []string{
 			"standingDrains: [{namespace: prod, select: [all]}]",
 			"fallbacks: [{namespace: prod, sources: [other-prod]}]",

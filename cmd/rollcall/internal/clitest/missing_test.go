@@ -51,6 +51,10 @@ func TestListeners_OfAKeyThatDoesNotExistAreShownWithTheNearMiss(t *testing.T) {
 		d.write("content", "a: 2")
 		d.prints("configs set cart.yaml -f content"+in, 0, "Published", "127.0.2.3 listens to cart.yml")
 
+		d.Must("namespaces create twin --name Dev") // it is empty, and sorts last
+		d.pass(2 * time.Second)
+		d.prints("problems", cli.ExitDiffers, `"dev" is the name of the namespace with the id `+devID+" or twin", "1 problem")
+
 		byName.Close()
 		d.pass(2 * time.Second)
 		d.prints("problems", 0, "No problems found")

@@ -58,6 +58,12 @@ func importingDumps(s shell) {
 		"which ROLLCALL_NAMESPACE names", "-n "+s.namespace+" --from-namespace public")
 	s.prints("configs import $DIR/seed.sql --yes --from-namespace public", 0, "1 created")
 	s.serves(group, "shop.yml", "port: 8080\nname: shop")
+	s.write("named.sql", into+"(1, 'a', 'G', 'x', 'a2', NULL), (2, 'a', 'G', 'x', 'b2', NULL);\n"+
+		"INSERT INTO tenant_info (kp, tenant_id, tenant_name) VALUES ('1', 'a2', 'prod'), ('1', 'b2', 'prod');")
+	s.Fails("configs import $DIR/named.sql --from-namespace prod", cli.ExitNotFound, "prod is only the name of a namespace: use its id, a2 or b2.")
+	s.write("public.sql", into+"(1, 'a', 'G', 'x', 'a2', NULL), (2, 'a', 'G', 'x', 'b2', NULL);\n"+
+		"INSERT INTO tenant_info (kp, tenant_id, tenant_name) VALUES ('1', 'a2', 'Public');")
+	s.Fails("configs import $DIR/public.sql --from-namespace public", cli.ExitNotFound, "--from-namespace a2")
 	s.Fails("configs import $DIR/shop.yml", cli.ExitUsage, "is not a zip, a rollcall backup or a SQL dump")
 
 	s.Stdin = strings.ReplaceAll(into+"(1, 'good', 'G', 'x', 'OURS', NULL),\n(2, 'sum', 'G', concat('a'), 'OURS', NULL), (3, 'gbk', 'G', '\xd6\xd0', 'OURS', NULL),"+

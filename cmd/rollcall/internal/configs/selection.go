@@ -12,6 +12,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -140,7 +141,8 @@ func (s session) checkNamespaces(from *source, keys map[config.Key]bool, sel sel
 	if len(counts) == 0 {
 		return nil // every row is skipped, with its reason
 	}
-	for _, n := range from.records {
+	records := slices.DeleteFunc(slices.Clone(from.records), func(n registry.Namespace) bool { return counts[n.ID] == 0 })
+	for _, n := range records {
 		names[n.ID] = n.Name
 	}
 	var listed []string
@@ -151,18 +153,19 @@ func (s session) checkNamespaces(from *source, keys map[config.Key]bool, sel sel
 		} else {
 			listed = append(listed, fmt.Sprintf("%s (%d, named %q)", id, counts[id], name))
 		}
-		if len(ids) == 1 || names[id] == sel.from {
+		if len(ids) == 1 || strings.EqualFold(names[id], sel.from) {
 			meant = id
 		}
 	}
+	named := mistakes.NamespacesNamed(records, sel.from)
 	has := fmt.Sprintf("%s has configurations in: %s", from.name, strings.Join(listed, ", "))
 	switch {
 	case sel.from == "" || len(ids) == 1 && ids[0] == sel.from:
 		s.Note("%s.", has)
 	case counts[sel.from] > 0:
 		s.Note("%s. Only %s is taken, which %s names.", has, sel.from, s.namedBy(sel))
-	case names[meant] == sel.from:
-		return cli.Exitf(cli.ExitNotFound, "%s\n%s is only the name of a namespace: use its id, %s.", has, sel.from, meant)
+	case len(named) > 0:
+		return cli.Exitf(cli.ExitNotFound, "%s\n%s is only the name of a namespace: use its id, %s.", has, sel.from, strings.Join(named, " or "))
 	default:
 		return cli.Exitf(cli.ExitNotFound, "%s\nIt has none in %s, which %s names. %s", has, sel.from, s.namedBy(sel), adviceOnNamespaces(sel, meant))
 	}

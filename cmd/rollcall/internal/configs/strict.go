@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configplan"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
 // strictUsage is the part of the help of --strict that all commands share.
@@ -35,7 +36,7 @@ func (s session) awaitReturn(ctx context.Context, k apiv1.ConfigKey) (waited boo
 			s.Note("The node has just restarted. Waiting up to 20 s for its clients to return.")
 		}
 		waited = true
-		if !api.Pause(ctx, time.Second) {
+		if !clock.Sleep(ctx, time.Second) {
 			break
 		}
 	}
@@ -139,7 +140,7 @@ func (s session) lookForStops(ctx context.Context, step apiv1.ConfigStep, start 
 		if len(found) == 0 || lasting || time.Since(start) > memberTimeout {
 			return found, nil
 		}
-		if !api.Pause(ctx, rolloutInterval) {
+		if !clock.Sleep(ctx, rolloutInterval) {
 			return nil, ctx.Err()
 		}
 	}

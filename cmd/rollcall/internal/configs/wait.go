@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
 // rolloutInterval lies between two looks at the listeners.
@@ -49,7 +50,7 @@ func (s session) await(ctx context.Context, steps ...apiv1.ConfigStep) error {
 			if err != nil || verdict.Done || verdict.Failure != "" || last {
 				return err
 			}
-			if !api.Pause(ctx, rolloutInterval) {
+			if !clock.Sleep(ctx, rolloutInterval) {
 				return ctx.Err()
 			}
 		}

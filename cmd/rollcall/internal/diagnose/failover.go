@@ -54,7 +54,9 @@ func idleMirrors(ctx context.Context, r repairs, mirrors []apiv1.Mirror) (findin
 		case all >= 0:
 			warn("mirror "+m.Namespace+" is drained", apiv1.FailoverFinding{Advice: "end the drain", Drains: []apiv1.DrainSelector{rules.Items[all].DrainSelector}})
 		case r.isUnused(m.Namespace) && m.State != apiv1.MirrorConnecting: // its source may be mistyped
-			warn("no fallback uses mirror "+m.Namespace, apiv1.FailoverFinding{Advice: "add it to a fallback", Mirror: m.Namespace, Scopes: []string{r.idOf(m.Source)}})
+			for _, id := range r.idsOf(m.Source) { // one finding for each, since only one of the commands may be right
+				warn("no fallback uses mirror "+m.Namespace, apiv1.FailoverFinding{Advice: "add it to a fallback", Mirror: m.Namespace, Scopes: []string{id}})
+			}
 		}
 	}
 	return findings
@@ -82,14 +84,12 @@ func (r repairs) isUnused(mirror string) bool {
 	})
 }
 
-// idOf is the text itself, unless that is the display name of a namespace and nobody has created one with that id.
-func (r repairs) idOf(text string) string {
-	created := text == "public" || slices.ContainsFunc(r.namespaces, func(n apiv1.Namespace) bool { return n.ID == text && n.Manual })
-	named := slices.IndexFunc(r.namespaces, func(n apiv1.Namespace) bool { return n.ID != text && strings.EqualFold(n.Name, text) })
-	if created || named < 0 {
-		return text
+// idsOf is the text itself, unless that is only the display name of some namespaces.
+func (r repairs) idsOf(text string) []string {
+	if ids := cli.NamespacesNamed(r.namespaces, text); len(ids) > 0 {
+		return ids
 	}
-	return r.namespaces[named].ID
+	return []string{text}
 }
 
 // advice ends with the commands, if there are any.

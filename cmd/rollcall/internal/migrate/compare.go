@@ -14,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
 func newCompare() *cobra.Command {
@@ -84,7 +85,7 @@ func (c comparer) once(ctx context.Context) error {
 	}
 	r.Findings = append(r.Findings, accounts...)
 	r.configsPart, err = c.configsResult(ctx, configsync.Mode{})
-	if err == nil && len(r.items(matters)) > 0 && api.Pause(ctx, c.interval) { // a bridge may be about to copy them
+	if err == nil && len(r.items(matters)) > 0 && clock.Sleep(ctx, c.interval) { // a bridge may be about to copy them
 		r.configsPart, err = c.configsResult(ctx, configsync.Mode{})
 	}
 	if err == nil && c.all {
@@ -152,7 +153,7 @@ func (e differenceEvent) render(t *output.Text) {
 func (c comparer) follow(ctx context.Context) error {
 	var standing problems
 	last := comparison{Compared: -1}
-	for live := true; live; live = api.Pause(ctx, c.interval) {
+	for live := true; live; live = clock.Sleep(ctx, c.interval) {
 		r, err := c.compare(ctx, last.Differences)
 		switch {
 		case ctx.Err() != nil:

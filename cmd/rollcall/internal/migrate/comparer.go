@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
 // comparer asks both registries the same questions.
@@ -38,7 +39,7 @@ func (c comparer) compare(ctx context.Context, earlier []plan.Difference) (compa
 	if err != nil || len(first) == 0 {
 		return r, err
 	}
-	if !api.Pause(ctx, c.interval) {
+	if !clock.Sleep(ctx, c.interval) {
 		return r, ctx.Err()
 	}
 	second, err := c.differences(ctx, servicesOf(first))

@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
 // configsPart is what a result says about configurations.
@@ -186,7 +187,7 @@ func (m *migration) followConfigs(ctx context.Context, mode configsync.Mode) err
 	var standing problems
 	var differing []configsync.Item
 	var took time.Duration
-	for live := true; live; live = api.Pause(ctx, max(m.interval, min(took, maxRest))) {
+	for live := true; live; live = clock.Sleep(ctx, max(m.interval, min(took, maxRest))) {
 		start := time.Now()
 		r, err := m.syncer.Round(ctx, mode, noProgress)
 		now := differing

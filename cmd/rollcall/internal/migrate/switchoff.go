@@ -16,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
 // user is one way in which something still depends on Nacos.
@@ -83,7 +84,7 @@ func (v *verdict) checked(subject string, err error) bool {
 // switchOff needs two clean inspections, --interval apart: one can miss a client that is reconnecting.
 func (c comparer) switchOff(ctx context.Context) error {
 	v := c.inspect(ctx)
-	if v.Safe && api.Pause(ctx, c.interval) {
+	if v.Safe && clock.Sleep(ctx, c.interval) {
 		c.syncer = c.newSyncer() // without the first one's cache
 		v = c.inspect(ctx)
 	}

@@ -11,7 +11,8 @@ import (
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
-// allowance is a wrong or late result that the judge accepts. docs/faults.md states each.
+// allowance is a wrong or late result that the judge accepts. The function that counts one says when it applies.
+// Delete one that never applies in a whole `make simulate`. Those for an absent instance or an older list count addresses.
 type allowance struct {
 	name string
 	// inOne and inMany are how often it may apply in one seed, and on average in manySeeds.

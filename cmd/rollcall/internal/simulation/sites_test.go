@@ -27,6 +27,8 @@ const (
 )
 
 // site is one of two worlds whose clusters mirror each other. They share the network and the story.
+// Such seeds have no configurations, full budgets or faults of clients' links. A mirror is never removed, and is its
+// fallback's only source.
 type site struct {
 	*world
 	other    *site

@@ -11,7 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
 )
 
-// This file recognizes rollcall's own limits in waits. docs/promises.md states each.
+// This file recognizes rollcall's own limits in waits.
 
 // oldConnectionOf says whose limit has held a wait up. An SDK cannot name the connection that it has left behind a silent
 // link. rollcall's client and a watch could, and it is the nodes that remember Python's anew.

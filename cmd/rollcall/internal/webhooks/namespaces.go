@@ -2,8 +2,8 @@ package webhooks
 
 import (
 	"context"
-	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
@@ -32,12 +32,17 @@ func warnOfNamespaces(ctx context.Context, s *cli.Session, hooks []apiv1.Webhook
 	}
 }
 
-// didYouMean suggests the namespace that has a text as its id or name, in any case.
+// didYouMean suggests the namespaces that have a text as their id or name, in any case.
 func didYouMean(all []apiv1.Namespace, typed string) string {
+	named := cli.NamespacesNamed(all, typed)
+	var quoted []string
 	for _, n := range all {
-		if strings.EqualFold(n.ID, typed) || strings.EqualFold(n.Name, typed) {
-			return fmt.Sprintf(" Did you mean %q?", n.ID)
+		if strings.EqualFold(n.ID, typed) || slices.Contains(named, n.ID) {
+			quoted = append(quoted, strconv.Quote(n.ID))
 		}
 	}
-	return ""
+	if len(quoted) == 0 {
+		return ""
+	}
+	return " Did you mean " + strings.Join(quoted, " or ") + "?"
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -21,6 +22,7 @@ func TestWebhooks_WarnOfNamespacesThatDoNotExist(t *testing.T) {
 	)
 	for _, c := range []struct{ line, page, want string }{
 		{"webhooks", "{" + namespaces + "}", ofChat + ofOps},
+		{"webhooks", `{"items":[{"id":"prod","name":"Production"},{"id":"b2","name":"production"}]}`, strings.Replace(ofChat, "?", ` or "b2"?`, 1) + ofOps},
 		{"webhooks test ops", "{" + namespaces + "}", ofOps},
 		{"webhooks test all", "{" + namespaces + "}", ""},
 		{"webhooks", "{" + namespaces + `,"next":"public"}`, ""},

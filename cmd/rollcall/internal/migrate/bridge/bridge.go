@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
 // RollcallName marks the mirrors of rollcall's instances.
@@ -99,7 +99,7 @@ func (b *Bridge) Run(ctx context.Context, report func(Report) error) error {
 		if ctx.Err() != nil {
 			return nil
 		}
-		if err := report(r); err != nil || !api.Pause(ctx, b.opts.Interval) {
+		if err := report(r); err != nil || !clock.Sleep(ctx, b.opts.Interval) {
 			return err
 		}
 	}

@@ -10,9 +10,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
 // memory is a registry whose mirrors expire after ttl without a beat.
@@ -49,14 +49,14 @@ func (*memory) Traits() plan.Traits { return plan.Traits{} }
 func (m *memory) Read(ctx context.Context, _ []string, _ ...string) (s plan.Snapshot, err error) {
 	var hang time.Duration
 	if m.with(func() { s.Instances, hang = slices.Collect(maps.Values(m.instances)), m.hang }); hang > 0 {
-		api.Pause(ctx, hang)
+		clock.Sleep(ctx, hang)
 		err = io.EOF
 	}
 	return s, err
 }
 
 func (m *memory) Apply(ctx context.Context, c plan.Change) (bool, error) {
-	if !api.Pause(ctx, m.latency) || c.Port < m.refused {
+	if !clock.Sleep(ctx, m.latency) || c.Port < m.refused {
 		return false, io.EOF
 	}
 	m.with(func() {

@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
 // keeperTick is how often a keeper looks for beats that are due.
@@ -55,7 +56,7 @@ func (k *keeper) problem() error {
 }
 
 func (k *keeper) run(ctx context.Context) {
-	for api.Pause(ctx, keeperTick) {
+	for clock.Sleep(ctx, keeperTick) {
 		due := k.due()
 		failures := make([]error, len(due))
 		_ = api.Each(ctx, due, func(ctx context.Context, i int, key apiv1.InstanceKey) error { // fails only with ctx

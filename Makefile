@@ -118,37 +118,9 @@ drills: SEEDS ?= 3
 drills: ## every runbook under Java and Dubbo applications; SEEDS=1
 	test/compat/run drills -seeds $(SEEDS) $(FLAGS)
 
-rebalance-test: ## 300 clients through a rolling restart and a rebalance
-	test/compat/run rebalance
-
-refusals-test: ## each kind of refusal with Java, Go and Python; FLAGS='-only quota'
-	test/compat/run refusals $(FLAGS)
-
-oversized-test: ## a list that is too large for the SDKs
-	test/compat/run grpc -only oversized
-
-endpoint-test: ## Java clients with only an endpoint, while all nodes are replaced
-	test/compat/run endpoint
-
-sites-test: ## two linked sites under Java consumers: evacuations, and a kept mirror; FLAGS='-rounds 30'
-	test/compat/run sites $(FLAGS)
-
-gray-test: ## gray shares and lost canaries under ten Java applications, and a share with each SDK
-	test/compat/run gray
-
-rotation-test: ## Java, Go and Python SDKs while the signing key is replaced; FLAGS='-ttl 5m'
-	test/compat/run rotation $(FLAGS)
-
-unserved-test: ## Java 3.2's errors for features that are not served
-	test/compat/run unserved
-
-directory-test: ## passwords from LDAP, through the ends of their tokens
-	test/compat/run directory -renewals
-
-ai-test: CLIENTS ?= 400
-ai-test: ## MCP servers and agents, then Python through outages; FLAGS='-only accounts' CLIENTS=40
-	test/compat/run ai $(FLAGS)
-	test/compat/run ai -reconnect $(CLIENTS)
+sdk-test: ## the Go tests in test/compat/internal/proofs; RUN=Sites, or RUN=. for all
+	$(if $(value RUN),,$(error name the tests, as in RUN=Sites; RUN=. runs all, for about an hour))
+	test/compat/run proofs -run '$(value RUN)' $(FLAGS)
 
 rollout-test: ## Spring Cloud calls through a rollout and a restart of every node
 	test/deploy/spring-cloud-rollout
@@ -213,7 +185,7 @@ ROLLCALL_BINARY=$${ROLLCALL_BINARY:-$(CURDIR)/bin/rollcall} go test ./test/perf 
 endef
 
 bench: ## the microbenchmarks
-	go test -run '^$$' -bench . -benchmem ./registry ./fsm ./raftnode ./health ./httpapi ./internal/traffic/planner
+	go test -run '^$$' -bench . -benchmem $$(go list ./... | grep -v /test/)
 
 bench-scale: ## throughput and faults in a large registry; INSTANCES=1000000 NODES=5
 	go test ./test/perf -bench Scale -benchtime 1x -instances $(INSTANCES) -nodes $(NODES)
@@ -221,73 +193,22 @@ bench-scale: ## throughput and faults in a large registry; INSTANCES=1000000 NOD
 bench-beside: ## throughput, beside the baseline
 	$(call beside_baseline,Beside)
 
-bench-restart: ## writes during a rolling restart, beside the baseline
-	$(call beside_baseline,RollingRestart)
-
 bench-kill: ## writes during kills of the leader, beside the baseline
 	$(call beside_baseline,LeaderKill)
-
-bench-restore: ## a restore, beside the baseline
-	$(call beside_baseline,Restore)
-
-bench-threads: ## threads on one connection, beside the baseline; needs strace
-	$(call beside_baseline,Threads)
-
-bench-providers: ## gRPC registrations with 20 and 200 services for a connection, beside the baseline
-	$(call beside_baseline,BenchmarkProviders)
-
-bench-distance: ROUND_TRIP ?= 20ms
-bench-distance: ## writes and reads between distant nodes; ROUND_TRIP=60ms
-	go test ./test/perf -run '^$$' -bench Distance -benchtime 1x -round-trip $(ROUND_TRIP)
-
-bench-elections: ## needless elections under 200 small faults; needs root
-	go test ./test/perf -bench Elections -benchtime 1x -timeout 30m
-
-bench-slow-disk: ## writes with slow syncs; needs strace; FLAGS='-sync-delays 5ms -writers 16'
-	go test ./test/perf -run '^$$' -bench 'SlowDisk$$' -benchtime 1x -timeout 30m $(FLAGS)
 
 bench-clients: CLIENTS ?= 20000
 bench-clients: ## memory, idle CPU and reconnects of gRPC clients; CLIENTS=4000
 	go test ./test/perf -run '^$$' -bench 'Clients$$' -benchtime 1x -timeout 30m -clients $(CLIENTS)
 
-bench-fleet: CLIENTS ?= 10000
-bench-fleet: ## a fleet starts from nothing; CLIENTS=2000 FLAGS='-shuffle-starts -profiles DIR'
-	go test ./test/perf -run '^$$' -bench 'Fleet$$' -benchtime 1x -timeout 30m -clients $(CLIENTS) $(FLAGS)
-
 bench-storm: CLIENTS ?= 15000
 bench-storm: ## a killed node's clients reconnect; CLIENTS=3000 FLAGS='-victim follower -one-address'
 	test/perf/storm -clients $(CLIENTS) $(FLAGS)
 
-bench-rollout: ## a large service changes for 500 subscribers; FLAGS='-previous BINARY'
-	go test ./test/perf -run '^$$' -bench 'Rollout$$' -benchtime 1x $(FLAGS)
-
-bench-hot: ## pushes and watches of a service with 20,000 instances
-	go test ./test/perf -bench HotService -benchtime 1x
-
 bench-flood: ## endless registrations against the state budget
 	go test ./test/perf -run '^$$' -bench Flood -benchtime 1x $(FLAGS)
 
-bench-soak: DURATION ?= 1h
-bench-soak: ## growth under churn in real time; DURATION=24h FLAGS='-pace 2 -sample-every 10s'
-	go test ./test/perf -run '^$$' -bench 'Soak$$' -benchtime 1x -timeout 0 -soak $(DURATION) $(FLAGS)
-
-bench-problems: ## the overview and a graph with 100,000 subscriptions
-	go test ./test/perf -run '^$$' -bench 'Problems$$' -benchtime 1x -timeout 30m
-
-bench-standing: ## what standing drains and fallbacks cost, beside the baseline
-	$(call beside_baseline,(StandingDrain|Fallback).*)
-
 bench-link: ## two linked nodes with 100,000 instances each
 	go test ./test/perf -run '^$$' -bench 'Link$$' -benchtime 1x -timeout 30m
-
-bench-failover: ## problems with a mirror of 100,000 instances, beside the baseline
-	$(call beside_baseline,ProblemsOfAMirror)
-
-bench-input: ## hostile YAML and large manifests
-	go test ./test/perf -run '^$$' -bench 'Input$$' -benchtime 3x
-
-bench-dev: ## the start of serve --dev with 100 configurations
-	scripts/test.sh ./cmd/rollcall -run '^$$' -bench DevStart -benchtime 20x
 
 bench-configs: ## the configuration service; RNACOS=PATH adds r-nacos
 	ROLLCALL_TEST_RNACOS=$(RNACOS) scripts/bench-local.sh configs --duration 2s --turns 5 $(FLAGS)
@@ -295,7 +216,3 @@ bench-configs: ## the configuration service; RNACOS=PATH adds r-nacos
 bench-compare: ## the registry beside r-nacos; needs RNACOS=PATH
 	$(if $(RNACOS),,$(error name an r-nacos binary: make bench-compare RNACOS=PATH))
 	ROLLCALL_TEST_RNACOS=$(RNACOS) scripts/bench-local.sh compare --duration 3s --turns 5 --apps 2000 $(FLAGS)
-
-bench-console: ## the console with 10,000 configurations, and with one of 1 MiB
-	test/console/run prepare
-	test/console/run configs

@@ -1,6 +1,13 @@
 # shellcheck shell=sh disable=SC2089,SC2090 # the go command reads the quotes in GOFLAGS
 # Sourced: makes the go command compile as for a release. Builds, tests and checks then share one build cache.
-# The tags drop unused parts of gin, gRPC and the validator (decision 040). deploy/docker/Dockerfile repeats them.
+#
+# One reachable call of reflect.Value.MethodByName makes the linker keep nearly all exported methods. The tags drop two
+# sources of such calls, gRPC's debug pages and a rule of the validator, and also gin's unused MessagePack codec.
+# test/deploy/package looks for a method that nothing calls, since a limit on the size would fail for new features too.
+# If it fails, build with `-ldflags=-dumpdep 2>&1 | grep ReflectMethod` to find the call.
+# Dropping S3, traces or DNS would save little, and UPX would turn evictable pages into resident memory.
+#
+# deploy/docker/Dockerfile repeats the tags.
 # A -tags option replaces them, so add to it: -tags "more,$release_tags".
 release_tags=nomsgpack,grpcnotrace,validator_novalidatefn
 # The compiler and linker are faster with fewer garbage collections, and without the DWARF that a release drops.

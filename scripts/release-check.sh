@@ -26,17 +26,14 @@ computing=(
   "test-long PACKAGES='./test/integration/grpc -run TestVanished'" # with every SDK, and for the whole hour
   "churn-test"
 )
+# CI, upgrade-test or an entry below runs these proofs. One entry runs all others, and so also a new one.
+proofs_elsewhere='GRPC|AccessKey|Configs|ConfigsUpgrade|Directory|AI|AIQuick|AIReconnect|Rebalance|Refusals'
 # These two lanes mostly wait. In this order the second has built the earlier releases before the first needs much CPU.
 waiting_sdks=(
-  "directory-test"
-  "endpoint-test"
-  "sites-test"
-  "gray-test"
-  "rotation-test"
-  "unserved-test"
-  "oversized-test"
+  "sdk-test RUN=. FLAGS='-skip \"^Test($proofs_elsewhere)\\b\"'"
   "proxy-test"
-  "ai-test FLAGS='-only accounts' CLIENTS=40"
+  "sdk-test RUN='AI$/accounts'"
+  "sdk-test RUN=AIReconnect FLAGS='-ai-clients 40'"
   "fleet-planted FLAGS=edit-takes-the-instance"
 )
 waiting_nodes=(
@@ -52,7 +49,7 @@ busy=(
   "deploy-test"
   "robustness DURATION=5m" # ten seeds have every operation
   "drills SEEDS=1"
-  "rebalance-test"
+  "sdk-test RUN=Rebalance"
   "fuzz FUZZ_TIME=2s"
   "test-long PACKAGES=./cmd/rollcall/internal/simulation" # whole nodes and the commands under the race detector
   "cross-compile PLATFORMS='linux/arm64 windows/amd64'" # beside churn-test, which uses one core; arm64-test and windows-test then only link
@@ -60,7 +57,7 @@ busy=(
 # These judge by the clock or fill the cores. The benchmarks are the only tests of their promises with real processes.
 alone=(
   "kube-test" # its pods have cgroups of their own, so the niceness of others does not protect them
-  "refusals-test FLAGS='-only reconnect'"
+  "sdk-test RUN=Refusals/reconnect"
   "rollout-test"
   "e2e-long FLAGS='-run TestWebhook_AStorm'" # it has no short form
   "flood FLAGS='-for 45s'"

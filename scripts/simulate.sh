@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the simulation with exact replay: the same seed gives the same run. `make simulate` calls this.
 #
-#   scripts/simulate.sh [FLAGS]   the fixed seeds, or what FLAGS ask for; docs/faults.md has them
+#   scripts/simulate.sh [FLAGS]   the fixed seeds, or what FLAGS ask for; cmd/rollcall/internal/simulation/simulation_test.go has them
 #
 # It builds with an overlay of Go's runtime (internal/testkit/replay). If that does not fit the installed Go, it says so
 # and uses the stock runtime, or fails under ROLLCALL_NO_SKIPS=1. ROLLCALL_RACE=1 always uses the stock runtime.

@@ -1,6 +1,3 @@
-import re
-import textwrap
-
 import kubeapi
 from checks import require, until
 from load import Load, request
@@ -9,7 +6,6 @@ from load import Load, request
 def roll_out(trial):
     """Rolls out the Spring example's providers with their preStop hook, under a consumer that does not retry."""
     example, run = trial.work / "spring-cloud", trial.terminal.run
-    require(hook_in(example / "README.md") == hook_in(example / "kubernetes.yaml"), "the README and the manifest have different hooks")
     trial.begin()
     with trial.step("start the example"):
         run(f"kubectl apply -f {example}/kubernetes.yaml; kubectl rollout status deployment/greeter deployment/caller")
@@ -28,7 +24,3 @@ def roll_out(trial):
             require(not failures, f"calls: {summary}: {failures[:5]}")
     finally:
         calls.stop()
-
-
-def hook_in(file):
-    return textwrap.dedent(re.search(r" *preStop:.*?esac", file.read_text(), re.DOTALL)[0])

@@ -19,14 +19,17 @@ const directoryTokenTTL = time.Minute
 
 // Java 2.5.1 logs in with a password from slapd, and has only the permissions of its user's group.
 func TestDirectory(t *testing.T) {
+	sdks := []string{"java-2"}
+	install(t, sdks)
 	url, _ := startSlapd(t)
-	startDirectoryCluster(t, url).logInWith(t, "java-2")
+	startDirectoryCluster(t, url).logInWith(t, sdks...)
 }
 
 // Java, Go and Python SDKs with a password from slapd keep their instances through the ends of their tokens.
 // Once the directory has stopped, every connection ends with its token.
 func TestDirectoryRenewals(t *testing.T) {
 	sdks := []string{"java-2", "java-1", "java-3", "go-v2", "py-3"}
+	install(t, sdks)
 	url, slapd := startSlapd(t)
 	c := startDirectoryCluster(t, url)
 	c.logInWith(t, sdks...)

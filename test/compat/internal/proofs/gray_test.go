@@ -24,6 +24,8 @@ const (
 // A gray share reaches exactly its canaries, and a lost canary stops the release. A developer runs the commands of
 // docs/guide/configs.md, and the test judges by what the applications hold.
 func TestGray(t *testing.T) {
+	install(t, allSDKs)
+	install(t, []string{"spring-cloud"})
 	c := startGrayCluster(t)
 	t.Run("pipeline", c.pipeline)
 	t.Run("sdks", c.sdksAsCanaries)

@@ -209,7 +209,8 @@ func refusalExceedQuota(a *refusalApp) {
 
 // refusalCreateAccount lets the applications read the special services, and do all with the others.
 func refusalCreateAccount(w *refusalWorld) []*cluster.Node {
-	w.account = agent.Account{User: "app", Password: password}
+	// Each SDK must encode the spaces in its login.
+	w.account = agent.Account{User: "app", Password: "a password for tests"}
 	w.send(http.MethodPost, "/nacos/v1/auth/users", "username", w.account.User, "password", w.account.Password)
 	w.send(http.MethodPost, "/nacos/v1/auth/roles", "username", w.account.User, "role", "apps")
 	refusalPermit(w, http.MethodPost, "public:"+defaultGroup+":naming/plain-*", "rw")

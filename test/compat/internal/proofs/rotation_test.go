@@ -56,6 +56,8 @@ type rotationCluster struct {
 }
 
 func startRotationCluster(t *testing.T) *rotationCluster {
+	// The application with an access key uses go-v2.
+	install(t, slices.DeleteFunc(slices.Clone(rotationSDKs), func(sdk string) bool { return sdk == rotationAccessKey }))
 	r := &rotationCluster{agents: map[string]*agent.Agent{}}
 	r.Cluster, r.admin = startWithAccounts(t, "--auth-token-ttl", rotationTTL.String())
 	r.admin.withInput(password).must(t, "accounts create shop")

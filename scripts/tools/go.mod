@@ -1,4 +1,4 @@
-// The programs of scripts/release.sh, pinned apart from what rollcall is built of.
+// The programs of scripts/release.sh. They have their own module, so that users of the Go client do not inherit their dependencies.
 module github.com/rollcall-io/rollcall/scripts/tools
 
 go 1.26.4

@@ -21,7 +21,7 @@ const (
 	maxAnswer = 64 << 20
 	// maxErrorText is how much of a refusal is kept.
 	maxErrorText = 512
-	// maxQuery is the longest encoded query: some servers lose the form of a POST, all
+	// maxQuery is the longest encoded query: Nacos 1.4.4 to 1.4.8 lose the form of a POST, and all servers
 	// bound the request line at 8 KiB or more.
 	maxQuery = 4 << 10
 	// firstPause and longestPause are between two rounds over all servers.

@@ -77,8 +77,8 @@ const (
 	// MaxSessionServices is the number of services in which one session publishes.
 	MaxSessionServices = 10_000
 	// MaxCovered is how many owners wait behind the one of a key that several publish.
-	// Nodes keep further registrations and publish them again. If all nine in the state end at once, the address
-	// is unlisted for up to a second; after deregistrations it returns without its override.
+	// Nodes keep any further registrations and publish them again. So if the owner and all who wait end at once,
+	// the address is unlisted for up to a second. If they deregistered, it returns without its override.
 	MaxCovered = 8
 	// MaxSessionClose is the number of sessions that one command closes.
 	MaxSessionClose = 500

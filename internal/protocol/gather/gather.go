@@ -47,7 +47,7 @@ func Leader[A any](ctx context.Context, ask func(context.Context, string, []byte
 	return response, nil
 }
 
-// Raw is a question that is sent as it is. It may be empty.
+// Raw is a question that is sent without JSON encoding, for topics whose released form is a plain name or is empty.
 type Raw string
 
 func encode(q any) ([]byte, error) {

@@ -196,6 +196,9 @@ bench-beside: ## throughput, beside the baseline
 bench-kill: ## writes during kills of the leader, beside the baseline
 	$(call beside_baseline,LeaderKill)
 
+bench-start: ## time to the first write of a lone node, beside the baseline
+	$(call beside_baseline,LoneStart)
+
 bench-clients: CLIENTS ?= 20000
 bench-clients: ## memory, idle CPU and reconnects of gRPC clients; CLIENTS=4000
 	go test ./test/perf -run '^$$' -bench 'Clients$$' -benchtime 1x -timeout 30m -clients $(CLIENTS)

@@ -82,11 +82,20 @@ func (n *Node) run() error {
 		return err
 	}
 	n.group.Go(func() { drain(n.ctx, notify, wake) })
+	lone := n.lone()
+	if lone { // before any term's work begins, since a campaign would depose this node if it led already
+		Campaign(n.ctx, n)
+	}
 	n.group.Go(func() { n.leadership.run(n.ctx, r, wake) })
 	n.group.Go(func() { n.observer.Run(n.ctx, r) })
 	n.group.Go(func() { n.failover.Run(n.ctx) })
 	n.group.Go(func() { n.hints.Run(n.ctx, n) })
-	n.group.Go(func() { n.readiness.Run(n.ctx) })
+	n.group.Go(func() {
+		if lone {
+			n.awaitFeatures()
+		}
+		n.readiness.Run(n.ctx)
+	})
 	n.group.Go(func() { n.lastRun.Run(n.ctx, n.readiness) })
 	n.group.Go(func() { n.salvageIfReplaced(n.ctx) })
 	n.group.Go(func() { compaction.Run(n.ctx, r) })

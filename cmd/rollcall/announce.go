@@ -19,7 +19,7 @@ import (
 )
 
 // readyPoll is the time between two looks at a node that is not ready yet.
-const readyPoll = 50 * time.Millisecond
+const readyPoll = 10 * time.Millisecond
 
 // newAnnouncer writes like the node's log, so that its readers can parse the lines, but at every
 // level except off. Standard output stays for the first password alone.
@@ -70,8 +70,11 @@ func localAddress(o server.Options, bound string) string {
 	return net.JoinHostPort(host, port)
 }
 
-// settingWarnings lists what is valid and probably not meant.
-func settingWarnings(flags *pflag.FlagSet, o server.Options) (warnings []string) {
+// accountsOff begins the node's own warning, which exposureWarnings replace with a more exact one.
+const accountsOff = "accounts are off"
+
+// exposureWarnings names the first port that is open to other machines without accounts, if there is one.
+func exposureWarnings(o server.Options) (warnings []string) {
 	open := func(flag, address, clientCA string) {
 		if !o.Auth && clientCA == "" && !isLoopback(address) {
 			warnings = append(warnings, fmt.Sprintf("%s %s listens beyond loopback without accounts: "+
@@ -84,6 +87,11 @@ func settingWarnings(flags *pflag.FlagSet, o server.Options) (warnings []string)
 	} else if len(warnings) == 0 && o.GRPCAddr != "off" {
 		open("--grpc-addr", o.GRPCAddr, o.GRPCTLSClientCAFile)
 	}
+	return warnings
+}
+
+// settingWarnings lists what is valid and probably not meant.
+func settingWarnings(flags *pflag.FlagSet, o server.Options) (warnings []string) {
 	flags.VisitAll(func(f *pflag.Flag) {
 		path := f.Value.String()
 		if meant, _ := input.ExpandPath(path); cli.IsPath(f) && f.Name != "data-dir" && meant != path {

@@ -124,5 +124,5 @@ func serveTemporary(ctx context.Context, opts server.Options, onceReady nodeStep
 			return err
 		}
 	}
-	return serve(ctx, opts, devnode.Start, onceReady)
+	return serve(ctx, opts, onceReady)
 }

@@ -219,17 +219,17 @@ func setUpProcess(opts *server.Options) (end func()) {
 	return func() { endPace(); <-paced }
 }
 
-// nodeStep is something that is done with a node: starting it, or what follows once it is ready.
+// nodeStep is what is done with a node once it is ready.
 type nodeStep func(context.Context, *server.Node) error
 
 // serve runs a node until the context ends, then stops it in order. onceReady may run until its context ends, and
 // its error stops the node.
-func serve(ctx context.Context, opts server.Options, start, onceReady nodeStep) error {
+func serve(ctx context.Context, opts server.Options, onceReady nodeStep) error {
 	node, err := server.New(opts)
 	if err != nil {
 		return err
 	}
-	err = start(ctx, node)
+	err = node.Start(ctx)
 	if err == nil {
 		stopping := systemd.Notify(node.Raft().Ready)
 		group, running := errgroup.WithContext(ctx)

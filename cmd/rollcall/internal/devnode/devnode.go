@@ -1,5 +1,5 @@
 // Package devnode holds what serve --dev adds to an ordinary node: a temporary data directory, a first run that
-// fills it out of the clients' sight, an election without a timeout, and a choice of ports.
+// fills it out of the clients' sight, and a choice of ports.
 package devnode
 
 import (
@@ -9,20 +9,11 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/fsm"
-	"github.com/rollcall-io/rollcall/raftnode"
 	"github.com/rollcall-io/rollcall/server"
 )
 
 // patience bounds each wait for a node that is alone, which only a stalled disk can hold up.
 const patience = time.Minute
-
-// Start starts a node that is alone, and has it elect itself at once.
-func Start(ctx context.Context, node *server.Node) error {
-	if err := node.Start(ctx); err != nil {
-		return err
-	}
-	return await(ctx, func() bool { return raftnode.Campaign(ctx, node.Raft()) })
-}
 
 // Prepare founds the cluster in o.DataDir, calls fill with its HTTP address, and stops it. That address is a
 // random port of loopback, so the node that clients then find has all data and features from its first response.
@@ -41,7 +32,7 @@ func Prepare(ctx context.Context, o server.Options, fill func(address string) er
 		defer cancel()
 		err = errors.Join(err, node.Stop(stopping))
 	}()
-	if err := Start(ctx, node); err != nil {
+	if err := node.Start(ctx); err != nil {
 		return err
 	}
 	if err := AwaitFeatures(ctx, node); err != nil {
@@ -52,13 +43,9 @@ func Prepare(ctx context.Context, o server.Options, fill func(address string) er
 
 // AwaitFeatures waits until a node that is alone is ready and has all features.
 func AwaitFeatures(ctx context.Context, node *server.Node) error {
-	return await(ctx, func() bool { return node.Raft().Ready() == nil && node.State().FeatureLevel() == fsm.Level })
-}
-
-func await(ctx context.Context, done func() bool) error {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	for !done() {
+	for node.Raft().Ready() != nil || node.State().FeatureLevel() != fsm.Level {
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("wait for the node to start: %w", ctx.Err())

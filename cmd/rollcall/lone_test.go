@@ -1,0 +1,65 @@
+//go:build unix
+
+package main
+
+import (
+	"net"
+	"net/http"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/rollcall-io/rollcall/test/freeport"
+	"github.com/rollcall-io/rollcall/test/wait"
+)
+
+// firstResponse repeats a request without a pause, until the node neither refuses the connection nor says that it is starting.
+func (p *process) firstResponse(t *testing.T, method, path string) string {
+	t.Helper()
+	for end := time.Now().Add(wait.Patience); time.Now().Before(end); {
+		status, text := p.ask(method, path)
+		starting := status == 0 || strings.Contains(text, "server is STARTING")
+		if !starting {
+			return text
+		}
+	}
+	t.Fatal("the node never became ready")
+	return ""
+}
+
+func TestLoneNode_TakesItsFirstWriteWithoutAnElectionTimeout(t *testing.T) {
+	address := freeport.FreeAddress(t)
+	args := []string{"--data-dir", t.TempDir(), "--grpc-addr", "off", "--election-timeout", "1h"}
+	p, _ := launch(t, address, nil, args...)
+	if text := p.firstResponse(t, http.MethodPost, readConfig+"a&content=before"); text != "true" {
+		t.Fatalf("the first write: %s", text)
+	}
+	p.end(syscall.SIGKILL)
+
+	p, _ = launch(t, address, nil, args...)
+	if text := p.firstResponse(t, http.MethodGet, readConfig+"a"); text != "before" {
+		t.Errorf("the first read after a kill: %s", text)
+	}
+	if _, text := p.ask(http.MethodPost, readConfig+"a&content=after"); text != "true" {
+		t.Errorf("the first write after a kill: %s", text)
+	}
+}
+
+func TestServe_WarnsOnceThatAccountsAreOff(t *testing.T) {
+	for name, host := range map[string]string{"on loopback": "127.0.0.1", "beyond loopback": "0.0.0.0"} {
+		t.Run(name, func(t *testing.T) {
+			address := freeport.FreeAddress(t)
+			_, port, _ := net.SplitHostPort(address)
+			p, log := launch(t, address, nil, "--data-dir", t.TempDir(), "--grpc-addr", "off", "--log-format", "json",
+				"--http-addr", net.JoinHostPort(host, port))
+			p.until(t, "has logged its start", func() bool { return strings.Contains(log.String(), "node is ready") })
+			if count := strings.Count(log.String(), "whoever reaches"); count != 1 {
+				t.Errorf("%d warnings", count)
+			}
+			if !strings.Contains(log.String(), `"@message":"leading"`) {
+				t.Error("the rest of the log is missing, or is not JSON")
+			}
+		})
+	}
+}

@@ -24,8 +24,9 @@ func addClaims(out *apiv1.Explanation, service *registry.Service, in *registry.I
 	}
 	for _, a := range mistakes.SharedAddresses(claims) {
 		if a.Misleads(service) && len(out.Shared) < maxEvidence {
-			out.Shared = append(out.Shared, a.Describe())
-			out.Facts = append(out.Facts, apiv1.Fact{Check: "address", Detail: a.Describe().Summary})
+			shared := a.Describe(service)
+			out.Shared = append(out.Shared, shared)
+			out.Facts = append(out.Facts, apiv1.Fact{Check: "address", Detail: shared.Summary})
 		}
 	}
 	if len(out.Shared) > 0 {

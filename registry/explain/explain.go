@@ -93,7 +93,7 @@ type Answer struct {
 
 // Fact is the outcome of one check.
 type Fact struct {
-	// Check is permission, service, fallback, mirror, instance, cluster, enabled, standing-drain, healthy, probe, threshold, weight, edit, override or connection.
+	// Check is permission, service, fallback, mirror, instance, cluster, enabled, standing-drain, healthy, probe, threshold, weight, edit, override, frameworks or connection.
 	Check  string
 	OK     bool
 	Detail string
@@ -148,6 +148,7 @@ func explainOwn(v View, q Question) Answer {
 		n.fact("instance", false, "%s is not registered", q.subject())
 		n.missing()
 	}
+	n.frameworks()
 	return n.Answer
 }
 

@@ -69,6 +69,9 @@ func (s *Search) Find(r Report) (out apiv1.Mistakes) {
 	all := slices.Concat(s.refused(r.Refusals), s.missing(absent), s.unwatched(r.Readers), s.unconnected(r))
 	sortFairly(all)
 	out.Items = append([]apiv1.Mistake{}, all[:min(len(all), maxListed)]...)
+	if s.Address != "" && s.Question().Reads != nil {
+		out.Reads = s.reads(r.Readers)
+	}
 	if len(all) > maxListed || r.Cut && len(all) > 0 {
 		out.Notes = append(out.Notes, "more clients or names are affected than are listed")
 	}

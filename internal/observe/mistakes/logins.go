@@ -102,7 +102,7 @@ func (s *Search) unconnected(r Report) (found []apiv1.Mistake) {
 			m.User = login.User
 			m.Last = time.Now().Add(-login.Age).UTC()
 			m.Summary = "logged in as " + login.User + ", and then neither connected nor sent a request"
-			m.Advice = "let it reach the gRPC port, which SDKs expect 1000 above the port in spring.cloud.nacos.server-addr, as 9848 beside 8848"
+			m.Advice = "let it reach the gRPC port, which SDKs expect 1000 above the port that they are given; rollcall doctor --addr with the application's address tries it"
 			found = append(found, m)
 		}
 		judged[login.Client] = true

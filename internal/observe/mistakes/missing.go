@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/dubbo"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -201,7 +202,8 @@ func (s *Search) missing(all []Absent) (found []apiv1.Mistake) {
 
 var configSettings = map[string]string{
 	"namespace": "spring.cloud.nacos.config.namespace",
-	"group":     "spring.cloud.nacos.config.group",
+	"group": "the group (group= in spring.config.import wins over spring.cloud.nacos.config.group; " +
+		"a key that is not imported has its own group in shared-configs or extension-configs)",
 	"name":      "the name in spring.config.import or spring.cloud.nacos.config.name",
 	"extension": "the extension in spring.config.import or spring.cloud.nacos.config.file-extension",
 }
@@ -224,6 +226,9 @@ func (m miss) mistake() apiv1.Mistake {
 		out.MeantNamespace = m.meant.ID
 		out.Summary += fmt.Sprintf(". %q is the name of the namespace with the id %s. Commands and clients take the id", m.meant.Name, ids)
 		out.Advice = "set spring.cloud.nacos.config.namespace and spring.cloud.nacos.discovery.namespace to " + ids
+		if out.Dubbo {
+			out.Advice = "set namespace=" + ids + " in " + dubbo.Registry
+		}
 		return out
 	}
 	out.Summary += ", but " + Config(m.near, false).label() + " does"
@@ -234,6 +239,9 @@ func (m miss) mistake() apiv1.Mistake {
 		differs[i] = configSettings[what]
 	}
 	out.Advice = "correct " + strings.Join(differs, " and ")
+	if out.Dubbo {
+		out.Advice = "publish it under the key that Dubbo asks for, or correct namespace= or group= in " + dubbo.Registry
+	}
 	return out
 }
 

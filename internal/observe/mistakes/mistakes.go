@@ -156,7 +156,7 @@ func keep(text string, limit int) string {
 // describe starts a mistake of the client.
 func (c Client) describe(kind string, s Subject) apiv1.Mistake {
 	m := apiv1.Mistake{Kind: kind, Address: cmp.Or(c.Reported, c.Host), App: topology.Reported(c.App), Agent: c.Agent,
-		Action: s.Action, Namespace: s.Namespace, Group: s.Group, Name: s.Name}
+		Action: s.Action, Namespace: s.Namespace, Group: s.Group, Name: s.Name, Dubbo: s.isDubbos()}
 	if m.Address != c.Host {
 		m.Via = c.Host
 	}

@@ -1,6 +1,8 @@
 package mistakes
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -54,9 +56,31 @@ func (s *Search) unwatched(readers []Reader) (found []apiv1.Mistake) {
 			m := reader.describe(apiv1.MistakeUnwatched, asked)
 			m.Last = r.At.UTC()
 			m.Summary = "has read " + asked.label() + ", but does not listen to it, so it gets no changes"
-			m.Advice = "remove refreshEnabled=false from spring.config.import, set refresh: true in shared-configs, or let every CommandLineRunner return"
+			m.Advice = "remove refreshEnabled=false from spring.config.import, remove spring.cloud.nacos.config.refresh-enabled=false, " +
+				"or let every CommandLineRunner return; a key that is not imported needs refresh: true in shared-configs or extension-configs"
 			found = append(found, m)
 		}
+	}
+	return found
+}
+
+// reads are the last of each key that no listen has followed, the newest first. The result is not nil.
+func (s *Search) reads(readers []Reader) []apiv1.ConfigRead {
+	last := map[config.Key]Read{}
+	for _, reader := range readers {
+		for _, r := range reader.Reads {
+			asked := Config(r.Key, false)
+			shown := !r.Watched && s.selects(asked) && s.MayRead(asked)
+			if shown && r.At.After(last[r.Key].At) {
+				last[r.Key] = r
+			}
+		}
+	}
+	newestFirst := func(a, b Read) int { return cmp.Or(b.At.Compare(a.At), a.Key.Compare(b.Key)) }
+	sorted := slices.SortedFunc(maps.Values(last), newestFirst)
+	found := []apiv1.ConfigRead{}
+	for _, r := range sorted[:min(len(sorted), maxListed)] {
+		found = append(found, apiv1.ConfigRead{ConfigKey: apiv1.ConfigKey(r.Key), Found: r.Found, Last: r.At.UTC()})
 	}
 	return found
 }

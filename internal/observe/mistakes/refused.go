@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/dubbo"
 )
 
 // refused makes one mistake of what a client is refused in a namespace, for each action and cause.
@@ -99,7 +100,8 @@ func (s *Search) describeRefusals(group []Refusal) apiv1.Mistake {
 		verb = "would not be allowed to"
 	}
 	m.Summary = fmt.Sprintf("%s %s: %s", verb, what, causeText(r, m.User))
-	m.Advice = refusalAdvice(r)
+	m.Dubbo = slices.ContainsFunc(group, Refusal.isDubbos)
+	m.Advice = refusalAdvice(r, m.Dubbo)
 	return m
 }
 
@@ -138,8 +140,11 @@ func causeText(r Refusal, user string) string {
 	return "its credentials are not accepted"
 }
 
-func refusalAdvice(r Refusal) string {
-	const settings = "spring.cloud.nacos.username and spring.cloud.nacos.password"
+func refusalAdvice(r Refusal, ofDubbo bool) string {
+	settings := "spring.cloud.nacos.username and spring.cloud.nacos.password"
+	if ofDubbo {
+		settings = "username= and password= in " + dubbo.Registry
+	}
 	switch {
 	case r.Cause == apiv1.CauseNoCredentials:
 		return "set " + settings
@@ -149,8 +154,10 @@ func refusalAdvice(r Refusal) string {
 		return "synchronize the client's clock"
 	case r.Cause != apiv1.CauseForbidden:
 		return "restart the application so that it logs in again, with the new password if that was changed, or give it a valid token or access key"
+	case ofDubbo:
+		return "add the permission with rollcall accounts grant, or correct namespace= or group= in " + dubbo.Registry
 	case r.IsConfig():
-		return "add the permission with rollcall accounts grant, or correct spring.cloud.nacos.config.namespace or spring.cloud.nacos.config.group"
+		return "add the permission with rollcall accounts grant, or correct spring.cloud.nacos.config.namespace or " + configSettings["group"]
 	}
 	return "add the permission with rollcall accounts grant, or correct spring.cloud.nacos.discovery.namespace or spring.cloud.nacos.discovery.group"
 }

@@ -21,7 +21,7 @@ func (s *Set) AddShared(view *topology.View, all []topology.SharedAddress, now t
 		}
 	}
 	for k, shared := range byService {
-		first := shared[0].Describe()
+		first := shared[0].Describe(view.Service(k))
 		p := &problem{Problem: apiv1.Problem{Kind: apiv1.ProblemMisdirected, ServiceKey: topology.Key(k), Cause: causeSharedAddress,
 			Since: apiv1.Time(now.Add(-shared[0].Age).UnixMilli()), Serving: topology.Serving(view.Service(k)),
 			Shared: &first, Summary: first.Summary, Applications: []apiv1.ApplicationRef{}}}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/dubbo"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -37,12 +38,17 @@ func (a SharedAddress) Misleads(s *registry.Service) bool {
 	return in != nil && in.Enabled && !MarkedShared(in.Metadata)
 }
 
-// Describe names the first few hosts.
-func (a SharedAddress) Describe() apiv1.SharedAddress {
+// Describe names the first few hosts. The address must mislead the consumers of s.
+func (a SharedAddress) Describe(s *registry.Service) apiv1.SharedAddress {
 	const named = 5
 	out := apiv1.SharedAddress{Address: HostPort(a.Key.Address()), Hosts: a.Hosts[:min(len(a.Hosts), named)], Total: len(a.Hosts)}
-	out.Summary = fmt.Sprintf("%d hosts claim %s (%s); set spring.cloud.nacos.discovery.ip to an address that consumers reach on each, or the metadata %s=true",
-		out.Total, out.Address, strings.Join(out.Hosts, ", "), keyShared)
+	out.Dubbo = dubbo.IsProvider(s.Instance(a.Key.Address()).Metadata)
+	setting := "spring.cloud.nacos.discovery.ip"
+	if out.Dubbo {
+		setting = "DUBBO_IP_TO_REGISTRY"
+	}
+	out.Summary = fmt.Sprintf("%d hosts claim %s (%s); set %s to an address that consumers reach on each, or the metadata %s=true",
+		out.Total, out.Address, strings.Join(out.Hosts, ", "), setting, keyShared)
 	return out
 }
 

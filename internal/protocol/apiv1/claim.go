@@ -14,6 +14,7 @@ type SharedAddress struct {
 	Address string   `json:"address" example:"172.17.0.2:8080"`
 	Hosts   []string `json:"hosts" doc:"The first five."`
 	Total   int      `json:"total" doc:"The number of hosts."`
+	Dubbo   bool     `json:"dubbo,omitempty" doc:"Dubbo has registered it, so the summary names its setting."`
 	Summary string   `json:"summary"`
 }
 

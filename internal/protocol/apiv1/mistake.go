@@ -53,7 +53,8 @@ type Mistake struct {
 
 	Last    time.Time `json:"last,omitzero" doc:"When it last happened."`
 	Summary string    `json:"summary" doc:"What the client does, without its address."`
-	Advice  string    `json:"advice" doc:"What to change, with the settings as Spring Cloud spells them."`
+	Advice  string    `json:"advice" doc:"What to change, with the settings as Spring Cloud spells them, or else Dubbo."`
+	Dubbo   bool      `json:"dubbo,omitempty" doc:"It asks for one of Dubbo's names, so the advice has Dubbo's settings."`
 }
 
 // ConfigNearMiss is the configuration that a listener probably means.
@@ -85,4 +86,13 @@ func (m Mistake) Sentence() string {
 type Mistakes struct {
 	Items []Mistake `json:"items" doc:"At most 100. Problems come first, and then hosts with few."`
 	Notes []string  `json:"notes,omitempty" doc:"One sentence for each reason why some may be missing."`
+
+	Reads []ConfigRead `json:"reads,omitzero" doc:"Only with address and the kind missing_config or unwatched: up to 100 configurations that its gRPC clients have read at their start without listening to them, the newest first."`
+}
+
+// ConfigRead is the last read of a configuration from one address.
+type ConfigRead struct {
+	ConfigKey
+	Found bool      `json:"found" doc:"It got a content."`
+	Last  time.Time `json:"last"`
 }

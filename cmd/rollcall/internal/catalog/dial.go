@@ -61,15 +61,26 @@ func dial(ctx context.Context, instances []apiv1.Instance) []apiv1.Fact {
 	return facts
 }
 
-// judgeDials is nil if there were some, and all have succeeded.
-func judgeDials(facts []apiv1.Fact) error {
-	failed := slices.DeleteFunc(slices.Clone(facts), func(f apiv1.Fact) bool { return f.OK })
-	switch {
-	case len(facts) == 0:
+// judgeDials is nil if there were some, and all have succeeded. Each instance has a fact, in the same order.
+func judgeDials(instances []apiv1.Instance, facts []apiv1.Fact) error {
+	if len(facts) == 0 {
 		return cli.Exitf(cli.ExitNotFound, "there is no such instance, so nothing was dialled")
-	case len(failed) > 0:
-		return cli.Exitf(cli.ExitDiffers, "this machine cannot reach %d of %d. If it is in the consumers' network, "+
-			"set spring.cloud.nacos.discovery.ip and spring.cloud.nacos.discovery.port to an address that they reach", len(failed), len(facts))
 	}
-	return nil
+	var settings []string
+	for i, in := range instances {
+		switch {
+		case facts[i].OK:
+		case in.IgnoresWeight: // Dubbo has registered it
+			settings = append(settings, "DUBBO_IP_TO_REGISTRY and DUBBO_PORT_TO_REGISTRY")
+		default:
+			settings = append(settings, "spring.cloud.nacos.discovery.ip and spring.cloud.nacos.discovery.port")
+		}
+	}
+	failed := len(settings)
+	if failed == 0 {
+		return nil
+	}
+	slices.Sort(settings)
+	return cli.Exitf(cli.ExitDiffers, "this machine cannot reach %d of %d. If it is in the consumers' network, set %s to an address that they reach",
+		failed, len(facts), strings.Join(slices.Compact(settings), ", or "))
 }

@@ -47,13 +47,14 @@ code is 7 if one cannot be reached.`,
 		if err := s.API.Get(ctx, api.Path("explain"), query, &e); err != nil {
 			return err
 		}
-		var reached []apiv1.Fact
+		var dialErr error
 		if *dials {
 			instances, err := dialled(ctx, s, key, e)
 			if err != nil {
 				return err
 			}
-			reached = dial(ctx, instances)
+			reached := dial(ctx, instances)
+			dialErr = judgeDials(instances, reached)
 			e.Facts = append(e.Facts, reached...)
 		} else if len(e.Claims) > 0 && s.Format == output.Table {
 			defer s.Note("No node has tried the address. Add --dial to try it from this machine.")
@@ -63,10 +64,7 @@ code is 7 if one cannot be reached.`,
 			return cli.Exitf(cli.ExitNotFound, "no consumer of %s is known at %s; rollcall subscribers -A --ip %[2]s lists what it asks for",
 				spell.Service(key.ServiceKey), *consumer)
 		}
-		if err == nil && *dials {
-			return judgeDials(reached)
-		}
-		return err
+		return cmp.Or(err, dialErr)
 	})
 }
 

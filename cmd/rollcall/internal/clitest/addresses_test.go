@@ -144,7 +144,7 @@ func TestDoctor_NamesAHostThatLogsInAndNeverConnects(t *testing.T) {
 		d.send("127.0.2.4", "GET", "/v1/ns/instance/list?serviceName=orders&accessToken="+d.login("127.0.2.4", "admin"), "", 200)
 		d.prints("doctor", 0, "!127.0.2")
 		d.pass(30 * time.Second)
-		d.prints("doctor", 0, "127.0.2.1 logged in as admin, and then neither connected", "9848", "!127.0.2.[234]")
+		d.prints("doctor", 0, "127.0.2.1 logged in as admin, and then neither connected", "1000 above", "!9848", "!127.0.2.[234]")
 		d.prints("problems", 0, "No problems found")
 		d.spring("127.0.2.1", "")
 		d.prints("doctor", 0, "!127.0.2")

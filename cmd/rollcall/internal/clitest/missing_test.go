@@ -44,7 +44,7 @@ func TestListeners_OfAKeyThatDoesNotExistAreShownWithTheNearMiss(t *testing.T) {
 		d.prints("configs listeners orders.yaml"+in, 0, `127.0.2.9 .* orders `, "127.0.2.1 listens", "127.0.2.2 listens to orders.yaml in namespace public, which does not exist",
 			"!127.0.2.9 listens", "!listens to orders in")
 		d.prints("configs listeners cart.yaml"+in, 0, "No client listens", "127.0.2.3 listens to cart.yml", "spring.cloud.nacos.config.file-extension",
-			"127.0.2.4 listens to SHOP@@cart.yaml", "spring.cloud.nacos.config.group", "!listens to cart in")
+			"127.0.2.4 listens to SHOP@@cart.yaml", "group= in spring.config.import.*spring.cloud.nacos.config.group", "!listens to cart in")
 		d.prints("configs listeners orders.yaml", 0, "does not exist", devID, "!up to date", "!yes")
 		d.prints("configs listeners --address 127.0.2.3", 0, "cart.yml .*does not exist", "but cart.yaml", "!yes")
 		d.prints("apps orders", 0, `orders.yaml +DEFAULT_GROUP +public +no`, `orders.yaml +DEFAULT_GROUP +`+devID+` +yes`)

@@ -59,7 +59,8 @@ func TestReads_WithoutAListenAreNamedWhereAChangeIsExpectedToArrive(t *testing.T
 		poller.Code("ConfigQueryRequest", ordersConfig.With(nil))
 		d.prints("configs listeners orders.yaml", 0, "127.0.2.1 has read orders.yaml, but does not listen", "CommandLineRunner", "!127.0.2.[2-5] has read")
 		d.write("content", "a: 2")
-		d.prints("configs set common.yaml -f content", 0, "127.0.2.2 has read common.yaml, but does not listen", "refreshEnabled", "!127.0.2.1")
+		d.prints("configs set common.yaml -f content", 0, "127.0.2.2 has read common.yaml, but does not listen", "refreshEnabled", "!127.0.2.1",
+			"config.refresh-enabled", "not imported needs .*shared-configs")
 		d.prints("configs listeners --address 127.0.2.2", 0, "has read common.yaml", "!has read orders.yaml")
 		d.prints("problems", 0, "No problems found")
 		d.prints("doctor", 0, "!127.0.2")
@@ -83,7 +84,7 @@ func TestExplain_NamesAClientThatReadsItsConfigurationAndRegistersNothing(t *tes
 
 		d.as("services")
 		d.prints("explain orders", 0, "!127.0.2")
-		d.prints("configs listeners --address 127.0.2.4", 0, "!has read")
+		d.prints("configs listeners --address 127.0.2.4", 0, "!has read", "!orders.yaml")
 
 		d.as("admin")
 		d.spring("127.0.2.1", token).Register("orders", "127.0.9.1")
@@ -97,8 +98,30 @@ func TestListeners_AtAnAddressWithoutAnySayWhatToCheck(t *testing.T) {
 		d.as("admin")
 		d.login("127.0.2.1", "admin")
 		d.pass(30 * time.Second)
-		d.prints("configs listeners --address 127.0.2.1", 0, "127.0.2.1 logged in as admin, and then neither connected", "9848")
-		d.prints("configs listeners --address 127.0.2.2", 0, "spring.config.import", "spring.cloud.nacos.config.server-addr", "!127.0.2.1")
+		d.prints("configs listeners --address 127.0.2.1", 0, "127.0.2.1 logged in as admin, and then neither connected", "1000 above", "!9848")
+		d.prints("configs listeners --address 127.0.2.2", 0, "No node has seen", "spring.config.import", "server-addr", "rollcall doctor", "!9848", "!127.0.2.1")
 		d.prints("configs listeners orders.yaml", 0, "!127.0.2.1")
+	})
+}
+
+func TestListeners_AtAnAddressListItsReadsAndDoNotDoubtItsConnection(t *testing.T) {
+	onFirstDay(t, nil, func(d *firstDay) {
+		const line = "configs listeners --address 127.0.2.1"
+		d.Must("configs set orders.yaml -f content")
+		d.pass(time.Second)
+		d.read("127.0.2.1", "", "", "orders.yaml", "absent.yaml").Close()
+		d.read("127.0.2.1", "", "", "orders.yaml").Close() // at another node
+		d.read("127.0.2.2", "", "", "other.yaml").Close()
+		d.pass(30 * time.Second)
+		d.prints(line, 0, `public +orders.yaml +yes +3\ds`, "public +absent.yaml +no", "ignores shared-configs",
+			"!(?s)orders.yaml.*orders.yaml", "!other.yaml", "!server-addr")
+		d.prints(line+" -o json", 0, `"reads"`, `"dataId": "orders.yaml"`, `"total": 0`)
+		d.prints(line+" -n other", 0, "!orders.yaml", "!server-addr")
+		d.prints(line+" -g OTHER", 0, "!orders.yaml", "!server-addr")
+
+		d.read("127.0.2.1", "", "", "orders.yaml").ListenConfigs(ordersConfig.Holding(""))
+		d.prints(line, 0, "orders.yaml", "!(?s)orders.yaml.*orders.yaml")
+		d.pass(11 * time.Minute)
+		d.prints(line, 0, "ignores shared-configs", "!absent.yaml", "!server-addr")
 	})
 }

@@ -32,7 +32,8 @@ func newListeners() *cobra.Command {
 		Long: "Show the clients that listen to a configuration: the revision that each holds, the one that it is served,\n" +
 			"and the rule by which it gets a gray content. During a gray release, also say whether its canaries are well.\n" +
 			"A client that is refused or only reads gets no row, but may be named in a note.\n" +
-			"With --address instead of NAME, list the configurations that the clients there listen to, in all namespaces unless -n is given.",
+			"With --address instead of NAME, list the configurations that the clients there listen to or have lately read,\n" +
+			"in all namespaces unless -n is given.",
 		Example: "  rollcall configs listeners shop.yaml -n prod\n  rollcall configs listeners --address 10.0.0.7",
 	}
 	addWait(cmd)

@@ -11,12 +11,17 @@ import (
 )
 
 // noteMistakes names the clients that a filter selects, and that do not get the configuration which they ask for.
-// They are only a hint, so a node that cannot tell fails no command. It reports whether there are any.
-func (s session) noteMistakes(ctx context.Context, filter url.Values) bool {
-	var found apiv1.Mistakes
-	if s.API.Get(ctx, api.Path("mistakes"), filter, &found) != nil {
-		return false
-	}
+func (s session) noteMistakes(ctx context.Context, filter url.Values) {
+	s.nameMistakes(s.mistakes(ctx, filter))
+}
+
+// mistakes are only a hint, so a node that cannot tell fails no command.
+func (s session) mistakes(ctx context.Context, filter url.Values) (found apiv1.Mistakes) {
+	_ = s.API.Get(ctx, api.Path("mistakes"), filter, &found)
+	return found
+}
+
+func (s session) nameMistakes(found apiv1.Mistakes) {
 	for _, m := range found.Items[:min(len(found.Items), maxNamed)] {
 		when := ""
 		if !m.Last.IsZero() {
@@ -27,7 +32,6 @@ func (s session) noteMistakes(ctx context.Context, filter url.Values) bool {
 	if more := len(found.Items) - maxNamed; more > 0 {
 		s.Note("At least %d more are not named.", more)
 	}
-	return len(found.Items) > 0
 }
 
 // noteOtherGroups warns when a name without a group has made a new configuration, although another group has that dataId.

@@ -29,7 +29,7 @@ func (n *Node) diagnoser() diagnostics.Node {
 				ConfigServiceOff: n.opts.NoConfigService, ConfigHold: n.configs.Holds(), AwaitsImport: n.configs.AwaitsImport(), WideRoles: n.wideRoles(),
 				OversizedLists: n.oversizedLists(), OldMembers: n.raft.OldMembers(), LockedOutListener: n.configs.LockedOutListener(),
 				FoundsAlone: n.raft.WouldFoundAlone(), Memory: n.describeMemory(), OutOfContact: n.raft.OutOfContact(), SignIn: n.signIn.Digest(),
-				Questions: n.openQuestions(), Tokens: n.tokens.Tokens(),
+				Questions: n.openQuestions(), Tokens: n.tokens.Tokens(), ProxyHints: n.hints.Hints(),
 			}
 		},
 	}

@@ -77,7 +77,8 @@ func (n *Node) newGRPC(metrics prometheus.Registerer) (err error) {
 	if n.opts.PushAtOnce {
 		o.Conn.Load = neverBusy{}
 	}
-	o.Logger, o.Metrics = n.log.Named("grpc"), metrics
+	o.Logger = n.hints.Logger("gRPC", n.log.Named("grpc"))
+	o.Metrics = metrics
 	n.grpc, err = grpcapi.New(o)
 	return err
 }

@@ -34,7 +34,7 @@ func (n *Node) listenHTTP() error {
 	}
 	n.listener = connlimit.New(listener, connlimit.Options{Max: n.share.Clients, Probes: n.api.Handler(),
 		ProbePaths: probePaths, Metrics: n.metrics})
-	n.listener = proxyhint.New(n.log.Named("http")).Listener(n.listener)
+	n.listener = proxyhint.New(n.hints.Logger("HTTP", n.log.Named("http"))).Listener(n.listener)
 	general := n.api.HTTPServer(n.base)
 	general.Handler = console.MountWith(general.Handler, console.Options{ContextPath: n.api.ContextPath()})
 	general.Handler = n.closeWhileLeaving(general.Handler)

@@ -33,6 +33,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/observe/tracing"
+	"github.com/rollcall-io/rollcall/internal/protocol/proxyhint"
 	"github.com/rollcall-io/rollcall/internal/security/signin"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/raftnode"
@@ -71,6 +72,7 @@ type Node struct {
 	grpc      *grpcapi.Server // for clients of Nacos 2.x and 3.x
 	consumers *consumers.Memory
 	mistakes  *mistakes.Log
+	hints     proxyhint.Recent
 	reach     *reach.Reach
 	balancer  *rebalance.Balancer
 	api       *httpapi.Server

@@ -54,6 +54,8 @@ type NodeDiagnostics struct {
 
 	OversizedLists []OversizedList `json:"oversizedLists,omitempty" doc:"At most 100."`
 
+	ProxyHints []ProxyHint `json:"proxyHints,omitempty" doc:"Of the last ten minutes, one for each port and kind."`
+
 	OldMembers   []string `json:"oldMembers,omitempty" doc:"Nodes that dial it with the data of a cluster that a recovery replaced."`
 	OutOfContact []string `json:"outOfContact,omitempty" doc:"On the leader: the members that writes do not wait for."`
 
@@ -65,6 +67,15 @@ type NodeDiagnostics struct {
 	WideRoles        []string `json:"wideRoles,omitempty" doc:"Roles with a permission that covers configurations without naming them."`
 
 	LockedOutListener string `json:"lockedOutListener,omitempty" doc:"While an import is awaited: the address of a listener that was just refused for its credentials or permissions."`
+}
+
+// ProxyHint is the last connection that showed one mistake in the setup of a proxy.
+type ProxyHint struct {
+	Port    string   `json:"port" enum:"HTTP,gRPC"`
+	Peer    string   `json:"peer" doc:"The address that it came from."`
+	Age     Duration `json:"age"`
+	Summary string   `json:"summary"`
+	Advice  string   `json:"advice"`
 }
 
 // OversizedList is a service whose list was too large for a gRPC client, and still is.

@@ -1,5 +1,5 @@
 // Package proxyhint recognizes connections from a proxy that is set up in a way that cannot work, and
-// logs what to change. It only looks: no connection is treated differently. It starts no goroutines.
+// logs and remembers what to change. It only looks: no connection is treated differently. It starts no goroutines.
 package proxyhint
 
 import (
@@ -21,15 +21,16 @@ const (
 	HTTP1OnGRPCPort
 )
 
+// texts say what was seen, and after a semicolon what to change.
 var texts = [...]string{
 	ProxyProtocol: "a connection began with the PROXY protocol, which rollcall does not read; " +
 		"remove send-proxy (HAProxy) or proxy_protocol (nginx)",
 	CallProxy: "a proxy forwards gRPC call by call, but all calls of a client must share one connection; " +
 		"use a stream section instead of grpc_pass (nginx), or mode tcp (HAProxy)",
 	HTTP2OnHTTPPort: "a connection began with HTTP/2, but this port takes HTTP/1.1; " +
-		"forward gRPC as TCP to the gRPC port, by default 1000 above this one",
+		"forward gRPC as TCP to the gRPC port, by default 1000 above the HTTP port",
 	HTTP1OnGRPCPort: "a connection began with HTTP/1, but this port takes gRPC; " +
-		"forward it as TCP with a stream section (nginx) or mode tcp (HAProxy), and send HTTP to the HTTP port",
+		"forward the gRPC port as TCP with a stream section (nginx) or mode tcp (HAProxy), and send HTTP to the HTTP port",
 }
 
 // interval is the least time between two lines with the same hint.
@@ -55,5 +56,8 @@ func New(log hclog.Logger) *Log {
 
 // Warn logs a hint about a connection from peer, unless the same hint was logged within a minute.
 func (l *Log) Warn(h Hint, peer net.Addr) {
+	if r, remembers := l.log.(remembering); remembers {
+		r.recent.add(r.port, h, peer)
+	}
 	l.limits[h].Do(func() { l.log.Warn(texts[h], "peer", peer.String(), "see", "docs/proxies.md") })
 }

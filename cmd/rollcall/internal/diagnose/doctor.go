@@ -4,11 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
-	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -17,7 +14,6 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/system/sockets"
 )
 
 // The results of a check.
@@ -26,9 +22,6 @@ const (
 	warned = "warn"
 	failed = "FAIL"
 )
-
-// reachTimeout bounds the attempt to reach one member from this machine.
-const reachTimeout = 3 * time.Second
 
 // finding is one line of the doctor's report.
 type finding struct {
@@ -54,15 +47,17 @@ func newDoctor() *cobra.Command {
 		GroupID: cli.GroupCluster,
 		Short:   "Check ports, secrets, clocks, disks, limits and versions, and say what to do",
 		Long: `Check the setup of every member. Each member dials the advertised peer address of all
-members and those in its --join, which tests ports, secrets and certificates; this machine
-dials their client ports. The settings that must be equal are compared.
+members and those in its --join, which tests ports, secrets and certificates. The settings
+that must be equal are compared. This machine dials the members' client ports, and each
+address in --addr as an SDK would: its port, and that port plus 1000. So to test the path
+of an application, run this in its network and with its address.
 Point --addr at a node that cannot join to learn why. The exit code is 1 if a check fails;
 warnings do not count.`,
 		Example: "  rollcall doctor\n  rollcall doctor --addr n4 -o json",
 	}, func(ctx context.Context, s *cli.Session, _ []string) error {
 		st, err := readStatus(ctx, s.API)
 		if err != nil {
-			return err
+			return nameGRPCPort(ctx, s.API, err)
 		}
 		var d apiv1.Diagnostics
 		if err := s.API.Do(ctx, survey("diagnostics", "details", "true"), &d); err != nil {
@@ -74,8 +69,8 @@ warnings do not count.`,
 		findings := slices.Concat(examine(st, d), checkCredentials(d.Nodes, time.Now()), checkFounding(d.Nodes), checkOldMembers(d.Nodes),
 			checkNacosImage(d.Nodes), checkTokens(d.Nodes, time.Now()), checkSigningKey(ctx, s, d.Nodes),
 			checkRecoveredVoters(st), compareSettings(d.Nodes), checkLists(d.Nodes), checkConfigs(d.Nodes), checkSignIn(ctx, s.API, d.Nodes, st.FeatureLevel),
-			checkPermissions(ctx, s.API, st, d.Nodes), checkServices(ctx, s.API), reachAll(ctx, s.API, d.Nodes))
-		findings = slices.Concat(findings, checkWebhooks(ctx, s.API), checkSites(ctx, s, st.Links))
+			checkPermissions(ctx, s.API, st, d.Nodes), checkServices(ctx, s.API), checkPorts(ctx, s.API, d.Nodes))
+		findings = slices.Concat(findings, checkProxies(d.Nodes), checkWebhooks(ctx, s.API), checkSites(ctx, s, st.Links))
 		findings = slices.Concat(findings, checkClients(ctx, s.API), checkAddresses(ctx, s.API))
 		if err := s.Print(findings, func(t *output.Text) { renderFindings(t, findings) }); err != nil {
 			return err
@@ -103,44 +98,4 @@ func renderFindings(t *output.Text, findings []finding) {
 	for _, line := range advice {
 		t.Line("  %s", line)
 	}
-}
-
-// reachAll tries the client ports of all members. A failure is only a warning: the clients
-// may live in another network than the operator.
-func reachAll(ctx context.Context, c *api.Client, nodes []apiv1.NodeDiagnostics) []finding {
-	findings := make([]finding, len(nodes))
-	var dials sync.WaitGroup
-	for i, n := range nodes {
-		dials.Go(func() {
-			f := finding{Check: "client ports", Node: n.ID, Result: passed}
-			host, port, _ := net.SplitHostPort(n.HTTPAddress) // the node has validated it
-			if ip := net.ParseIP(host); host == "" || ip.IsUnspecified() {
-				host = c.Host() // a single node advertises no host
-			}
-			ports := []string{port}
-			if n.GRPCPort != 0 {
-				ports = append(ports, strconv.Itoa(n.GRPCPort))
-			}
-			f.Detail = "this machine reaches " + net.JoinHostPort(host, strings.Join(ports, " and "))
-			if err := reach(ctx, host, ports); err != nil {
-				f.Result, f.Detail = warned, err.Error()
-				f.Advice = "if clients run in this network, open the port or correct --http-addr and --advertise"
-			}
-			findings[i] = f
-		})
-	}
-	dials.Wait()
-	return findings
-}
-
-func reach(ctx context.Context, host string, ports []string) error {
-	dialer := sockets.Dialer{Timeout: reachTimeout}
-	for _, port := range ports {
-		conn, err := dialer.DialContext(ctx, "tcp", net.JoinHostPort(host, port))
-		if err != nil {
-			return err
-		}
-		conn.Close()
-	}
-	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -26,7 +27,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/raftnode/store"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/freeport"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
@@ -35,8 +35,8 @@ func TestCommands(t *testing.T) {
 		var skew atomic.Int64
 		var secretOfN3 string
 		addrs := map[string][2]string{}
-		for _, id := range []string{"n1", "n2", "n3"} {
-			addrs[id] = [2]string{freeport.FreeAddress(t), freeport.FreeAddress(t)}
+		for i, id := range []string{"n1", "n2", "n3"} {
+			addrs[id] = [2]string{fmt.Sprint("127.0.0.1:", 8848+i), fmt.Sprint("127.0.0.1:", 9848+i)} // on the virtual network
 		}
 		tweak := func(o *server.Options) {
 			o.HTTPAddr, o.GRPCAddr = addrs[o.NodeID][0], addrs[o.NodeID][1]

@@ -1,0 +1,170 @@
+package diagnose
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/url"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
+)
+
+const (
+	// reachTimeout bounds the attempt to reach one port from this machine.
+	reachTimeout = 3 * time.Second
+	// grpcOffset is what SDKs add to the port that they are given.
+	grpcOffset = 1000
+	// greeting begins a gRPC connection: the preface of HTTP/2, and empty settings.
+	greeting = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + "\x00\x00\x00\x04\x00\x00\x00\x00\x00"
+	// A server answers with settings. The type of a frame is its fourth byte.
+	settingsFrame = 4
+)
+
+// entrance is an address at which clients may come in.
+type entrance struct {
+	node, host, port string
+	grpcPort         int  // 0 without gRPC
+	given            bool // it is the command's, not a member's own
+	greets           bool // its gRPC port is known to take plain text
+
+	httpErr, grpcErr error
+}
+
+// checkPorts tries the command's addresses as an SDK would, and the members' own. A failure is only a warning: the
+// clients may live in another network than the operator.
+func checkPorts(ctx context.Context, c *api.Client, nodes []apiv1.NodeDiagnostics) (findings []finding) {
+	given := givenEntrances(c.Config().Addrs, nodes)
+	all := slices.Clone(given)
+	direct := len(given) == 0
+	for _, n := range nodes {
+		host, port, _ := net.SplitHostPort(n.HTTPAddress) // the node has validated it
+		i := slices.IndexFunc(given, func(e *entrance) bool { return e.host == host && e.port == port })
+		if host == "" || net.ParseIP(host).IsUnspecified() { // a single node advertises no host
+			host = c.Host()
+			i = slices.IndexFunc(given, func(e *entrance) bool { return e.host == host })
+		}
+		if i < 0 {
+			all = append(all, &entrance{node: n.ID, host: host, port: port, grpcPort: n.GRPCPort})
+			continue
+		}
+		given[i].node = n.ID
+		direct = true
+	}
+	var dials sync.WaitGroup
+	for _, e := range all {
+		dials.Go(func() { e.try(ctx) })
+	}
+	dials.Wait()
+	reachesMember := slices.ContainsFunc(all, func(e *entrance) bool { return !e.given && e.httpErr == nil })
+	if !direct && !reachesMember { // behind a mapping or a proxy, no client uses the members' own ports
+		all = given
+	}
+	for _, e := range all {
+		findings = append(findings, e.finding())
+	}
+	return findings
+}
+
+// givenEntrances leaves out a URL without a port, which leads to a web proxy and is no address for an SDK.
+func givenEntrances(urls []string, nodes []apiv1.NodeDiagnostics) (given []*entrance) {
+	servesGRPC, hasTLS := false, false
+	for _, n := range nodes {
+		servesGRPC = servesGRPC || n.GRPCPort != 0
+		hasTLS = hasTLS || slices.ContainsFunc(n.Certificates, func(c apiv1.Certificate) bool { return c.Port == "grpc" })
+	}
+	for _, text := range urls {
+		u, _ := url.Parse(text) // the client has parsed it before
+		port, err := strconv.Atoi(u.Port())
+		if err != nil {
+			continue
+		}
+		e := &entrance{host: u.Hostname(), port: u.Port(), given: true, greets: !hasTLS && u.Scheme == "http"}
+		if servesGRPC {
+			e.grpcPort = port + grpcOffset
+		}
+		given = append(given, e)
+	}
+	return given
+}
+
+func (e *entrance) try(ctx context.Context) {
+	e.httpErr = reach(ctx, net.JoinHostPort(e.host, e.port))
+	if e.httpErr != nil || e.grpcPort == 0 {
+		return
+	}
+	address := net.JoinHostPort(e.host, strconv.Itoa(e.grpcPort))
+	if e.greets {
+		e.grpcErr = reachGRPC(ctx, address, greeting)
+	} else {
+		e.grpcErr = reach(ctx, address)
+	}
+}
+
+func (e *entrance) finding() finding {
+	const check = "client ports"
+	const open = "if clients run in this network, open the port or correct --http-addr and --advertise"
+	address := net.JoinHostPort(e.host, e.port)
+	switch {
+	case e.httpErr != nil:
+		return finding{check, e.node, warned, e.httpErr.Error(), open}
+	case e.grpcErr != nil && e.given:
+		advice := fmt.Sprintf("an SDK that is given %s also needs port %d; if applications use this address, open or forward %[2]d as TCP to the gRPC port",
+			address, e.grpcPort)
+		return finding{check, e.node, warned, e.grpcErr.Error(), advice}
+	case e.grpcErr != nil:
+		return finding{check, e.node, warned, e.grpcErr.Error(), open}
+	case e.grpcPort != 0:
+		address += " and " + strconv.Itoa(e.grpcPort)
+	}
+	return finding{check, e.node, passed, "this machine reaches " + address, ""}
+}
+
+// nameGRPCPort replaces the error of a failed request if the command's first address is a gRPC port. It sends no
+// greeting, which an HTTP port would note as a proxy's mistake: a node's gRPC port speaks first.
+func nameGRPCPort(ctx context.Context, c *api.Client, err error) error {
+	given := givenEntrances(c.Config().Addrs, nil)
+	if !errors.Is(err, api.ErrUnavailable) || len(given) == 0 {
+		return err
+	}
+	address := net.JoinHostPort(given[0].host, given[0].port)
+	if reachGRPC(ctx, address, "") != nil {
+		return err
+	}
+	return fmt.Errorf("%w: %s is a gRPC port; give SDKs and commands the HTTP port, to which SDKs add %d", api.ErrUnavailable, address, grpcOffset)
+}
+
+var dialer = sockets.Dialer{Timeout: reachTimeout}
+
+func reach(ctx context.Context, address string) error {
+	conn, err := dialer.DialContext(ctx, "tcp", address)
+	if err != nil {
+		return err
+	}
+	conn.Close()
+	return nil
+}
+
+// reachGRPC sends a text and awaits a server's settings, because a proxy accepts a connection whatever is behind it.
+func reachGRPC(ctx context.Context, address, text string) error {
+	conn, err := dialer.DialContext(ctx, "tcp", address)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	_ = conn.SetDeadline(time.Now().Add(reachTimeout)) // after a failure here or in the write, the read fails too
+	_, _ = io.WriteString(conn, text)
+	var answer [4]byte
+	_, err = io.ReadFull(conn, answer[:])
+	if err != nil || answer[3] != settingsFrame {
+		return fmt.Errorf("%s does not answer as a gRPC port, although it is open", address)
+	}
+	return nil
+}

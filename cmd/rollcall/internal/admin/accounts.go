@@ -21,7 +21,7 @@ import (
 )
 
 func newAccounts() *cobra.Command {
-	cmd := &cobra.Command{
+	cmd := cli.List(&cobra.Command{
 		Use:     "accounts",
 		GroupID: cli.GroupAccess,
 		Short:   "List and manage users, roles and permissions",
@@ -31,7 +31,7 @@ func newAccounts() *cobra.Command {
   rollcall accounts bind ann shop
   rollcall accounts grant shop 'prod:*:naming/*' rw
   rollcall accounts bind bob ROLE_ADMIN`,
-	}
+	})
 	cmd.AddCommand(newUserCreate(), newUserDelete(), newPassword(), newRotateKey(), newRoles(),
 		newBind(), newUnbind(),
 		newPermission("grant", http.MethodPut, "Give a role a permission", "Granted %s on %s to %s", "Granted %s on %s to %s"),
@@ -49,6 +49,7 @@ func newAccounts() *cobra.Command {
 		}
 		return cli.Listing[apiv1.User]{
 			Header: []any{"USER", "ADMIN", "ROLES", "SOURCE", "GROUP ROLES"}[:columns],
+			Name:   func(u apiv1.User) string { return u.Name },
 			Row: func(u apiv1.User) []any {
 				return []any{u.Name, u.Admin, u.Roles, cmp.Or(u.Source, "local"), u.GroupRoles}[:columns]
 			},
@@ -190,11 +191,11 @@ func askNewPassword(s *cli.Session) (string, error) {
 }
 
 func newRoles() *cobra.Command {
-	return cli.Remote(&cobra.Command{
+	return cli.Remote(cli.List(&cobra.Command{
 		Use:     "roles",
 		Short:   "List the roles with their users and permissions",
 		Example: "  rollcall accounts roles",
-	}, func(ctx context.Context, s *cli.Session, _ []string) error {
+	}), func(ctx context.Context, s *cli.Session, _ []string) error {
 		roles, err := api.List[apiv1.Role](ctx, s.API, api.Path("roles"), nil)
 		if err != nil {
 			return err
@@ -205,6 +206,7 @@ func newRoles() *cobra.Command {
 		}
 		return cli.Listing[apiv1.Role]{
 			Header: []any{"ROLE", "USERS", "PERMISSIONS", "GROUP USERS", "GROUPS"}[:columns],
+			Name:   func(r apiv1.Role) string { return r.Name },
 			Row: func(r apiv1.Role) []any { // the name of a group may have commas
 				return []any{r.Name, r.Users, permissionList(r.Permissions), r.GroupUsers, strings.Join(r.Groups, "; ")}[:columns]
 			},

@@ -19,7 +19,7 @@ import (
 )
 
 func newAudit() *cobra.Command {
-	cmd := &cobra.Command{
+	cmd := cli.List(&cobra.Command{
 		Use:     "audit",
 		GroupID: cli.GroupAccess,
 		Short:   "Show who changed what, oldest first",
@@ -28,7 +28,7 @@ of what a node keeps, it says how far back that is.`,
 		Example: `  rollcall audit --by ann
   rollcall audit -n prod --since 2d --until 1d --limit 0
   rollcall audit --action override.set -o json   # old and new values`,
-	}
+	})
 	f := cmd.Flags()
 	by := f.String("by", "", "only changes by this `user`")
 	action := f.String("action", "", "only this `action`, such as override.set; auth shows logins")
@@ -55,6 +55,7 @@ of what a node keeps, it says how far back that is.`,
 		slices.Reverse(found.records)
 		return cli.Listing[apiv1.AuditRecord]{
 			Header: []any{"TIME", "USER", "FROM", "ACTION", "TARGET", "OUTCOME", "REASON"},
+			Name:   func(r apiv1.AuditRecord) string { return r.Target },
 			Row: func(r apiv1.AuditRecord) []any {
 				return []any{r.Time, r.User, r.Address, actionOf(r), r.Target, r.Outcome, r.Reason}
 			},

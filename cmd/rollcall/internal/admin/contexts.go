@@ -24,12 +24,12 @@ func summarize(name, current string, c contexts.Context) summary {
 }
 
 func newContexts() *cobra.Command {
-	cmd := &cobra.Command{
+	cmd := cli.List(&cobra.Command{
 		Use:     "contexts",
 		GroupID: cli.GroupAccess,
 		Short:   "List the saved clusters and choose among them",
 		Example: "  rollcall contexts use prod\n  rollcall services --context staging   # for one command",
-	}
+	})
 	cmd.AddCommand(
 		editContext(&cobra.Command{
 			Use: "use CONTEXT", Short: "Make a context the current one", Example: "  rollcall contexts use prod",
@@ -57,6 +57,7 @@ func listContexts(_ context.Context, s *cli.Session, _ []string) error {
 	}
 	return cli.Listing[summary]{
 		Header: []any{"NAME", "CURRENT", "ADDRESSES", "NAMESPACE", "USER", "TOKEN EXPIRES"},
+		Name:   func(c summary) string { return c.Name },
 		Row:    func(c summary) []any { return []any{c.Name, c.Current, c.Addrs, c.Namespace, c.User, c.Expires} },
 		Empty:  "No contexts. Create one with rollcall login NAME --addr HOST.",
 	}.Print(s, all)

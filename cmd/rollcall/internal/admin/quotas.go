@@ -15,16 +15,17 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/spell"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 func newQuotas() *cobra.Command {
-	cmd := &cobra.Command{
+	cmd := cli.List(&cobra.Command{
 		Use:     "quotas",
 		GroupID: cli.GroupChange,
 		Short:   "Show what namespaces hold, and limit their growth",
 		Example: "  rollcall quotas\n  rollcall quotas set staging --instances 5000 --bytes 64MiB",
-	}
+	})
 	cmd.AddCommand(newQuotaSet(), newQuotaDelete(), newBudget(), newQuotaConfigs())
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
 		count := func(n int64) string { return strconv.FormatInt(n, 10) }
@@ -34,6 +35,7 @@ func newQuotas() *cobra.Command {
 		}
 		err = cli.Listing[apiv1.NamespaceQuota]{
 			Header: []any{"NAMESPACE", "INSTANCES", "SERVICES", "BYTES", "CONFIG BYTES", "CONTENTS", "HISTORY"},
+			Name:   func(n apiv1.NamespaceQuota) string { return n.Namespace },
 			Row: func(n apiv1.NamespaceQuota) []any {
 				return []any{n.Namespace, usedOf(n.Used.Instances, n.Quota.Instances, count),
 					usedOf(n.Used.Services, n.Quota.Services, count), usedOf(n.Used.Bytes, n.Quota.Bytes, size),
@@ -63,13 +65,13 @@ func noteLargestConfigs(ctx context.Context, s *cli.Session) error {
 }
 
 func newQuotaConfigs() *cobra.Command {
-	cmd := &cobra.Command{
+	cmd := cli.List(&cobra.Command{
 		Use:               "configs [NAMESPACE]",
 		Short:             "List the configurations that hold the most memory",
 		Long:              "SPARE is the part of the history that gives way to a publish, and that rollcall configs trim can free.",
 		Example:           "  rollcall quotas configs\n  rollcall quotas configs staging --limit 5",
 		ValidArgsFunction: cli.Positional(cli.CompleteNamespaces()),
-	}
+	})
 	limit := cmd.Flags().Uint16("limit", 20, "at most this `number`; 0 for all")
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
 		namespace := strings.Join(args, "")
@@ -86,6 +88,8 @@ func newQuotaConfigs() *cobra.Command {
 		}
 		return cli.Listing[apiv1.ConfigHolder]{
 			Header: []any{"NAMESPACE", "GROUP", "DATA ID", "CONTENTS", "HISTORY", "SPARE", "VERSIONS"},
+			Name:   func(c apiv1.ConfigHolder) string { return spell.Config(c.ConfigKey) },
+			Scope:  func(c apiv1.ConfigHolder) (string, string) { return cli.UnlessChosen(namespace, c.Namespace), "" },
 			Row: func(c apiv1.ConfigHolder) []any {
 				contents := size(c.Contents)
 				if c.Deleted {

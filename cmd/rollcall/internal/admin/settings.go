@@ -30,12 +30,12 @@ func write(method, resource string, body any, selector ...string) api.Request {
 }
 
 func newSwitches() *cobra.Command {
-	cmd := &cobra.Command{
+	cmd := cli.List(&cobra.Command{
 		Use:     "switches",
 		GroupID: cli.GroupCluster,
 		Short:   "List and change the settings that all nodes share",
 		Example: "  rollcall switches\n  rollcall switches set pushEnabled false",
-	}
+	})
 	set := cli.AddReason(&cobra.Command{
 		Use:               "set NAME VALUE",
 		Short:             "Change a switch on all nodes",
@@ -56,6 +56,7 @@ func newSwitches() *cobra.Command {
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
 		return cli.Listing[apiv1.Switch]{
 			Header: []any{"NAME", "VALUE", "DEFAULT", "DESCRIPTION"},
+			Name:   func(v apiv1.Switch) string { return v.Name },
 			Row:    func(v apiv1.Switch) []any { return []any{v.Name, v.Value, v.Default, v.Description} },
 		}.Fetch(ctx, s, "switches", nil)
 	})

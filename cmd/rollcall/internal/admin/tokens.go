@@ -15,12 +15,12 @@ import (
 )
 
 func newTokens() *cobra.Command {
-	cmd := &cobra.Command{
+	cmd := cli.List(&cobra.Command{
 		Use:     "tokens",
 		GroupID: cli.GroupAccess,
 		Short:   "List, create and revoke API tokens and access keys for machines",
 		Example: "  rollcall tokens\n  rollcall tokens create prometheus prod,staging r",
-	}
+	})
 	cmd.AddCommand(newTokenCreate(), newTokenRevoke())
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
 		tokens, err := api.List[apiv1.APIToken](ctx, s.API, api.Path("tokens"), nil)
@@ -30,6 +30,7 @@ func newTokens() *cobra.Command {
 		defer noteOldAccessKeys(s, tokens)
 		return cli.Listing[apiv1.APIToken]{
 			Header: []any{"NAME", "KIND", "NAMESPACES", "ACTION", "EXPIRED", "EXPIRES", "CONFIGS"},
+			Name:   func(t apiv1.APIToken) string { return t.Name },
 			Row: func(t apiv1.APIToken) []any {
 				return []any{t.Name, t.Kind, t.Namespaces, t.Action, t.Expired, t.ExpiresAt, t.ConfigAction}
 			},

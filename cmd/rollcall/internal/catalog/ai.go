@@ -17,7 +17,7 @@ import (
 )
 
 func newAI() *cobra.Command {
-	cmd := &cobra.Command{
+	cmd := cli.List(&cobra.Command{
 		Use:     "ai [NAME]",
 		GroupID: cli.GroupInspect,
 		Short:   "List MCP servers and agents, or show the versions, tools and endpoints of one",
@@ -27,7 +27,7 @@ of weight 0 while another serves. A stdio server and an agent that is registered
 		ValidArgsFunction: cli.Positional(cli.Complete(func(ctx context.Context, s *cli.Session, _ []string, typed string) ([]string, error) {
 			return cli.Names(ctx, s, "ai", api.Query("namespace", namespaceOf(s), "q", typed), func(e apiv1.AIEntry) string { return e.Name })
 		})),
-	}
+	})
 	f := cmd.Flags()
 	f.StringP("namespace", "n", "", "namespace `id`; default: the context's, or public ("+cli.EnvNamespace+")")
 	kind := f.String("kind", "", "only this `kind`: mcp or agent")
@@ -62,6 +62,7 @@ func aiListing(namespace, kind string) cli.Listing[apiv1.AIEntry] {
 	what := map[string]string{"": "MCP servers or agents", apiv1.AIServer: "MCP servers", apiv1.AIAgent: "agents"}[kind]
 	return cli.Listing[apiv1.AIEntry]{
 		Header: []any{"KIND", "NAME", "VERSION", "PROTOCOL", "LIVE", "DESCRIPTION"},
+		Name:   func(e apiv1.AIEntry) string { return e.Name },
 		Row: func(e apiv1.AIEntry) []any {
 			return []any{e.Kind, e.Name, e.Version, e.Protocol, liveCell(e), beginning(e.Description)}
 		},
@@ -98,6 +99,7 @@ func renderAI(t *output.Text, d apiv1.AIDetail) {
 	if d.Kind == apiv1.AIAgent {
 		noun, tools = "Agent:", "Skills"
 	}
+	t.Name("", d.Name)
 	t.Row(noun, d.Name)
 	t.Row("Namespace:", d.Namespace)
 	t.Row("Version:", d.Version)

@@ -13,12 +13,12 @@ import (
 )
 
 func newClients() *cobra.Command {
-	cmd := &cobra.Command{
+	cmd := cli.List(&cobra.Command{
 		Use:     "clients",
 		GroupID: cli.GroupInspect,
 		Short:   "List the gRPC connections of all nodes",
 		Example: "  rollcall clients --node n2\n  rollcall instances -A --client ID   # what one of them publishes",
-	}
+	})
 	cmd.Flags().String("node", "", "only connections to the member with this `id`")
 	cmd.Flags().String("ip", "", "only connections from this `address`")
 	cmd.Flags().String("app", "", "only connections of the application with this `name`")
@@ -28,6 +28,7 @@ func newClients() *cobra.Command {
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
 		return cli.Listing[apiv1.Client]{
 			Header: []any{"ID", "NODE", "ADDRESS", "APP", "AGENT", "TLS", "AGE", "IDLE", "INSTANCES", "SUBSCRIPTIONS"},
+			Name:   func(c apiv1.Client) string { return c.ID },
 			Row: func(c apiv1.Client) []any {
 				return []any{
 					c.ID, c.Node, c.Address, cmp.Or(c.Application, c.App), c.Agent, c.TLS, output.Age(c.ConnectedAt), output.Age(c.LastActive),

@@ -25,7 +25,7 @@ const followInterval = time.Second
 const eventPage = 1000
 
 func newEvents() *cobra.Command {
-	cmd := &cobra.Command{
+	cmd := cli.List(&cobra.Command{
 		Use:     "events [SERVICE] [IP[:PORT]]",
 		GroupID: cli.GroupInspect,
 		Short:   "Show what happened to services and instances, oldest first",
@@ -33,7 +33,7 @@ func newEvents() *cobra.Command {
   rollcall events -A --kind evicted --since 1h
   rollcall events --follow -o json
   rollcall events -A --summary --since 10m   # all that has changed`,
-	}
+	})
 	f := cmd.Flags()
 	f.String("kind", "", "only events of this `kind`, such as registered, unhealthy, evicted or override-set")
 	f.String("since", "", "only events after this `time`: RFC 3339, or a duration such as 15m")
@@ -57,7 +57,7 @@ func newEvents() *cobra.Command {
 			if found.Next != "" {
 				s.NoteCut(len(events), "past events")
 			}
-			return followEvents(ctx, s, filter, events)
+			return followEvents(ctx, s, key.ServiceKey, filter, events)
 		}
 		if found.Next != "" {
 			defer s.NoteCut(len(events), "events")
@@ -88,12 +88,13 @@ func readTimeline(ctx context.Context, s *cli.Session, filter url.Values, limit 
 
 // followEvents prints past and then what comes after it. Sequence numbers are the same on
 // all nodes, so a change of node neither loses nor repeats an event.
-func followEvents(ctx context.Context, s *cli.Session, filter url.Values, past []apiv1.Event) error {
+func followEvents(ctx context.Context, s *cli.Session, scope apiv1.ServiceKey, filter url.Values, past []apiv1.Event) error {
 	show := func(events []apiv1.Event) error {
 		for _, e := range events {
 			filter.Set("after", strconv.FormatUint(e.Seq, 10))
 			err := s.Stream(e, func(t *output.Text) {
 				t.Row(e.Time, e.Namespace, spell.Service(e.ServiceKey), address(e.IP, e.Port), e.Summary)
+				eventListing(scope).AddName(t, e)
 			})
 			if err != nil {
 				return err
@@ -113,6 +114,7 @@ func followEvents(ctx context.Context, s *cli.Session, filter url.Values, past [
 func eventListing(scope apiv1.ServiceKey) cli.Listing[apiv1.Event] {
 	return within(scope, cli.Listing[apiv1.Event]{
 		Header: []any{"TIME", "ADDRESS", "KIND", "EVENT"},
+		Name:   func(e apiv1.Event) string { return address(e.IP, e.Port) },
 		Row:    func(e apiv1.Event) []any { return []any{e.Time, address(e.IP, e.Port), e.Kind, e.Summary} },
 		Empty:  "No events found",
 	}, func(e apiv1.Event) apiv1.ServiceKey { return e.ServiceKey })

@@ -19,7 +19,7 @@ import (
 )
 
 func newInstances() *cobra.Command {
-	cmd := &cobra.Command{
+	cmd := cli.List(&cobra.Command{
 		Use:        "instances [SERVICE] [IP[:PORT]]",
 		SuggestFor: []string{"get", "list", "ls"},
 		GroupID:    cli.GroupInspect,
@@ -33,7 +33,7 @@ only at their source.`,
 		Example: `  rollcall instances orders
   rollcall instances -A --ip 10.0.0.7
   rollcall instances --health unhealthy -m zone=eu --show-metadata`,
-	}
+	})
 	f := cmd.Flags()
 	f.String("ip", "", "only instances at this `address`")
 	f.Uint16("port", 0, "only instances at this `port`")
@@ -66,6 +66,7 @@ func instanceListing(scope apiv1.ServiceKey, all []apiv1.Instance, metadata bool
 	l := cli.Listing[apiv1.Instance]{
 		Header: []any{"ADDRESS", "CLUSTER", "STATE", "WEIGHT", "SHARE", "AGE", "LAST BEAT", "LEFT", "OWNER", "APP", "VERSION",
 			"OVERRIDE"},
+		Name:  func(in apiv1.Instance) string { return address(in.IP, in.Port) },
 		Row:   func(in apiv1.Instance) []any { return instanceRow(in, veil) },
 		Empty: "No instances found",
 	}

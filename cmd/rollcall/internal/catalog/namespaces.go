@@ -17,12 +17,12 @@ import (
 )
 
 func newNamespaces() *cobra.Command {
-	cmd := &cobra.Command{
+	cmd := cli.List(&cobra.Command{
 		Use:     "namespaces",
 		GroupID: cli.GroupChange,
 		Short:   "List, create and delete namespaces",
 		Example: "  rollcall namespaces\n  rollcall namespaces set prod --name Production",
-	}
+	})
 	cmd.AddCommand(newNamespaceSet(), cli.Remote(cli.AddReason(&cobra.Command{
 		Use:               "delete ID",
 		Short:             "Delete a namespace that has no services and no configurations",
@@ -42,6 +42,7 @@ func newNamespaces() *cobra.Command {
 		}
 		return cli.Listing[apiv1.Namespace]{
 			Header: []any{"ID", "NAME", "SERVICES", "INSTANCES", "UNHEALTHY", "CONFIGS", "DESCRIPTION"},
+			Name:   func(n apiv1.Namespace) string { return n.ID },
 			Row: func(n apiv1.Namespace) []any {
 				return []any{n.ID, n.Name, n.Services, n.Instances, n.Unhealthy, n.Configs, n.Description}
 			},

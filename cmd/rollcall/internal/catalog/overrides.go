@@ -13,13 +13,13 @@ import (
 )
 
 func newOverrides() *cobra.Command {
-	cmd := &cobra.Command{
+	cmd := cli.List(&cobra.Command{
 		Use:     "overrides [SERVICE]",
 		GroupID: cli.GroupInspect,
 		Short:   "List what operators have set or drained",
 		Example: "  rollcall overrides -A\n  rollcall overrides --standing -o json",
-	}
-	onlyStanding := cmd.Flags().Bool("standing", false, "list only standing drains; without it, JSON and YAML have only the overrides of instances")
+	})
+	onlyStanding := cmd.Flags().Bool("standing", false, "list only standing drains; without it, JSON, YAML and names have only the overrides of instances")
 	veil := newVeil(cmd)
 	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		rules, err := s.API.StandingDrains(ctx, key.ServiceKey)
@@ -41,6 +41,7 @@ func newOverrides() *cobra.Command {
 		}
 		if s.Format != output.Table {
 			s.Note("--standing lists %s.", output.Count(len(rules), "standing drain"))
+			return listing.Print(s, all)
 		}
 		return s.Print(all, func(t *output.Text) {
 			if len(all) > 0 {
@@ -55,6 +56,7 @@ func newOverrides() *cobra.Command {
 func overrideListing(veil *veil) cli.Listing[apiv1.Override] {
 	return cli.Listing[apiv1.Override]{
 		Header: []any{"ADDRESS", "CLUSTER", "VALUES", "AGE", "UNTIL", "AUTHOR", "REASON"},
+		Name:   func(o apiv1.Override) string { return address(o.IP, o.Port) },
 		Row: func(o apiv1.Override) []any {
 			return []any{address(o.IP, o.Port), o.Cluster, veil.overridden(o.OverrideValues, nil), output.Age(o.Since), o.Until, o.Author, o.Reason}
 		},
@@ -64,6 +66,7 @@ func overrideListing(veil *veil) cli.Listing[apiv1.Override] {
 
 var ruleListing = cli.Listing[apiv1.CountedDrain]{
 	Header: []any{"NAMESPACE", "STANDING DRAIN", "INSTANCES", "SERVICES", "AGE", "UNTIL", "AUTHOR", "REASON"},
+	Name:   func(r apiv1.CountedDrain) string { return r.Name },
 	Row: func(r apiv1.CountedDrain) []any {
 		return []any{r.Namespace, r.Name, r.Instances, r.Services, output.Age(r.Since), r.Until, r.Author, r.Reason}
 	},

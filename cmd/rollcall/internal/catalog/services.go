@@ -17,7 +17,7 @@ import (
 )
 
 func newServices() *cobra.Command {
-	cmd := &cobra.Command{
+	cmd := cli.List(&cobra.Command{
 		Use:        "services",
 		SuggestFor: []string{"get", "list", "ls"},
 		GroupID:    cli.GroupInspect,
@@ -25,7 +25,7 @@ func newServices() *cobra.Command {
 		Example: `  rollcall services
   rollcall services -A --health unhealthy
   rollcall services --ip 10.0.0.7 -o json`,
-	}
+	})
 	f := cmd.Flags()
 	search := f.StringP("search", "q", "", "only services that match this `text`")
 	health := f.String("health", "", "only services in this `state`: healthy, unhealthy, empty, or down as rollcall problems lists them")

@@ -15,7 +15,7 @@ import (
 )
 
 func newSubscribers() *cobra.Command {
-	cmd := &cobra.Command{
+	cmd := cli.List(&cobra.Command{
 		Use:     "subscribers [SERVICE]",
 		Aliases: []string{"consumers"},
 		GroupID: cli.GroupInspect,
@@ -24,7 +24,7 @@ func newSubscribers() *cobra.Command {
 its list over HTTP within the last 90 s. SINCE is the age of a current list, or for how long a
 consumer has been behind. Clients of DNS and gRPC clients that only look services up are not shown.`,
 		Example: "  rollcall subscribers orders\n  rollcall subscribers -A --ip 10.0.0.7\n  rollcall subscribers -A --state behind",
-	}
+	})
 	cmd.Flags().String("ip", "", "only subscribers at this `address`")
 	cmd.Flags().String("app", "", "only consumers of the application with this `name`")
 	cmd.Flags().String("client", "", "only the gRPC connection with this `id`")
@@ -56,6 +56,7 @@ consumer has been behind. Clients of DNS and gRPC clients that only look service
 		})
 		return within(key.ServiceKey, cli.Listing[apiv1.Subscriber]{
 			Header: []any{"APP", "ADDRESS", "PROTOCOL", "CLUSTERS", "AGENT", "STATE", "SINCE", "WHY"},
+			Name:   func(v apiv1.Subscriber) string { return v.Address },
 			Row: func(v apiv1.Subscriber) []any {
 				why := apiv1.ReasonText(v.Reason)
 				if why == "" && v.Gone {

@@ -73,10 +73,33 @@ func (s *Session) Removed(result apiv1.Withdrawn, done, absent string, args ...a
 	return s.Done(result, done, args...)
 }
 
-// Listing prints items of one type: as a table, or as an array for scripts.
+// listKey is the annotation of List.
+const listKey = "list"
+
+// List marks a command that only reads and prints a list, so that it takes -o name. Call it before Local.
+// The command prints a Listing with a Name, or calls output.Text.Name for each item.
+func List(cmd *cobra.Command) *cobra.Command {
+	cmd.Annotations = map[string]string{listKey: "true"}
+	return cmd
+}
+
+func isList(cmd *cobra.Command) bool { return cmd.Annotations[listKey] != "" }
+
+// UnlessChosen returns an item's namespace or service for -o name, or nothing if the command line has chosen one.
+func UnlessChosen(chosen, own string) string {
+	if chosen != "" {
+		return ""
+	}
+	return own
+}
+
+// Listing prints items of one type: as a table, or as an array or names for scripts.
 type Listing[T any] struct {
 	Header []any
 	Row    func(T) []any
+	// Name is what other commands take as their argument for an item. Scope, if set, is what they need beside that.
+	Name  func(T) string
+	Scope func(T) (namespace, service string)
 	// Empty goes to standard error in place of a table without rows.
 	Empty string
 }
@@ -86,8 +109,10 @@ func (l Listing[T]) WithOptional(header string, items []T, cell func(T) string) 
 	if !slices.ContainsFunc(items, func(item T) bool { return cell(item) != "" }) {
 		return l
 	}
-	row := func(item T) []any { return append(l.Row(item), cell(item)) }
-	return Listing[T]{Header: append(slices.Clip(l.Header), header), Row: row, Empty: l.Empty}
+	row := l.Row
+	l.Header = append(slices.Clip(l.Header), header)
+	l.Row = func(item T) []any { return append(row(item), cell(item)) }
+	return l
 }
 
 // Fetch prints all pages of a list below /api/v1.
@@ -108,12 +133,25 @@ func (l Listing[T]) Print(s *Session, items []T) error {
 	return s.Print(items, func(t *output.Text) { l.Render(t, items) })
 }
 
-// Render adds the header and the rows to t.
+// Render adds the header, the rows and the names to t.
 func (l Listing[T]) Render(t *output.Text, items []T) {
 	t.Row(l.Header...)
 	for _, item := range items {
 		t.Row(l.Row(item)...)
+		l.AddName(t, item)
 	}
+}
+
+// AddName adds an item's line for -o name to t.
+func (l Listing[T]) AddName(t *output.Text, item T) {
+	var namespace, service, name string
+	if l.Scope != nil {
+		namespace, service = l.Scope(item)
+	}
+	if l.Name != nil {
+		name = l.Name(item)
+	}
+	t.Name(namespace, service, name)
 }
 
 // Names lists one name for each item of a resource, for completion.

@@ -35,13 +35,20 @@ type Action func(ctx context.Context, s *Session, args []string) error
 // cmd.Use after the first are the arguments; see Args.
 func Local(cmd *cobra.Command, action Action) *cobra.Command {
 	format := output.Table
-	cmd.Flags().VarP(&format, "output", "o", "table, json or yaml")
-	CompleteFlag(cmd, "output", Words(output.Formats()...))
+	formats := output.Formats()
+	if isList(cmd) {
+		formats = append(formats, string(output.Names))
+	}
+	cmd.Flags().VarP(&format, "output", "o", "one of "+strings.Join(formats, ", "))
+	CompleteFlag(cmd, "output", Words(formats...))
 	if cmd.Args == nil {
 		check := Args(strings.Fields(cmd.Use)[1:]...)
 		cmd.Args = func(cmd *cobra.Command, args []string) error { return check(cmd, withoutList(cmd, args)) }
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if format == output.Names && !isList(cmd) {
+			return Usagef("-o name is only for lists: %s prints table, json or yaml", cmd.CommandPath())
+		}
 		s := &Session{Printer: output.Printer{W: cmd.OutOrStdout(), Format: format}, Cmd: cmd}
 		return action(cmd.Context(), s, withoutList(cmd, args))
 	}

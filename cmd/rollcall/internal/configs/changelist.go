@@ -16,12 +16,12 @@ import (
 )
 
 func newChangeList() *cobra.Command {
-	cmd := &cobra.Command{
+	cmd := cli.List(&cobra.Command{
 		Use: "changes", Short: "List who changed which configuration and why, the newest first",
 		Long: `List what the histories of a namespace hold, as far as you may read them.
 "rollcall configs diff NAME REPLACES REVISION" shows a change.`,
 		Example: "  rollcall configs changes -n prod --since 24h\n  rollcall configs changes -A --author ann --since 7d --until 1d",
-	}
+	})
 	f := cmd.Flags()
 	all := f.BoolP("all-namespaces", "A", false, "list all namespaces")
 	since := f.String("since", "", "only from this `time` on: RFC 3339, or a duration before now such as 24h")
@@ -60,6 +60,10 @@ func (s session) printChanges(entries []apiv1.ConfigChangeEntry) error {
 	}
 	err := cli.Listing[apiv1.ConfigChangeEntry]{
 		Header: []any{"NAMESPACE", "TIME", "NAME", "REPLACES", "REVISION", "CHANGE", "BY", "REASON"}[first:],
+		Name:   func(e apiv1.ConfigChangeEntry) string { return name(e.ConfigKey) },
+		Scope: func(e apiv1.ConfigChangeEntry) (string, string) {
+			return cli.UnlessChosen(s.namespace, e.Namespace), ""
+		},
 		Row: func(e apiv1.ConfigChangeEntry) []any {
 			replaces := ""
 			if e.Replaces != 0 {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/spell"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -102,12 +103,7 @@ func (s session) key(text string) (apiv1.ConfigKey, error) {
 }
 
 // name spells a key as NAME does.
-func name(k apiv1.ConfigKey) string {
-	if k.Group == registry.DefaultGroup {
-		return k.DataID
-	}
-	return k.Group + "/" + k.DataID
-}
+func name(k apiv1.ConfigKey) string { return spell.Config(k) }
 
 func query(k apiv1.ConfigKey, more ...string) url.Values {
 	return api.Query(append(more, "namespace", k.Namespace, "group", k.Group, "dataId", k.DataID)...)

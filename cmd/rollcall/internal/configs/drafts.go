@@ -43,13 +43,13 @@ func completeDrafts(ctx context.Context, plain *cli.Session, _ []string, _ strin
 }
 
 func newDrafts() *cobra.Command {
-	cmd := &cobra.Command{
+	cmd := cli.List(&cobra.Command{
 		Use: "drafts [ID [NAME]]", Short: "List the changes that wait for an approval, or show one",
 		Long: "List the drafts that you may read. With ID, show what approving that one would do now, and its diff.\n" +
 			"A draft is stale once one of its configurations has changed, formal or gray.\n" +
 			"With NAME too, print the drafted text of that configuration, without masks, so that you can edit it and draft it again.",
 		Example: "  rollcall configs drafts -n prod\n  rollcall configs drafts 412\n  rollcall configs drafts 412 orders.yaml > orders.yaml",
-	}
+	})
 	all := cmd.Flags().BoolP("all-namespaces", "A", false, "list all namespaces")
 	addShowSecrets(cmd)
 	return onDrafts(cmd, func(ctx context.Context, s session, args []string) error {
@@ -58,6 +58,9 @@ func newDrafts() *cobra.Command {
 		}
 		if len(args) == 0 || args[0] == "list" {
 			return s.listDrafts(ctx)
+		}
+		if s.Format == output.Names {
+			return cli.Usagef("-o name is only for lists: leave it out, or the ID")
 		}
 		r, err := s.review(ctx, args[0])
 		switch {
@@ -134,6 +137,7 @@ func (s session) listDrafts(ctx context.Context) error {
 	}
 	return cli.Listing[apiv1.ConfigDraft]{
 		Header: []any{"ID", "NAMESPACE", "AUTHOR", "AGE", "STATE", "CHANGES", "REASON"},
+		Name:   func(d apiv1.ConfigDraft) string { return fmt.Sprint(d.ID) },
 		Row: func(d apiv1.ConfigDraft) []any {
 			return []any{d.ID, d.Namespace, draftAuthor(d), output.Age(d.Time), draftState(d), changesText(d), d.Reason}
 		},

@@ -20,7 +20,7 @@ import (
 const watchInterval = 500 * time.Millisecond
 
 func newList(use string) *cobra.Command {
-	cmd := &cobra.Command{Use: use, Short: "List and search configurations"}
+	cmd := cli.List(&cobra.Command{Use: use, Short: "List and search configurations"})
 	f := cmd.Flags()
 	all := f.BoolP("all-namespaces", "A", false, "list all namespaces")
 	search := f.String("search", "", "only those with this `text` in the dataId, group, application name or tags, in any case; * is any text")
@@ -33,6 +33,8 @@ func newList(use string) *cobra.Command {
 		}
 		l := cli.Listing[apiv1.ConfigSummary]{
 			Header: []any{"NAMESPACE", "GROUP", "DATA ID", "TYPE", "SIZE", "REVISION", "AGE", "BY", "GRAY"},
+			Name:   func(c apiv1.ConfigSummary) string { return name(c.ConfigKey) },
+			Scope:  func(c apiv1.ConfigSummary) (string, string) { return cli.UnlessChosen(s.namespace, c.Namespace), "" },
 			Row:    summaryRow, Empty: "No configurations found.",
 		}
 		if *all {
@@ -93,7 +95,7 @@ func newGet() *cobra.Command {
 }
 
 func newHistory() *cobra.Command {
-	cmd := &cobra.Command{Use: "history NAME", Short: "List the changes of a configuration, the newest first"}
+	cmd := cli.List(&cobra.Command{Use: "history NAME", Short: "List the changes of a configuration, the newest first"})
 	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
 		versions, err := s.history(ctx, k)
 		if err != nil {
@@ -101,6 +103,7 @@ func newHistory() *cobra.Command {
 		}
 		return cli.Listing[apiv1.ConfigVersion]{
 			Header: []any{"REVISION", "TIME", "CHANGE", "SIZE", "BY", "REASON"},
+			Name:   func(v apiv1.ConfigVersion) string { return fmt.Sprint(v.Revision) },
 			Row: func(v apiv1.ConfigVersion) []any {
 				size := ""
 				if !v.Deleted {

@@ -16,11 +16,11 @@ import (
 
 // Commands returns the members command with its subcommands.
 func Commands() []*cobra.Command {
-	cmd := cli.Remote(&cobra.Command{
+	cmd := cli.Remote(cli.List(&cobra.Command{
 		Use: "members", Short: "List and change the nodes of the cluster", GroupID: cli.GroupCluster,
 		Long:    "List the members as one node sees them, and how many more may fail. This needs no leader.",
 		Example: "  rollcall members\n  rollcall members remove n3",
-	}, func(ctx context.Context, s *cli.Session, _ []string) error {
+	}), func(ctx context.Context, s *cli.Session, _ []string) error {
 		node, passed, err := s.API.Status(ctx)
 		if err != nil {
 			return err
@@ -60,6 +60,7 @@ func render(t *output.Text, list apiv1.Members) {
 		}
 		t.Row(m.ID, m.PeerAddress, role(m), m.Voter, health(m), m.Version, lag,
 			output.Age(m.LastContact), output.Age(m.Since))
+		t.Name("", m.ID)
 	}
 	q, verdict := list.Quorum, "no quorum"
 	if q.CanLose >= 0 {

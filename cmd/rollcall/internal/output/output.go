@@ -22,9 +22,10 @@ const (
 	Table Format = "table"
 	JSON  Format = "json"
 	YAML  Format = "yaml"
+	Names Format = "name" // only for lists
 )
 
-// Formats lists the names that Set accepts.
+// Formats lists the formats that every command has.
 func Formats() []string { return []string{string(Table), string(JSON), string(YAML)} }
 
 // String returns the name of the format.
@@ -33,10 +34,10 @@ func (f *Format) String() string { return string(*f) }
 // Type names the value in the help of the flag.
 func (*Format) Type() string { return "format" }
 
-// Set accepts one of Formats.
+// Set accepts Names or one of Formats.
 func (f *Format) Set(name string) error {
-	if !slices.Contains(Formats(), name) {
-		return errors.New("must be table, json or yaml")
+	if Format(name) != Names && !slices.Contains(Formats(), name) {
+		return errors.New("must be table, json, yaml or, for a list, name")
 	}
 	*f = Format(name)
 	return nil
@@ -50,7 +51,7 @@ type Printer struct {
 	Deferred *any
 }
 
-// Print writes v as indented JSON or as YAML, both by its json tags. For the table format
+// Print writes v as indented JSON or as YAML, both by its json tags. For a table or names
 // it writes what render puts into the Text.
 func (p Printer) Print(v any, render func(*Text)) error { return p.write(v, render, "  ", "") }
 
@@ -75,6 +76,8 @@ func (p Printer) write(v any, render func(*Text), indent, separator string) erro
 	case YAML:
 		text, err = encodeYAML(v)
 		text = separator + text
+	case Names:
+		text = renderNames(render)
 	default:
 		text = Render(render)
 	}

@@ -13,7 +13,7 @@ import (
 
 // Text collects output for people. Consecutive rows form one table with aligned columns; a
 // line ends the table. Everything passes through Escape.
-type Text struct{ rows [][]string }
+type Text struct{ rows, names [][]string }
 
 // Render returns what render writes.
 func Render(render func(*Text)) string {

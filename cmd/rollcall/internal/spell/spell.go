@@ -1,4 +1,4 @@
-// Package spell names services and consumers in the messages of commands.
+// Package spell names services, configurations and consumers in the messages of commands.
 package spell
 
 import (
@@ -17,6 +17,14 @@ func Service(k apiv1.ServiceKey) string {
 		return k.Service
 	}
 	return k.Group + "@@" + k.Service
+}
+
+// Config spells a configuration as the argument NAME does.
+func Config(k apiv1.ConfigKey) string {
+	if k.Group == registry.DefaultGroup {
+		return k.DataID
+	}
+	return k.Group + "/" + k.DataID
 }
 
 // Consumer is its address with what else identifies it.

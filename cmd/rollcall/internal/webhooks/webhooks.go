@@ -18,11 +18,11 @@ import (
 
 // Command is rollcall webhooks.
 func Command() *cobra.Command {
-	cmd := cli.Remote(&cobra.Command{
+	cmd := cli.Remote(cli.List(&cobra.Command{
 		Use: "webhooks", Short: "Show and test the webhooks", GroupID: cli.GroupCluster,
 		Long:    "Show what each webhook has delivered and what waits, and why. Webhooks are set in the nodes' settings file.",
 		Example: "  rollcall webhooks\n  rollcall webhooks test ops",
-	}, show)
+	}), show)
 	cmd.AddCommand(cli.Remote(&cobra.Command{
 		Use: "test NAME", Short: "Send a test message",
 		Long:    "Have the leader send a test message. The exit code is 0 only if the receiver has accepted it.",
@@ -64,6 +64,7 @@ func render(t *output.Text, list apiv1.Webhooks) {
 	for _, w := range list.Items {
 		t.Row(w.Name, w.Format, cmp.Or(strings.Join(w.Namespaces, ","), "all"), w.State, w.Delivered, w.Pending, w.Skipped,
 			output.Age(w.OldestPending), output.Age(w.LastDelivery))
+		t.Name("", w.Name)
 	}
 	if list.Problem != "" {
 		t.Line("Nothing is delivered: %s", list.Problem)

@@ -61,7 +61,6 @@ func TestHelp_OfServeBeginsWithTheCommonFlags(t *testing.T) {
 func TestCommands_TakeWhatANewcomerTypes(t *testing.T) {
 	for line, want := range map[string]string{
 		"--version":       "rollcall " + buildVersion() + " go",
-		"get":             "did you mean instances or services?",
 		"services list x": `unknown command "x"`,
 		"undrain":         "undrain needs either SERVICE",
 	} {

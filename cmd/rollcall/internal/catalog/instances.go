@@ -20,10 +20,9 @@ import (
 
 func newInstances() *cobra.Command {
 	cmd := cli.List(&cobra.Command{
-		Use:        "instances [SERVICE] [IP[:PORT]]",
-		SuggestFor: []string{"get", "list", "ls"},
-		GroupID:    cli.GroupInspect,
-		Short:      "List instances with their health, last heartbeat, client and override",
+		Use:     "instances [SERVICE] [IP[:PORT]]",
+		GroupID: cli.GroupInspect,
+		Short:   "List instances with their health, last heartbeat, client and override",
 		Long: `List instances as consumers see them. LEFT is the time until a silent instance is evicted.
 LAST BEAT is empty after an election, until the new leader gets a heartbeat.
 OWNER is what keeps it registered: a lease (heartbeats), a session (a gRPC connection) or nothing

@@ -18,10 +18,9 @@ import (
 
 func newServices() *cobra.Command {
 	cmd := cli.List(&cobra.Command{
-		Use:        "services",
-		SuggestFor: []string{"get", "list", "ls"},
-		GroupID:    cli.GroupInspect,
-		Short:      "List services with their instance counts",
+		Use:     "services",
+		GroupID: cli.GroupInspect,
+		Short:   "List services with their instance counts",
 		Example: `  rollcall services
   rollcall services -A --health unhealthy
   rollcall services --ip 10.0.0.7 -o json`,

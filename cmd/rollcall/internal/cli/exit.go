@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -47,14 +48,20 @@ func Usagef(format string, args ...any) error { return Exitf(ExitUsage, format, 
 func Execute(ctx context.Context, root *cobra.Command, args []string, stdout, stderr io.Writer) int {
 	cleanEnvironment()
 	acceptFormsBelow(root)
+	addAliases(root)
+	args = withoutGet(root, args)
+	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return flagError(cmd, args, err) })
 	root.SetArgs(args)
 	root.SetOut(stdout)
 	root.SetErr(stderr)
-	err := root.ExecuteContext(ctx)
+	cmd, err := root.ExecuteContextC(ctx)
 	if err == nil {
 		return ExitOK
 	}
 	code, advice := classify(err)
+	if hint := misreading(cmd); hint != "" && slices.Contains([]int{ExitUsage, ExitNotFound}, code) {
+		advice += "\n" + hint
+	}
 	for line := range strings.SplitSeq("rollcall: "+err.Error()+advice, "\n") {
 		fmt.Fprintln(stderr, output.Escape(line))
 	}

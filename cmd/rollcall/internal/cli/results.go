@@ -126,6 +126,9 @@ func (l Listing[T]) Fetch(ctx context.Context, s *Session, resource string, filt
 
 // Print prints the items.
 func (l Listing[T]) Print(s *Session, items []T) error {
+	if hint := misreading(s.Cmd); hint != "" && len(items) == 0 {
+		defer s.Note("%s", hint)
+	}
 	if len(items) == 0 && s.Format == output.Table {
 		s.Note("%s", l.Empty)
 		return nil

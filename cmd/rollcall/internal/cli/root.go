@@ -3,7 +3,6 @@
 package cli
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -32,9 +31,6 @@ func NewRoot(commands ...*cobra.Command) *cobra.Command {
 		Args:          Args(),
 		RunE:          Help,
 	}
-	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
-		return Usagef("%w: see %s --help", err, cmd.CommandPath())
-	})
 	root.SetUsageFunc(withFlagSections(root.UsageFunc()))
 	root.AddGroup(
 		&cobra.Group{ID: GroupInspect, Title: "Inspect the registry:"},
@@ -44,6 +40,17 @@ func NewRoot(commands ...*cobra.Command) *cobra.Command {
 	)
 	root.AddCommand(commands...)
 	return root
+}
+
+// flagError explains a bad flag among args. An unknown command goes first, since the flag may be one of the command that was meant.
+func flagError(cmd *cobra.Command, args []string, err error) error {
+	if cmd.HasSubCommands() {
+		_, rest, _ := cmd.Root().Find(args)
+		if unknown := cmd.ValidateArgs(positional(rest)); unknown != nil {
+			return unknown
+		}
+	}
+	return Usagef("%w: see %s --help", err, cmd.CommandPath())
 }
 
 // Help is the RunE of a command that only holds subcommands. Together with Args() it makes
@@ -57,7 +64,7 @@ func Args(names ...string) cobra.PositionalArgs {
 		see := "see " + cmd.CommandPath() + " --help"
 		switch {
 		case len(args) > len(names) && cmd.HasSubCommands():
-			return Usagef("unknown command %q%s: %s", args[0], suggestion(cmd, args[0]), see)
+			return Usagef("unknown command %q%s: %s", args[0], suggestion(cmd, args), see)
 		case len(args) > len(names):
 			return Usagef("%s takes no argument %q: %s", cmd.Name(), args[len(names)], see)
 		case len(args) < len(names) && !strings.HasPrefix(names[len(args)], "["):
@@ -67,26 +74,4 @@ func Args(names ...string) cobra.PositionalArgs {
 		}
 		return nil
 	}
-}
-
-func suggestion(cmd *cobra.Command, word string) string {
-	var meant []string // by meaning, which beats spelling: get is one letter from set
-	for _, sub := range cmd.Commands() {
-		if slices.Contains(sub.SuggestFor, word) {
-			meant = append(meant, sub.Name())
-		}
-	}
-	if len(meant) > 0 {
-		return ", did you mean " + strings.Join(meant, " or ") + "?"
-	}
-	cmd.SuggestionsMinimumDistance = cmp.Or(cmd.SuggestionsMinimumDistance, 2)
-	if near := cmd.SuggestionsFor(word); len(near) > 0 {
-		// Of equally distant names, the one with the same letters is the likeliest.
-		letters := func(s string) string { return string(slices.Sorted(slices.Values([]rune(s)))) }
-		if i := slices.IndexFunc(near, func(name string) bool { return letters(name) == letters(word) }); i >= 0 {
-			near = near[i : i+1]
-		}
-		return ", did you mean " + strings.Join(near, " or ") + "?"
-	}
-	return ""
 }

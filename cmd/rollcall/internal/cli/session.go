@@ -55,15 +55,6 @@ func Local(cmd *cobra.Command, action Action) *cobra.Command {
 	return cmd
 }
 
-// withoutList makes "services list" the same as "services". A command that lists, and has subcommands
-// such as set and delete, looks as if it needed that word.
-func withoutList(cmd *cobra.Command, args []string) []string {
-	if cmd.HasSubCommands() && len(args) > 0 && args[0] == "list" {
-		return args[1:]
-	}
-	return args
-}
-
 // Remote is Local for a command that calls a cluster: it adds the connection flags.
 func Remote(cmd *cobra.Command, action Action) *cobra.Command {
 	cmd.Flags().AddFlagSet(connectionFlags())

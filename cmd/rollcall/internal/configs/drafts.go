@@ -56,7 +56,7 @@ func newDrafts() *cobra.Command {
 		if *all {
 			s.namespace = ""
 		}
-		if len(args) == 0 || args[0] == "list" {
+		if len(args) == 0 || args[0] == "list" || args[0] == "ls" {
 			return s.listDrafts(ctx)
 		}
 		if s.Format == output.Names {

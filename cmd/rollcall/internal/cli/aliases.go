@@ -25,7 +25,7 @@ func withoutGet(root *cobra.Command, args []string) []string {
 	}
 	cmd, rest, _ := root.Find(args[1:]) // it fails only for a command without Args
 	namesItem := cmd.HasSubCommands() && len(positional(rest)) > 0
-	if !isList(cmd) || namesItem {
+	if !IsList(cmd) || namesItem {
 		return args
 	}
 	return args[1:]
@@ -33,7 +33,7 @@ func withoutGet(root *cobra.Command, args []string) []string {
 
 // withoutList makes "services list" and "services ls" the same as "services", for a list that takes no argument.
 func withoutList(cmd *cobra.Command, args []string) []string {
-	if isList(cmd) && cmd.Use == cmd.Name() && len(args) > 0 && among(args[0], "list ls") {
+	if IsList(cmd) && cmd.Use == cmd.Name() && len(args) > 0 && among(args[0], "list ls") {
 		return args[1:]
 	}
 	return args

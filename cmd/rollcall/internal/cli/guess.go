@@ -13,7 +13,7 @@ func suggestion(cmd *cobra.Command, words []string) string {
 	word := strings.ToLower(words[0])
 	next := strings.ToLower(strings.Join(words[1:min(2, len(words))], ""))
 	meant := meaning(cmd, word, next)
-	if len(meant) == 0 { // meaning beats spelling: get is one letter from set
+	if len(meant) == 0 && verbOf(word).words == "" { // meaning beats spelling: get is one letter from set
 		meant = meaning(cmd, corrected(cmd, word), next)
 	}
 	switch {
@@ -92,7 +92,7 @@ func actionOn(subject *cobra.Command, word string) []string {
 	}
 	v := verbOf(word)
 	meant := v.commandsFor(pathOf(subject))
-	if v.effect == lists && isList(subject) {
+	if v.effect == lists && IsList(subject) {
 		return orElse(meant, subject)
 	}
 	return meant

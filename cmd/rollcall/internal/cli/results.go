@@ -83,7 +83,8 @@ func List(cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
-func isList(cmd *cobra.Command) bool { return cmd.Annotations[listKey] != "" }
+// IsList reports whether List has marked a command.
+func IsList(cmd *cobra.Command) bool { return cmd.Annotations[listKey] != "" }
 
 // UnlessChosen returns an item's namespace or service for -o name, or nothing if the command line has chosen one.
 func UnlessChosen(chosen, own string) string {

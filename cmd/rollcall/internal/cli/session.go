@@ -36,7 +36,7 @@ type Action func(ctx context.Context, s *Session, args []string) error
 func Local(cmd *cobra.Command, action Action) *cobra.Command {
 	format := output.Table
 	formats := output.Formats()
-	if isList(cmd) {
+	if IsList(cmd) {
 		formats = append(formats, string(output.Names))
 	}
 	cmd.Flags().VarP(&format, "output", "o", "one of "+strings.Join(formats, ", "))
@@ -46,7 +46,7 @@ func Local(cmd *cobra.Command, action Action) *cobra.Command {
 		cmd.Args = func(cmd *cobra.Command, args []string) error { return check(cmd, withoutList(cmd, args)) }
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		if format == output.Names && !isList(cmd) {
+		if format == output.Names && !IsList(cmd) {
 			return Usagef("-o name is only for lists: %s prints table, json or yaml", cmd.CommandPath())
 		}
 		s := &Session{Printer: output.Printer{W: cmd.OutOrStdout(), Format: format}, Cmd: cmd}

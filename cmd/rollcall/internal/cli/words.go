@@ -62,9 +62,9 @@ type verb struct {
 var verbs = []verb{
 	{lists, "list ls search find", "services, instances, configs, backup inspect"},
 	{lists, "get show describe inspect view read cat see", "configs get, services=service, instances, services, accounts explain, backup inspect"},
-	{lists, "status info stats", "status, backup inspect, configs listeners"},
+	{lists, "status info stats", "status, backup inspect, configs listeners, services=service"},
 	{reads, "logs log tail monitor", "instances=events, accounts=audit, configs history, services=events"},
-	{reads, "history revisions", "configs history, instances=events, services=events"},
+	{reads, "history revisions versions", "configs history, instances=events, services=events"},
 	{reads, "watch", "services=watch, instances=watch"},
 	{reads, "budget changes compare debug diff doctor explain export help listeners service store verify", ""},
 	{changes, "create add new", "instances=register, configs set, namespaces create, services set, accounts create, tokens create, " +
@@ -72,12 +72,14 @@ var verbs = []verb{
 	{changes, "set put write update publish patch", "configs set, instances=set, services set, namespaces set, quotas set, switches set"},
 	{changes, "edit", "configs edit, instances=set, services set, namespaces set, quotas set, switches set"},
 	{changes, "register", "instances=register, services=register"},
-	{changes, "drain cordon maint disable", "instances=drain, services=drain"},
-	{changes, "undrain uncordon enable", "instances=undrain, services=undrain"},
+	{changes, "drain cordon maint disable", "instances=drain, services=drain, members=drain"},
+	{changes, "undrain uncordon enable", "instances=undrain, services=undrain, members=undrain"},
 	{changes, "undo revert", "configs rollback, instances=undrain"},
 	{changes, "approve accept", "configs approve, configs drafts=configs approve"},
 	{changes, "copy cp", "configs clone"},
 	{changes, "use use-context", "contexts use, configs=contexts use"},
+	{changes, "login signin", "accounts=login"},
+	{changes, "grant grant-permission", "accounts grant, accounts roles=accounts grant"},
 	{changes, "passwd", "accounts password"},
 	{changes, "agent server start run", "serve"},
 	{changes, "join", "members=serve --join"},
@@ -95,7 +97,8 @@ var verbs = []verb{
 func nounOf(root *cobra.Command, word string) *cobra.Command {
 	for _, n := range nouns {
 		names := append(strings.Fields(n.aliases+" "+n.others), n.command)
-		if !slices.Contains(names, word) && !slices.Contains(names, word+"s") {
+		singular := slices.Contains(names, word+"s") && verbOf(word).commands == "" // drain is no form of drains
+		if !singular && !slices.Contains(names, word) {
 			continue
 		}
 		cmd, _, _ := root.Find(strings.Fields(n.command))

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
@@ -27,11 +26,16 @@ func newQuotas() *cobra.Command {
 		Example: "  rollcall quotas\n  rollcall quotas set staging --instances 5000 --bytes 64MiB",
 	})
 	cmd.AddCommand(newQuotaSet(), newQuotaDelete(), newBudget(), newQuotaConfigs())
-	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
+	return inNamespace(cmd, func(ctx context.Context, s *cli.Session, namespace string) error {
 		count := func(n int64) string { return strconv.FormatInt(n, 10) }
 		all, err := api.List[apiv1.NamespaceQuota](ctx, s.API, api.Path("quotas"), nil)
 		if err != nil {
 			return err
+		}
+		empty := "No namespace that you may read holds anything or has a quota."
+		if namespace != "" {
+			all = slices.DeleteFunc(all, func(n apiv1.NamespaceQuota) bool { return n.Namespace != namespace })
+			empty = "Namespace " + namespace + " holds nothing and has no quota, or you may not read it."
 		}
 		err = cli.Listing[apiv1.NamespaceQuota]{
 			Header: []any{"NAMESPACE", "INSTANCES", "SERVICES", "BYTES", "CONFIG BYTES", "CONTENTS", "HISTORY"},
@@ -41,17 +45,38 @@ func newQuotas() *cobra.Command {
 					usedOf(n.Used.Services, n.Quota.Services, count), usedOf(n.Used.Bytes, n.Quota.Bytes, size),
 					usedOf(n.Configs.Total(), n.Quota.ConfigBytes, size), size(n.Configs.Contents), size(n.Configs.History)}
 			},
-			Empty: "No namespace that you may read holds anything or has a quota.",
+			Empty: empty,
 		}.Print(s, all)
 		if err != nil || s.Format != output.Table || !slices.ContainsFunc(all, func(n apiv1.NamespaceQuota) bool { return n.Configs.Total() > 0 }) {
 			return err
 		}
-		return noteLargestConfigs(ctx, s)
+		return noteLargestConfigs(ctx, s, namespace)
 	})
 }
 
-func noteLargestConfigs(ctx context.Context, s *cli.Session) error {
-	largest, err := api.First[apiv1.ConfigHolder](ctx, s.API, api.Path("configs", "usage"), nil, 3)
+// inNamespace makes cmd a remote command whose namespace is its argument or -n, never that of the context. Only a list needs none.
+func inNamespace(cmd *cobra.Command, run func(ctx context.Context, s *cli.Session, namespace string) error) *cobra.Command {
+	namespace := cmd.Flags().StringP("namespace", "n", "", "namespace `id`")
+	cli.CompleteFlag(cmd, "namespace", cli.CompleteNamespaces())
+	if cmd.Use != cmd.Name() {
+		cmd.ValidArgsFunction = cli.Positional(cli.CompleteNamespaces())
+	}
+	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
+		if err := cli.SetFromArgument(cmd, "namespace", args); err != nil {
+			return err
+		}
+		if *namespace == "" && !cli.IsList(cmd) {
+			return cli.Usagef("%s needs NAMESPACE: see %s --help", cmd.Name(), cmd.CommandPath())
+		}
+		if err := s.NoteNamespaceNames(ctx, *namespace); err != nil {
+			return err
+		}
+		return run(ctx, s, *namespace)
+	})
+}
+
+func noteLargestConfigs(ctx context.Context, s *cli.Session, namespace string) error {
+	largest, err := api.First[apiv1.ConfigHolder](ctx, s.API, api.Path("configs", "usage"), api.Query("namespace", namespace), 3)
 	if api.Status(err) == http.StatusServiceUnavailable || api.IsNotFound(err) { // this node serves no configurations
 		return nil
 	}
@@ -66,18 +91,13 @@ func noteLargestConfigs(ctx context.Context, s *cli.Session) error {
 
 func newQuotaConfigs() *cobra.Command {
 	cmd := cli.List(&cobra.Command{
-		Use:               "configs [NAMESPACE]",
-		Short:             "List the configurations that hold the most memory",
-		Long:              "SPARE is the part of the history that gives way to a publish, and that rollcall configs trim can free.",
-		Example:           "  rollcall quotas configs\n  rollcall quotas configs staging --limit 5",
-		ValidArgsFunction: cli.Positional(cli.CompleteNamespaces()),
+		Use:     "configs [NAMESPACE]",
+		Short:   "List the configurations that hold the most memory",
+		Long:    "SPARE is the part of the history that gives way to a publish, and that rollcall configs trim can free.",
+		Example: "  rollcall quotas configs\n  rollcall quotas configs staging --limit 5",
 	})
 	limit := cmd.Flags().Uint16("limit", 20, "at most this `number`; 0 for all")
-	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
-		namespace := strings.Join(args, "")
-		if err := s.NoteNamespaceNames(ctx, args...); err != nil {
-			return err
-		}
+	return inNamespace(cmd, func(ctx context.Context, s *cli.Session, namespace string) error {
 		largest, err := api.First[apiv1.ConfigHolder](ctx, s.API, api.Path("configs", "usage"), api.Query("namespace", namespace), int(*limit)+min(int(*limit), 1))
 		if err != nil {
 			return err
@@ -114,17 +134,16 @@ func usedOf(used, limit int64, format func(int64) string) string {
 
 func newQuotaSet() *cobra.Command {
 	cmd := cli.AddReason(&cobra.Command{
-		Use:               "set NAMESPACE",
-		Short:             "Set limits of a namespace; those not named stay, and 0 removes one",
-		Example:           "  rollcall quotas set staging --instances 5000 --services 200 --bytes 64MiB",
-		ValidArgsFunction: cli.Positional(cli.CompleteNamespaces()),
+		Use:     "set [NAMESPACE]",
+		Short:   "Set limits of a namespace; those not named stay, and 0 removes one",
+		Example: "  rollcall quotas set staging --instances 5000 --services 200 --bytes 64MiB",
 	})
 	f := cmd.Flags()
 	instances := f.Uint32("instances", 0, "most instances, a `number`")
 	services := f.Uint32("services", 0, "most services, a `number`")
 	f.String("bytes", "", "most estimated memory of services and instances, a `size` such as 64MiB")
 	f.String("config-bytes", "", "most estimated memory of configurations with their history, a `size`")
-	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
+	return inNamespace(cmd, func(ctx context.Context, s *cli.Session, namespace string) error {
 		if !f.Changed("instances") && !f.Changed("services") && !f.Changed("bytes") && !f.Changed("config-bytes") {
 			return cli.Usagef("give at least one of --instances, --services, --bytes and --config-bytes")
 		}
@@ -141,10 +160,7 @@ func newQuotaSet() *cobra.Command {
 		if err := cmp.Or(bytesErr, configErr); err != nil {
 			return err
 		}
-		if err := s.NoteNamespaceNames(ctx, args[0]); err != nil {
-			return err
-		}
-		return setQuota(ctx, s, args[0], patch)
+		return setQuota(ctx, s, namespace, patch)
 	})
 }
 
@@ -184,17 +200,13 @@ func quotaOf(ctx context.Context, s *cli.Session, namespace string) (apiv1.Quota
 }
 
 func newQuotaDelete() *cobra.Command {
-	return cli.Remote(cli.AddReason(&cobra.Command{
-		Use:               "delete NAMESPACE",
-		Short:             "Remove all limits of a namespace",
-		Example:           "  rollcall quotas delete staging",
-		ValidArgsFunction: cli.Positional(cli.CompleteNamespaces()),
-	}), func(ctx context.Context, s *cli.Session, args []string) error {
-		if err := s.NoteNamespaceNames(ctx, args[0]); err != nil {
-			return err
-		}
-		return s.Remove(ctx, write(http.MethodDelete, "quota", nil, "namespace", args[0]),
-			"Removed the quota of namespace %s", "There is no quota of namespace %s", args[0])
+	return inNamespace(cli.AddReason(&cobra.Command{
+		Use:     "delete [NAMESPACE]",
+		Short:   "Remove all limits of a namespace",
+		Example: "  rollcall quotas delete staging",
+	}), func(ctx context.Context, s *cli.Session, namespace string) error {
+		return s.Remove(ctx, write(http.MethodDelete, "quota", nil, "namespace", namespace),
+			"Removed the quota of namespace %s", "There is no quota of namespace %s", namespace)
 	})
 }
 

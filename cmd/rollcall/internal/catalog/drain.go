@@ -25,7 +25,7 @@ func newDrain() *cobra.Command {
 with --undo, after --for, or when the instance is deregistered. Most clients deregister at a
 clean shutdown, so a normal restart ends the drain; a crash or a reconnect does not.
 
-With --ip in place of the arguments, drain that address in all services of the namespace that
+With an address alone, or --ip, drain that address in all services of the namespace that
 you may read, or with -A of all namespaces. That drain and its undo leave alone what somebody
 drained separately. Draining the last serving instance of a service needs confirmation. In a
 script, --yes --require-serving allows a failover but no outage.
@@ -37,7 +37,7 @@ values of one field are alternatives. SERVICE or --group narrows it, and -A sets
 namespace that exists now. A value that no instance has needs confirmation.`,
 		Example: `  rollcall drain orders 10.0.0.1:8080 --for 30m --reason "heap dump" --wait
   rollcall drain orders 10.0.0.1:8080 --undo
-  rollcall drain --ip 10.0.0.1 -A --dry-run
+  rollcall drain 10.0.0.1 -A --dry-run
   rollcall drain --ip 10.0.0.1 -A --reason "kernel upgrade"
   rollcall drain -n prod -m zone=a --for 2h --reason "power work" --wait
   rollcall drain -n test --outside 10.0.0.0/8 --reason "no laptops"`,
@@ -46,10 +46,16 @@ namespace that exists now. A value that no instance has needs confirmation.`,
 	e.enabled, e.drains = new(false), true
 	back := f.Bool("undo", false, "end the drain; other overridden values stay")
 	ip := f.String("ip", "", "all instances at this `address`, in any service")
-	port := f.Uint16("port", 0, "with --ip, only those at this `port`")
+	port := f.Uint16("port", 0, "without SERVICE, only those at this `port`")
 	var selector drainSelector
 	scoped(cmd, awaiting(func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) (err error) {
-		switch named := f.NArg() > 0; {
+		named := f.NArg() > 0
+		if f.NArg() == 1 && !f.Changed("ip") && len(selector.terms()) == 0 && isAddress(f.Arg(0)) { // beside a selector it is a service
+			named = false
+			key.ServiceKey = serviceOf(s, nil)
+			*ip = f.Arg(0)
+		}
+		switch {
 		case len(selector.terms()) > 0:
 			parsed, err := selector.parse(key.ServiceKey)
 			if err != nil {
@@ -57,7 +63,7 @@ namespace that exists now. A value that no instance has needs confirmation.`,
 			}
 			return standingDrain{s, e, parsed, *back}.run(ctx)
 		case named && (f.NArg() < 2 || f.Changed("ip") || f.Changed("port") || f.Changed("all-namespaces")), !named && *ip == "":
-			return cli.Usagef("%s needs either SERVICE IP[:PORT] without --port and -A, or --ip, or a selector such as -m zone=a: see %s --help",
+			return cli.Usagef("%s needs either SERVICE IP[:PORT] without --port and -A, or an IP alone or with --ip, or a selector such as -m zone=a: see %s --help",
 				cmd.Name(), cmd.CommandPath())
 		case !named:
 			if key.IP, key.Port, err = parseAddress(*ip); err != nil {
@@ -73,7 +79,7 @@ namespace that exists now. A value that no instance has needs confirmation.`,
 		}
 		return e.apply(ctx, s, key)
 	}))
-	f.Lookup("all-namespaces").Usage = "with --ip or a selector, in all namespaces that you may read"
+	f.Lookup("all-namespaces").Usage = "without SERVICE or with a selector, in all namespaces that you may read"
 	selector.addTo(f)
 	return cmd
 }

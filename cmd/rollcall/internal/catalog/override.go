@@ -77,7 +77,7 @@ func newEdit(cmd *cobra.Command) *edit {
 	e := &edit{}
 	cli.AddYes(cli.AddReason(cmd))
 	cmd.Flags().DurationVar(&e.limit, "for", 0, "end the override after this time, such as 30m; default: never")
-	cmd.Flags().BoolVar(&e.dryRun, "dry-run", false, "change nothing; show what would serve afterwards, the shares and the number of consumers")
+	cmd.Flags().BoolVar(&e.dryRun, "dry-run", false, dryRunHelp)
 	plans.AddGuard(cmd)
 	addWait(cmd)
 	return e

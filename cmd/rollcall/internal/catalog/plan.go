@@ -11,6 +11,8 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/dubbo"
 )
 
+const dryRunHelp = "change nothing; show what would serve afterwards, the shares and the number of consumers"
+
 // print does what --dry-run asks for.
 func (c instanceChanges) print(ctx context.Context, s *cli.Session) error {
 	plan, err := c.plan(ctx, s)

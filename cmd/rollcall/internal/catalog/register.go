@@ -109,6 +109,7 @@ func newDeregister() *cobra.Command {
 instance out of traffic, use rollcall drain.`,
 		Example: "  rollcall deregister db 10.0.0.9:5432 --reason decommissioned",
 	})
+	dryRun := cmd.Flags().Bool("dry-run", false, dryRunHelp)
 	plans.AddGuard(cmd)
 	addWait(cmd)
 	return scoped(cmd, awaiting(func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
@@ -117,7 +118,10 @@ instance out of traffic, use rollcall drain.`,
 			return err
 		}
 		change := apiv1.PlannedChange{Instance: &apiv1.PlannedInstance{InstanceKey: in.InstanceKey}, Remove: true}
-		intended := instanceChanges{changes: []apiv1.PlannedChange{change}}
+		intended := instanceChanges{changes: []apiv1.PlannedChange{change}, dryRun: *dryRun, query: api.InstanceQuery(in.InstanceKey)}
+		if *dryRun {
+			return intended.print(ctx, s)
+		}
 		plan, err := intended.review(ctx, s)
 		if err != nil {
 			return err

@@ -109,6 +109,13 @@ func parseAddress(text string) (ip string, port uint16, err error) {
 	return ip, uint16(n), nil
 }
 
+// isAddress reports whether text is IP or IP:PORT, with no host name in place of the IP.
+func isAddress(text string) bool {
+	ip, _, _ := parseAddress(text) // empty after an error
+	_, err := netip.ParseAddr(registry.BareIP(ip))
+	return err == nil
+}
+
 func address(ip string, port uint16) string {
 	if port == 0 {
 		return ip

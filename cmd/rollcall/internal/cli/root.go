@@ -57,6 +57,21 @@ func flagError(cmd *cobra.Command, args []string, err error) error {
 // an unknown subcommand an error.
 func Help(cmd *cobra.Command, _ []string) error { return cmd.Help() }
 
+// SetFromArgument sets a flag to the argument that stands for it, if args has one. It fails if the flag was given another value.
+func SetFromArgument(cmd *cobra.Command, flag string, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	argument := args[0]
+	if f := cmd.Flag(flag); f.Changed && f.Value.String() != argument {
+		return Usagef("%s and --%s %s differ: give only one", argument, flag, f.Value)
+	}
+	if err := cmd.Flags().Set(flag, argument); err != nil {
+		return Usagef("%w", err)
+	}
+	return nil
+}
+
 // Args checks the arguments against their names, such as Args("SERVICE", "[IP:PORT]"). A
 // name in brackets is optional.
 func Args(names ...string) cobra.PositionalArgs {

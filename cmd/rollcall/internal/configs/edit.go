@@ -20,11 +20,11 @@ import (
 
 func newEdit() *cobra.Command {
 	cmd := cli.AddReason(&cobra.Command{
-		Use: "edit NAME", Short: "Change a configuration in $VISUAL or $EDITOR",
+		Use: "edit NAME [GRAY]", Short: "Change a configuration in $VISUAL or $EDITOR",
 		Long: "Open the content in your editor, show the difference and publish it. If someone else has published\n" +
 			"meanwhile, or anything else fails, nothing is published and your text stays in a file.",
 	})
-	gray := cmd.Flags().String("gray", "", "edit the gray content of this `name`")
+	gray := addGray(cmd, "edit the gray content of this `name`")
 	addDraft(cmd)
 	addChecks(cmd)
 	addAllow(cmd, apiv1.WarnNoListener)

@@ -23,7 +23,7 @@ func newList(use string) *cobra.Command {
 	cmd := cli.List(&cobra.Command{Use: use, Short: "List and search configurations"})
 	f := cmd.Flags()
 	all := f.BoolP("all-namespaces", "A", false, "list all namespaces")
-	search := f.String("search", "", "only those with this `text` in the dataId, group, application name or tags, in any case; * is any text")
+	search := f.StringP("search", "q", "", "only those with this `text` in the dataId, group, application name or tags, in any case; * is any text")
 	content := f.String("content", "", "only those with this `text` in the content, in any case; * is any text")
 	deleted := f.Bool("deleted", false, "list the deleted ones that rollback can bring back")
 	order := f.String("sort", "name", "`order`: name, or time for the last changed first")
@@ -75,13 +75,12 @@ func author(o apiv1.Origin) string {
 
 func newGet() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "get NAME", Short: "Print a content, byte for byte",
+		Use: "get NAME [REVISION|GRAY]", Short: "Print a content, byte for byte",
 		Long:    "Print the content alone. -o json adds its attributes and gray contents. On a terminal, control characters are escaped.",
 		Example: "  rollcall configs get shop.yaml > shop.yaml\n  rollcall configs get SEATA_GROUP/seata.properties --revision 120",
 	}
 	revision := cmd.Flags().Uint64("revision", 0, "an earlier `revision`, from history")
-	gray := cmd.Flags().String("gray", "", "the gray content of this `name`")
-	cmd.PreRunE = exclusive("revision", "gray")
+	gray := addGray(cmd, "the gray content of this `name`", "revision")
 	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
 		c, err := s.get(ctx, k, "revision", fmt.Sprint(*revision), "gray", *gray)
 		if err != nil {
@@ -96,10 +95,15 @@ func newGet() *cobra.Command {
 
 func newHistory() *cobra.Command {
 	cmd := cli.List(&cobra.Command{Use: "history NAME", Short: "List the changes of a configuration, the newest first"})
+	limit := cmd.Flags().Uint16("limit", 0, "at most this `number` of changes; 0 for all")
 	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
 		versions, err := s.history(ctx, k)
 		if err != nil {
 			return err
+		}
+		if *limit > 0 && len(versions) > int(*limit) {
+			versions = versions[:*limit]
+			defer s.NoteCut(len(versions), "changes")
 		}
 		return cli.Listing[apiv1.ConfigVersion]{
 			Header: []any{"REVISION", "TIME", "CHANGE", "SIZE", "BY", "REASON"},

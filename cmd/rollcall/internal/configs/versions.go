@@ -30,13 +30,12 @@ func present(history []apiv1.ConfigVersion) map[string]apiv1.ConfigVersion {
 
 func newDelete() *cobra.Command {
 	cmd := cli.AddReason(&cobra.Command{
-		Use: "delete NAME", Short: "Delete a configuration, or end a gray release",
+		Use: "delete NAME [GRAY]", Short: "Delete a configuration, or end a gray release",
 		Long: "Delete the formal content and all gray ones. If clients listen, name them and ask first.\n" +
 			"The history stays, so rollback brings the configuration back.",
 	})
-	gray := cmd.Flags().String("gray", "", "end only the gray content of this `name`; its clients get the formal one")
+	gray := addGray(cmd, "end only the gray content of this `name`, whose clients get the formal one", "purge")
 	purge := cmd.Flags().Bool("purge", false, "erase the history too, for example after a password was published by mistake (administrators)")
-	cmd.PreRunE = exclusive("gray", "purge")
 	addDryRun(cmd)
 	addDraft(cmd)
 	addAllow(cmd, stopEmptyNamespace)
@@ -116,6 +115,7 @@ func newRollback() *cobra.Command {
 			"content that differs, also after a deletion; a second such rollback changes nothing and exits with 2.\n" +
 			"The revision of a gray content comes back as that gray content.",
 	})
+	revision := cmd.Flags().String("revision", "", "the `revision` to publish again; the same as REVISION")
 	cmd.Flags().Bool("strict", false, strictUsage)
 	addAllow(cmd, apiv1.WarnNoListener)
 	addDryRun(cmd)
@@ -123,8 +123,11 @@ func newRollback() *cobra.Command {
 	addWait(cmd)
 	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, args []string) (err error) {
 		c := change(apiv1.ConfigRollback, k)
-		if len(args) > 0 {
-			if c.Revision, err = parseRevision(args[0]); err != nil {
+		if err := cli.SetFromArgument(cmd, "revision", args); err != nil {
+			return err
+		}
+		if cmd.Flags().Changed("revision") {
+			if c.Revision, err = parseRevision(*revision); err != nil {
 				return err
 			}
 		}
@@ -206,30 +209,34 @@ func newPromote() *cobra.Command {
 			"If the formal content has changed since the gray text was written, this would undo that change: it asks first.\n" +
 			"It warns if no listener holds the text or canaries are lost, and then asks on a terminal.",
 	})
+	gray := addGray(cmd, "the gray content of this `name`")
 	cmd.Flags().Bool("strict", false, strictUsage+", also with --yes")
 	addDryRun(cmd)
 	addDraft(cmd)
 	addAllow(cmd, apiv1.WarnLaterChange)
 	cli.AddYes(cmd)
 	addWait(cmd)
-	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, args []string) error {
+	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
 		history, err := s.history(ctx, k)
 		if err != nil {
 			return err
 		}
 		now, c := present(history), change(apiv1.ConfigPromote, k)
-		if len(args) == 0 {
-			args = slices.DeleteFunc(slices.Sorted(maps.Keys(now)), func(gray string) bool { return gray == "" })
+		grays := []string{*gray}
+		if !cmd.Flags().Changed("gray") {
+			grays = slices.DeleteFunc(slices.Sorted(maps.Keys(now)), func(gray string) bool { return gray == "" })
 		}
 		switch {
-		case len(args) == 0:
+		case slices.Contains(grays, ""): // usually an unset shell variable
+			return cli.Usagef("--gray is empty; nothing was promoted")
+		case len(grays) == 0:
 			return cli.Exitf(cli.ExitNotFound, "configuration %s has no gray content%s", k, lastEnding(history, ""))
-		case len(args) > 1:
-			return cli.Usagef("%s has several gray contents; name one of %s", name(k), strings.Join(args, ", "))
-		case now[args[0]].Revision == 0:
-			return cli.Exitf(cli.ExitNotFound, "configuration %s has no gray content %q%s", k, args[0], lastEnding(history, args[0]))
+		case len(grays) > 1:
+			return cli.Usagef("%s has several gray contents; name one of %s", name(k), strings.Join(grays, ", "))
+		case now[grays[0]].Revision == 0:
+			return cli.Exitf(cli.ExitNotFound, "configuration %s has no gray content %q%s", k, grays[0], lastEnding(history, grays[0]))
 		}
-		c.Gray, c.Revision, c.IfRevision = &apiv1.ConfigGray{Name: args[0]}, now[args[0]].Revision, new(now[""].Revision)
+		c.Gray, c.Revision, c.IfRevision = &apiv1.ConfigGray{Name: grays[0]}, now[grays[0]].Revision, new(now[""].Revision)
 		o, err := s.prepare(ctx, c)
 		if err == nil && stopsFor(o.step(), apiv1.WarnLaterChange) && !s.given("dry-run") {
 			err = o.confirmUndoing(ctx)
@@ -240,7 +247,7 @@ func newPromote() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return o.publish(ctx, nil, "Promoted the gray content "+args[0]+" of")
+		return o.publish(ctx, nil, "Promoted the gray content "+grays[0]+" of")
 	})
 }
 

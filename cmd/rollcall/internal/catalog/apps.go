@@ -18,7 +18,7 @@ import (
 const notCalls = "A dependency is a subscription or a recent read of a list, not a call."
 
 func newApps() *cobra.Command {
-	cmd := &cobra.Command{
+	cmd := cli.List(&cobra.Command{
 		Use:     "apps [APP]",
 		Aliases: []string{"applications"},
 		GroupID: cli.GroupInspect,
@@ -26,7 +26,7 @@ func newApps() *cobra.Command {
 		Long: `An application has the name that its clients report. Without one it is named after what its
 connection registers, and else after its address. ` + notCalls,
 		Example: "  rollcall apps\n  rollcall apps cart -n prod\n  rollcall apps -A --ip 10.0.0.7     # what runs on a host\n  rollcall apps -A -q 'Client:v1.*'  # by SDK",
-	}
+	})
 	f := cmd.Flags()
 	f.StringP("namespace", "n", "", "namespace `id`; default: the context's, or public ("+cli.EnvNamespace+")")
 	f.BoolP("all-namespaces", "A", false, "list all namespaces")
@@ -72,6 +72,7 @@ func listApps(ctx context.Context, s *cli.Session, namespace, search string) (er
 		t.Row("NAMESPACE", "APPLICATION", "INSTANCES", "HOSTS", "PROVIDES", "SUBSCRIBES", "PROBLEM", "PROTOCOLS", "SDKS")
 		for _, a := range found.Items {
 			t.Row(a.Namespace, a.Name, a.Instances, len(a.Hosts), len(a.Provides), len(a.Subscribes), trouble(a), a.Protocols, a.SDKs)
+			t.Name(cli.UnlessChosen(namespace, a.Namespace), a.Name)
 		}
 	})
 }
@@ -93,6 +94,7 @@ func suggestion(name string) string {
 }
 
 func renderApp(t *output.Text, a apiv1.ApplicationDetail) {
+	t.Name("", a.Name)
 	t.Row("Application:", a.Name+" (named by its "+a.NamedBy+")")
 	t.Row("Namespace:", a.Namespace)
 	t.Row("Instances:", a.Instances)

@@ -18,7 +18,7 @@ import (
 )
 
 func newProblems() *cobra.Command {
-	cmd := &cobra.Command{
+	cmd := cli.List(&cobra.Command{
 		Use:     "problems [SERVICE]",
 		GroupID: cli.GroupInspect,
 		Short:   "List the services whose consumers are not served; exits 7 if there are any",
@@ -29,7 +29,7 @@ are listed too, but do not change the exit code.
 It covers all namespaces unless -n is given. The exit code is 7 if there
 is a problem, and 1 if there is none but some cannot be seen, as when a member does not respond.`,
 		Example: "  rollcall problems\n  rollcall problems -n prod --kind down\n  rollcall problems --weak-spots",
-	}
+	})
 	f := cmd.Flags()
 	f.String("kind", "", "only this `kind`: down, misdirected, degraded, behind, no_failover, mirror, refused or namespace_name; or a kind of weak spot")
 	weak := f.Bool("weak-spots", false, "list instead single instances, services on one host or in one zone, and old SDKs; exits 0")
@@ -126,6 +126,9 @@ func printProblems(s *cli.Session, namespace string, found apiv1.Problems, value
 		t.Row("PROBLEM", "NAMESPACE", "SERVICE", "FOR", "APPLICATIONS", "CAUSE")
 		for _, m := range found.Mirrors {
 			t.Row(apiv1.ProblemMirror, m.Namespace, "", output.Age(m.Contact), "", mirrorCause(m))
+		}
+		for _, p := range found.Items {
+			t.Name(cli.UnlessChosen(namespace, p.Namespace), spell.Service(p.ServiceKey))
 		}
 		rows := apiv1.ByCause(found.Items)
 		if kind, _ := s.Cmd.Flags().GetString("kind"); kind == apiv1.ProblemNoFailover {
@@ -228,6 +231,7 @@ func printWeakSpots(ctx context.Context, s *cli.Session, namespace string) (err 
 				name, dependents = spell.Service(apiv1.ServiceKey{Group: w.Group, Service: w.Service}), w.Dependents
 			}
 			t.Row(w.Kind, w.Namespace, name, dependents, cmp.Or(w.Detail, "-"))
+			t.Name(cli.UnlessChosen(namespace, w.Namespace), name)
 		}
 	})
 }

@@ -18,6 +18,9 @@ var namesOfLists = map[string]string{
 	"accounts":                               "admin,",
 	"accounts roles":                         "ROLE_ADMIN,",
 	"ai":                                     "",
+	"apps -q orders":                         "orders,",
+	"apps -A -q orders":                      "-n public orders,",
+	"apps orders":                            "orders,",
 	"audit --action namespace":               "prod,",
 	"clients":                                `[\w.-]+,`,
 	"configs":                                "a.yaml,SHOP/b.yaml,",
@@ -26,6 +29,8 @@ var namesOfLists = map[string]string{
 	"configs changes -A --limit 1":           "-n prod c.yaml,",
 	"configs drafts":                         `\d+,`,
 	"configs history a.yaml":                 `\d+,\d+,`,
+	"configs listeners a.yaml":               "127.2.0.1,",
+	"configs listeners --address 127.2.0.1":  "-n public a.yaml,",
 	"contexts":                               "home,",
 	"events orders":                          "127.1.0.1:80,127.1.0.2:80,",
 	"events --summary -n prod --kind config": "c.yaml,",
@@ -36,6 +41,7 @@ var namesOfLists = map[string]string{
 	"namespaces":                             "(prod,|public,){2}",
 	"overrides":                              "orders 127.1.0.2:80,",
 	"overrides --standing":                   `[^,]*zone=a'?,`,
+	"problems --weak-spots -n prod":          "orders,shop,",
 	"quotas":                                 "(prod,|public,){2}",
 	"quotas configs prod":                    "c.yaml,",
 	"quotas configs --limit 1":               "-n public a.yaml,",
@@ -46,13 +52,13 @@ var namesOfLists = map[string]string{
 	"switches":                               `(\w+,)*pushEnabled,(\w+,)*`,
 	"tokens":                                 "ci,",
 	"webhooks":                               "",
+	"problems -n prod":                       "",
 }
 
 // noLists are the commands that read and print something else.
 var noLists = []string{
 	"accounts explain", "backup", "backup save", "compare", "configs diff", "configs export", "configs get", "configs watch", "debug", "diff",
 	"doctor", "explain", "export", "health", "quotas budget", "service", "status", "verify", "watch", "whoami",
-	"apps", "problems", "configs listeners",
 }
 
 func TestNames_OfEveryList(t *testing.T) {
@@ -83,6 +89,12 @@ func TestNames_OfEveryList(t *testing.T) {
 			d.printsNames(line, want)
 		}
 		d.Fails("configs drafts 1 -o name", cli.ExitUsage, "-o name")
+
+		d.Must("services set orders -n prod --min-instances 2")
+		d.pass(2 * time.Minute)
+		if r := d.Exec("problems -o name"); r.Stdout != "-n prod orders\n" || r.Code != cli.ExitDiffers {
+			t.Errorf("problems: %+v", r)
+		}
 	})
 }
 

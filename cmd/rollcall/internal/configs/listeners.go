@@ -27,7 +27,7 @@ func (s session) rollout(ctx context.Context, k apiv1.ConfigKey, limit int) (r a
 }
 
 func newListeners() *cobra.Command {
-	cmd := &cobra.Command{
+	cmd := cli.List(&cobra.Command{
 		Use: "listeners [NAME]", Aliases: []string{"rollout"}, Short: "Show which clients, on any node, hold which revision",
 		Long: "Show the clients that listen to a configuration: the revision that each holds, the one that it is served,\n" +
 			"and the rule by which it gets a gray content. During a gray release, also say whether its canaries are well.\n" +
@@ -35,7 +35,7 @@ func newListeners() *cobra.Command {
 			"With --address instead of NAME, list the configurations that the clients there listen to or have lately read,\n" +
 			"in all namespaces unless -n is given.",
 		Example: "  rollcall configs listeners shop.yaml -n prod\n  rollcall configs listeners --address 10.0.0.7",
-	}
+	})
 	addWait(cmd)
 	at := cmd.Flags().String("address", "", "list the configurations that the clients at this `IP` listen to")
 	cmd.ValidArgsFunction = cli.Positional(cli.Complete(completeNames))
@@ -80,6 +80,7 @@ func newListeners() *cobra.Command {
 					why = l.Gray.Name + ": " + audience(*l.Gray)
 				}
 				t.Row(address(l), l.Node, holds(l), served, currency(l.Current, r.Missing), apps.of(l.App, l.Address, k.DataID), why)
+				t.Name("", l.Address)
 			}
 			if r.Missing {
 				t.Line("%s does not exist, so nothing is served to %s.", k, output.Count(r.Total, "listener"))

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/protocol/dubbo"
@@ -37,7 +38,7 @@ func (s session) printListening(ctx context.Context, address string) error {
 	})
 	all := listening{found, reads}
 	apps := s.appNames(ctx, address)
-	err := s.Print(all, func(t *output.Text) { all.render(t, apps, address, where) })
+	err := s.Print(all, func(t *output.Text) { all.render(t, apps, address, namespace, where) })
 	s.nameMistakes(seen)
 	if len(seen.Items) == 0 && where == "" { // a filter may hide what the host has asked for
 		s.noteWhatToCheck(all)
@@ -52,7 +53,7 @@ type listening struct {
 	Reads []apiv1.ConfigRead `json:"reads,omitempty"`
 }
 
-func (l listening) render(t *output.Text, apps *appNames, address, where string) {
+func (l listening) render(t *output.Text, apps *appNames, address, namespace, where string) {
 	if len(l.Items) == 0 {
 		t.Line("No client at %s listens to a configuration that you may read%s.", address, where)
 	} else {
@@ -60,6 +61,7 @@ func (l listening) render(t *output.Text, apps *appNames, address, where string)
 	}
 	for _, w := range l.Items {
 		t.Row(w.Namespace, name(w.ConfigKey), apps.of(w.App, address, w.DataID), w.Node, currency(w.Current, w.Missing))
+		t.Name(cli.UnlessChosen(namespace, w.Namespace), name(w.ConfigKey))
 	}
 	if len(l.Reads) == 0 {
 		return
@@ -68,6 +70,7 @@ func (l listening) render(t *output.Text, apps *appNames, address, where string)
 	t.Row("NAMESPACE", "ONLY READ", "FOUND", "LAST")
 	for _, r := range l.Reads {
 		t.Row(r.Namespace, name(r.ConfigKey), r.Found, output.Age(r.Last))
+		t.Name(cli.UnlessChosen(namespace, r.Namespace), name(r.ConfigKey))
 	}
 }
 

@@ -29,6 +29,7 @@ type listInput struct {
 	Namespace string `query:"namespace" doc:"Only changes of this namespace, or within it."`
 	Since     string `query:"since" example:"24h" doc:"An RFC 3339 time, or a duration before now."`
 	Until     string `query:"until" doc:"Like since, but exclusive."`
+	Fold      bool   `query:"fold" doc:"List a write of several configurations as one record, which has counts."`
 	rest.Paging
 }
 
@@ -37,7 +38,7 @@ func (in *listInput) search(now time.Time) (Search, error) {
 	cursor, badCursor := in.Before()
 	since, badSince := rest.Moment("since", in.Since, now)
 	until, badUntil := rest.Moment("until", in.Until, now)
-	s := Search{Query: Query{Filter: in.Filter, Before: cursor, Limit: in.Limit + 1}, Namespace: in.Namespace}
+	s := Search{Query: Query{Filter: in.Filter, Before: cursor, Limit: in.Limit + 1}, Namespace: in.Namespace, Fold: in.Fold}
 	if err := cmp.Or(badCursor, badSince, badUntil); err != nil {
 		return s, err
 	}

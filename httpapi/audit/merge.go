@@ -33,8 +33,11 @@ func merge(s Search, found map[string]Found) (feed apiv1.AuditFeed) {
 	all = slices.DeleteFunc(all, func(r apiv1.AuditRecord) bool { return position(r) < max(cut, s.Since) || !s.inNamespace(&r) })
 	slices.SortStableFunc(all, newestFirst)
 	if len(all) >= s.Limit {
-		all = all[:s.Limit-1]
-		cut = position(all[len(all)-1])
+		last, next := all[s.Limit-2], all[s.Limit-1]
+		all, cut = all[:s.Limit-1], position(last)
+		if last.Counts != nil { // its other records lie before its time
+			cut = min(cut, position(next)+1)
+		}
 	}
 	if feed.Items = all; cut != 0 {
 		feed.Next, feed.SearchedTo = strconv.FormatUint(cut, 10), timeAt(cut)

@@ -34,6 +34,8 @@ type Search struct {
 	// Bytes ends the page once its records take that much in the file. It is 0 from earlier releases, which expect
 	// the result of Recent.
 	Bytes int
+	// Fold makes one record of those of a write of several configurations. Earlier releases ignore it.
+	Fold bool
 }
 
 // Found is a node's response to a Search.
@@ -126,6 +128,9 @@ func (s *scan) consider(line []byte) {
 }
 
 func (s *scan) take(r *apiv1.AuditRecord, size int) {
+	if s.Fold && s.found.fold(r) {
+		return
+	}
 	s.found.Records, s.Bytes = append(s.found.Records, *r), s.Bytes-size
 	if len(s.found.Records) >= s.Limit || s.Bytes <= 0 {
 		s.stop()

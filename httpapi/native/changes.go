@@ -80,6 +80,7 @@ type changeQuery struct {
 	rest.Paging
 	Since string `query:"since" default:"15m" doc:"An RFC 3339 time, or a duration before now."`
 	Kind  string `query:"kind" enum:"rollout,instances,override,service,config,member,outage,mcp,agent" doc:"config also lists the configurations that store MCP servers and agents."`
+	Fold  bool   `query:"fold" doc:"List a write of several configurations as one change, which has counts and the name of the first."`
 }
 
 func (h events) changes(c *rest.Call, q *changeQuery) (out apiv1.Changes, err error) {
@@ -115,6 +116,9 @@ func (h events) changes(c *rest.Call, q *changeQuery) (out apiv1.Changes, err er
 	}
 	lines = slices.DeleteFunc(lines, func(l *history.Line) bool { return !fits(q.Kind, l.Kind) })
 	history.Sort(lines)
+	if q.Fold {
+		lines = history.FoldWrites(lines)
+	}
 	out.CompleteSince = completeSince
 	out.Page, err = byPlace(q.Paging, lines, func(l *history.Line) apiv1.Change {
 		change := l.Describe()

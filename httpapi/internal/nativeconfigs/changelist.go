@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/internal/jsonsize"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/observe/history"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
@@ -19,6 +20,7 @@ type changeListInput struct {
 	Until     string `query:"until" doc:"Before this time, in the same forms."`
 	Author    string `query:"author" maxLength:"256" doc:"A user's name or a client's address."`
 	Repeats   bool   `query:"repeats" doc:"Also list the publishes that changed nothing."`
+	Fold      bool   `query:"fold" doc:"List a write of several configurations as one entry. A page may then be short."`
 	rest.Paging
 }
 
@@ -51,6 +53,9 @@ func (n *newestVersions) sorted() []storedVersion {
 // versionScanBytes is the work of looking at one version, as bytes read.
 const versionScanBytes = 64
 
+// foldedVersions is how many more versions a folded page looks at. It exceeds one write.
+const foldedVersions = 2 * config.MaxOps
+
 // changeList lists the stored versions of all keys that the caller may read, the newest first.
 func (handlers) changeList(c *call, in *changeListInput) (page apiv1.Feed[apiv1.ConfigChangeEntry], _ error) {
 	since, sinceErr := rest.Moment("since", in.Since, time.Now())
@@ -64,6 +69,9 @@ func (handlers) changeList(c *call, in *changeListInput) (page apiv1.Feed[apiv1.
 		return page, err
 	}
 	newest := newestVersions{limit: in.Limit + 1}
+	if in.Fold {
+		newest.limit += foldedVersions
+	}
 	var work bulk.Work
 	for stored := range state.Stored(in.Namespace) {
 		work.Did(len(stored.Versions) * versionScanBytes)
@@ -78,15 +86,37 @@ func (handlers) changeList(c *call, in *changeListInput) (page apiv1.Feed[apiv1.
 		}
 	}
 	work.Pause()
-	return changePage(c, in.Paging, newest.sorted())
+	if in.Fold {
+		return foldedPage(c, in.Paging, newest.sorted(), newest.limit)
+	}
+	return changePage(c, in.Paging, slices.Collect(slices.Chunk(newest.sorted(), 1)))
 }
 
-// changePage ends a page of large entries before its limit.
-func changePage(c *call, p rest.Paging, versions []storedVersion) (page apiv1.Feed[apiv1.ConfigChangeEntry], _ error) {
+// foldedPage has an entry for each write. If there are as many versions as were asked for, older ones may exist.
+func foldedPage(c *call, p rest.Paging, versions []storedVersion, asked int) (apiv1.Feed[apiv1.ConfigChangeEntry], error) {
+	rows := history.ByWrite(versions, func(v storedVersion) history.Written {
+		return history.Written{Key: v.of.Key, Version: v.Version}
+	})
+	if len(versions) == asked {
+		// The last write may be incomplete, so it begins the next page. If it is the only one, its last version does.
+		if len(rows) == 1 {
+			rows = slices.Collect(slices.Chunk(versions, asked-1))
+		}
+		p.Limit = min(p.Limit, len(rows)-1)
+	}
+	return changePage(c, p, rows[:min(len(rows), p.Limit+1)])
+}
+
+// changePage has an entry for each row. It ends a page of large entries before its limit.
+func changePage(c *call, p rest.Paging, rows [][]storedVersion) (page apiv1.Feed[apiv1.ConfigChangeEntry], _ error) {
 	var entries []apiv1.ConfigChangeEntry
 	bytes := 0
-	for i, v := range versions {
+	for i, row := range rows {
+		v := row[len(row)-1]
 		entries = append(entries, apiv1.ConfigChangeEntry{ConfigKey: apiv1.ConfigKey(v.of.Key), ConfigVersion: historyEntry(v.of, v.Version)})
+		if len(row) > 1 {
+			entries[i].Folded = len(row)
+		}
 		if bytes > c.Request.MaxJSON() {
 			p.Limit = i
 			break

@@ -17,23 +17,43 @@ type listInput struct {
 	Namespace string `query:"namespace" doc:"All namespaces by default."`
 	Filter
 	Deleted bool   `query:"deleted" doc:"List instead the deleted configurations that still have a history."`
-	Sort    string `query:"sort" enum:"name,time" default:"name" doc:"time puts the last changed first; a publish that changed nothing counts."`
+	Sort    string `query:"sort" enum:"name,dataId,time" default:"name" doc:"name is by namespace, group and dataId. time puts the last changed first; a publish that changed nothing counts."`
+	Groups  bool   `query:"groups" doc:"Also list the groups."`
 	rest.Paging
 }
 
-func (h handlers) list(c *call, in *listInput) (apiv1.Page[apiv1.ConfigSummary], error) {
+func (h handlers) list(c *call, in *listInput) (out apiv1.ConfigList, _ error) {
 	state, err := c.configs.Local(c)
 	if err != nil {
-		return apiv1.Page[apiv1.ConfigSummary]{}, err
+		return out, err
 	}
 	found, position := in.selected(state, in.Namespace, in.Deleted), appendKey
-	if in.Sort == "time" { // revisions grow with time, and no two are equal
+	if in.Groups {
+		out.Groups = groupsOf(found)
+	}
+	switch in.Sort {
+	case "dataId": // equal ones stay in the order of keys
+		slices.SortStableFunc(found, func(a, b *config.Config) int { return cmp.Compare(a.Key.DataID, b.Key.DataID) })
+		position = func(key []byte, s *config.Config) []byte {
+			return rest.AppendKey(key, s.Key.DataID, s.Key.Namespace, s.Key.Group)
+		}
+	case "time": // revisions grow with time, and no two are equal
 		slices.SortFunc(found, func(a, b *config.Config) int { return cmp.Compare(lastVersion(b).Revision, lastVersion(a).Revision) })
 		position = func(key []byte, s *config.Config) []byte {
 			return binary.BigEndian.AppendUint64(key, ^lastVersion(s).Revision)
 		}
 	}
-	return rest.Paginate(in.Paging, slices.Values(found), position, func(s *config.Config) apiv1.ConfigSummary { return summary(c, s) })
+	out.Page, err = rest.Paginate(in.Paging, slices.Values(found), position, func(s *config.Config) apiv1.ConfigSummary { return summary(c, s) })
+	return out, err
+}
+
+const maxGroups = 1000
+
+func groupsOf(configs []*config.Config) []string {
+	groups := rest.Map(configs, func(s *config.Config) string { return s.Key.Group })
+	slices.Sort(groups)
+	groups = slices.Compact(groups)
+	return groups[:min(len(groups), maxGroups)]
 }
 
 func appendKey(key []byte, s *config.Config) []byte {

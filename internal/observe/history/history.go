@@ -32,6 +32,8 @@ type Line struct {
 	// left has the addresses that its events have removed, and renewed says that one of its registrations has lasted.
 	left    []registry.Address
 	renewed bool
+	// written is zero unless the line is that of a configuration.
+	written Written
 }
 
 // fold adds the next older event of a run.
@@ -157,6 +159,7 @@ func Config(k config.Key, v *config.Version) *Line {
 		Time: apiv1.Time(v.Time), Kind: apiv1.ChangeConfig, Namespace: k.Namespace, Group: k.Group, Name: k.DataID,
 		Gray: v.Gray.Name, Revision: v.Revision, From: v.Cause.From,
 	}}
+	l.written = Written{k, v}
 	action, words := "publish", fmt.Sprint("published as revision ", v.Revision)
 	if cause, special := causes[v.Cause.Kind]; v.Deleted() {
 		action, words = "delete", "deleted"

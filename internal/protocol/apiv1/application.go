@@ -117,7 +117,7 @@ type Change struct {
 	Group     string         `json:"group,omitempty"`
 	Name      string         `json:"name" doc:"A service, a dataId, an MCP server, an agent or a member."`
 	Action    string         `json:"action,omitempty" doc:"For a configuration publish, delete, rollback, promote, restore or clone; for an MCP server or an agent create, update or delete; for a member its state; else the kind of its one event."`
-	Counts    map[string]int `json:"counts,omitempty" doc:"The events that it stands for, by kind."`
+	Counts    map[string]int `json:"counts,omitempty" doc:"The events that it stands for, by kind; for a folded write its versions, by action."`
 	Partial   bool           `json:"partial,omitempty" doc:"Some of those events are no longer stored, so the counts are too low."`
 	Event     *Event         `json:"event,omitempty" doc:"Its one event."`
 	Outage    *Outage        `json:"outage,omitempty"`

@@ -4,6 +4,13 @@ package apiv1
 type ConfigChangeEntry struct {
 	ConfigKey
 	ConfigVersion
+	Folded int `json:"folded,omitempty" doc:"With fold: how many versions the write has made, of which this is the first."`
+}
+
+// ConfigList is a page of configurations.
+type ConfigList struct {
+	Page[ConfigSummary]
+	Groups []string `json:"groups,omitempty" doc:"With groups: the first 1,000 groups of the configurations on all pages, by name."`
 }
 
 // ConfigUsage is the estimated memory of configurations.

@@ -81,6 +81,9 @@ type AuditRecord struct {
 	Error   string `json:"error,omitempty"`
 	Index   uint64 `json:"index,omitempty"`
 	Skipped uint64 `json:"skipped,omitempty" doc:"Records of this action and outcome left out before this one."`
+
+	Counts map[string]int `json:"counts,omitempty" doc:"With fold: the records that it stands for, by action. It is the last of them, without values."`
+	Began  time.Time      `json:"began,omitzero" doc:"With counts: the time of the first."`
 }
 
 // AuditFeed is a page of the audit logs of all nodes.

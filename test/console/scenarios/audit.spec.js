@@ -12,6 +12,7 @@ test('the audit log has pages and filters, and leads to a history', daily, async
   await cluster.call('POST /configs/changes', {}, { changes });
 
   await ui.open('/audit');
+  await ui.main.getByRole('link', { name: 'and 209 more' }).click();
   await expect(ui.row('stall209')).toBeVisible();
   for (let shown = 25; shown <= changes.length; shown += 25) {
     const first = page.getByRole('row').nth(1).getByRole('link', { name: 'stalls' });
@@ -19,6 +20,8 @@ test('the audit log has pages and filters, and leads to a history', daily, async
     await ui.button('Next').click();
     await expect(first).not.toHaveText(before);
   }
+  await expect(ui.row('stall0')).toBeVisible();
+  await ui.open('/audit');
   await expect(ui.row('wheel.yaml')).toBeVisible();
 
   await page.getByRole('searchbox').fill('fairground');

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from '@playwright/test';
 import * as zh from '../../../console/web/src/i18n/zh/sentences.ts';
 import { isAddress, parseAddresses, spellLabels } from '../../../console/web/src/pages/config/rules.ts';
+import { springImport } from '../../../console/web/src/pages/config/spring.ts';
 import { lastDifferent } from '../../../console/web/src/pages/config/versions.ts';
 import { doubtsAbout } from '../../../console/web/src/pages/instances/doubts.ts';
 import { allIsWell } from '../../../console/web/src/pages/overview/verdict.ts';
@@ -213,4 +214,12 @@ test("Chinese sentences keep people's own words, and leave unknown kinds to the 
     zh.sentence('something new'),
   ])
     expect(text).toBeFalsy();
+});
+
+test('the lines for Spring follow the way in which it chooses a parser', () => {
+  const of = (dataId, type) => springImport({ namespace: 'public', group: 'G', dataId }, type);
+  expect(of('a:b.YML', 'text')).toEqual({ lines: ['spring.config.import=nacos:a:b.YML?group=G'], parses: true });
+  expect(of('orders', 'text').lines).toHaveLength(1);
+  expect(of('orders', 'json').lines[1]).toBe('spring.cloud.nacos.config.file-extension=json');
+  expect([of('com.acme.orders', 'yaml').parses, of('orders', 'toml').parses]).toEqual([false, false]);
 });

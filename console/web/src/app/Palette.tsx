@@ -1,7 +1,7 @@
 import { Box, Button, Combobox, Kbd, Modal, TextInput, useCombobox } from '@mantine/core';
-import { useDebouncedValue, useDisclosure, useHotkeys, useInputState } from '@mantine/hooks';
+import { useDebouncedValue, useHotkeys, useInputState } from '@mantine/hooks';
 import { Search } from 'lucide-react';
-import { useEffect } from 'react';
+import { useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
 import { api, bodyOf, withQuery } from '../api/client';
 import { useSnapshot } from '../api/configs';
@@ -20,7 +20,9 @@ import { useSections } from './routes';
 
 /** The command palette: goes to a page, a host, or a service, application or configuration of any namespace. */
 export function Palette() {
-  const [opened, { open, close }] = useDisclosure();
+  const [state, setState] = useState<'open' | 'cancelled' | 'followed'>('cancelled');
+  const open = () => setState('open');
+  const close = () => setState('cancelled');
   useHotkeys([['mod+K', open]], []);
   const label = t('Go to…');
   const icon = <Search size={16} />;
@@ -47,13 +49,14 @@ export function Palette() {
         </IconButton>
       </Box>
       <Modal
-        opened={opened}
+        opened={state === 'open'}
+        returnFocus={state !== 'followed'}
         onClose={close}
         title={<b>{label}</b>}
         size="lg"
         closeButtonProps={{ 'aria-label': t('Close') }}
       >
-        <Finder onDone={close} />
+        <Finder onCancel={close} onFollow={() => setState('followed')} />
       </Modal>
     </>
   );
@@ -134,7 +137,7 @@ function useMatches(text: string) {
   };
 }
 
-function Finder({ onDone }: { onDone: () => void }) {
+function Finder({ onCancel, onFollow }: { onCancel: () => void; onFollow: () => void }) {
   const [, navigate] = useLocation();
   const [text, setText] = useInputState('');
   const { matches, cut, suggestion } = useMatches(text.trim());
@@ -142,7 +145,7 @@ function Finder({ onDone }: { onDone: () => void }) {
   useEffect(() => void combobox.selectFirstOption(), [text, matches[0]?.href]);
   const go = (href: string) => {
     navigate(href);
-    onDone();
+    onFollow();
   };
   return (
     <Combobox store={combobox} onOptionSubmit={go}>
@@ -153,7 +156,7 @@ function Finder({ onDone }: { onDone: () => void }) {
           placeholder={t('Service, application, data ID, IP, IP:port or key=value')}
           value={text}
           onChange={setText}
-          onKeyUp={({ key }) => key === 'Escape' && onDone()}
+          onKeyUp={({ key }) => key === 'Escape' && onCancel()}
         />
       </Combobox.EventsTarget>
       <Combobox.Options mt="xs" aria-label={t('Matches')}>

@@ -43,21 +43,35 @@ export const aiLink = (
 export const configLink = ({ namespace, group, dataId }: ConfigKey, gray?: string) =>
   link('/config', { namespace, group, dataId, gray });
 
+/** The configurations of one write, which a list of changes shows as one row. */
+export const writeLink = ({ namespace, time }: { namespace?: string; time: string }) =>
+  link('/changes', { namespace, in: namespace, kind: 'config', write: time });
+
+/** Asks about a consumer with gRPC. A link that names a service and no protocol means HTTP. */
+export const explainLink = (key: ServiceKey) => link('/explain', { ...key, protocol: 'v2' });
+
 export const draftLink = ({ namespace, id }: { namespace: string; id: number }) =>
   link('/configs', { namespace, draft: id });
 
-/** One query parameter as state. Setting it replaces the history entry. */
-export function useParam(name: string): [string, (value: string) => void] {
+/** Returns the function that changes some query parameters. It replaces the history entry. */
+export function useSetParams() {
   const [, navigate] = useLocation();
+  return (params: Record<string, string>) => {
+    const present = Object.fromEntries(new URLSearchParams(location.search));
+    navigate(link(`~${location.pathname}`, { ...present, ...params }), { replace: true });
+  };
+}
+
+/** One query parameter as state. */
+export function useParam(name: string): [string, (value: string) => void] {
+  const setParams = useSetParams();
   // wouter's own useSearch decodes the query once more, which damages names that contain a percent sign.
   const search = useSearch();
-  const set = (value: string) =>
-    navigate(
-      link(`~${location.pathname}`, { ...Object.fromEntries(new URLSearchParams(location.search)), [name]: value }),
-      { replace: true },
-    );
-  return [new URLSearchParams(search).get(name) ?? defaults[name] ?? '', set];
+  return [new URLSearchParams(search).get(name) ?? defaults[name] ?? '', (value) => setParams({ [name]: value })];
 }
+
+/** Whether the URL names a service, a configuration, an application, an MCP server or an agent. */
+export const useIsAboutOne = () => [useParam('service'), useParam('dataId'), useParam('name')].some(([value]) => value);
 
 /** Like link, for a page that does not depend on the namespace: the menu there leads back to the present one. */
 export function useLink(): typeof link {

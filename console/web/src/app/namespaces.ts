@@ -1,7 +1,7 @@
 import { useEffect } from 'react';
 import { prefix } from '../api/paths';
 import { maxRows, useApi } from '../api/queries';
-import { defaultNamespace, useParam } from './location';
+import { defaultNamespace, useIsAboutOne, useParam, useSetParams } from './location';
 
 /** The namespaces that the caller may read, wholly or in part; undefined while they load. */
 export const useNamespaces = () => useApi('/namespaces', { limit: maxRows }).data?.items;
@@ -28,8 +28,10 @@ let resumed = location.pathname + location.search === `${prefix}/ui/` ? localSto
  * may read. A link to something with a name stays as it is: the same name in another namespace is another one.
  */
 export function useReadableNamespace() {
-  const [namespace, setNamespace] = useParam('namespace');
-  const named = [useParam('service'), useParam('dataId'), useParam('name')].some(([value]) => value);
+  const [namespace] = useParam('namespace');
+  const [scope] = useParam('in');
+  const setParams = useSetParams();
+  const named = useIsAboutOne();
   const loaded = useNamespaces();
   const readable = loaded ?? [];
   const lost = namespace === defaultNamespace && !named && !readable.some(({ id }) => id === namespace);
@@ -41,7 +43,7 @@ export function useReadableNamespace() {
     const last = namespace === defaultNamespace && !named && readable.find(({ id }) => id === resumed);
     const wanted = last ? last.id : home;
     resumed = null;
-    if (wanted) setNamespace(wanted);
+    if (wanted) setParams({ namespace: wanted, in: scope === defaultNamespace ? wanted : scope });
     else if (document.hasFocus()) localStorage.setItem(storageKey, namespace);
   });
 }

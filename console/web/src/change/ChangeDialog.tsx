@@ -3,6 +3,7 @@ import { useMutation } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { refresh } from '../api/queries';
 import { useCaller } from '../api/session';
+import { returnFocus } from '../app/focus';
 import { t } from '../i18n';
 import { createStore } from '../store';
 import { ErrorNotice } from '../ui/status';
@@ -35,8 +36,9 @@ function ignoreRepeatedClicks() {
 let opener: Element | null = null;
 
 export function closeDialog() {
+  if (!current.get()) return;
   current.set(null);
-  if (opener instanceof HTMLElement) opener.focus();
+  returnFocus(opener);
 }
 
 export const DialogOutlet = () => current.use();

@@ -1,5 +1,6 @@
-import { Slider, Stack, TextInput } from '@mantine/core';
+import { Box, Stack, TextInput } from '@mantine/core';
 import { t } from '../i18n';
+import { useScript } from '../ui/OnDemand';
 
 export const inRange = (text: string, max: number) => text.trim() !== '' && Number(text) >= 0 && Number(text) <= max;
 
@@ -14,6 +15,8 @@ interface Props {
 /** A number from 0 to max, typed or dragged. A wrong one is shown as an error, never corrected silently. */
 export function RangeField({ label, max, sliderMax = max, value, onChange }: Props) {
   const error = !inRange(value, max) && t('“{value}” is not a number from 0 to {max}.', { value, max });
+  // The number can be typed without it, so its absence is no error.
+  const Slider = useScript('slider', () => import('./slider')).data?.Slider;
   return (
     <Stack gap="xs">
       <TextInput
@@ -24,16 +27,20 @@ export function RangeField({ label, max, sliderMax = max, value, onChange }: Pro
         value={value}
         onChange={(event) => onChange(event.target.value)}
       />
-      <Slider
-        size="sm"
-        thumbSize={18}
-        thumbLabel={label}
-        label={null}
-        max={sliderMax}
-        step={sliderMax > 1 ? 0.1 : 0.01}
-        value={Number(value) || 0}
-        onChange={(dragged) => onChange(String(dragged))}
-      />
+      <Box h={12}>
+        {Slider && (
+          <Slider
+            size="sm"
+            thumbSize={18}
+            thumbLabel={label}
+            label={null}
+            max={sliderMax}
+            step={sliderMax > 1 ? 0.1 : 0.01}
+            value={Number(value) || 0}
+            onChange={(dragged) => onChange(String(dragged))}
+          />
+        )}
+      </Box>
     </Stack>
   );
 }

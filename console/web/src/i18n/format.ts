@@ -2,6 +2,11 @@ import { language, t } from '.';
 
 export const formatCount = (n: number) => n.toLocaleString(language.get());
 
+export const sumOf = (counts: Record<string, number>) => Object.values(counts).reduce((sum, n) => sum + n, 0);
+
+/** Follows the name of one of total things. */
+export const andMore = (total: number) => t('and {n} more', { n: formatCount(total - 1) });
+
 export const formatShare = (share = 0) =>
   share.toLocaleString(language.get(), { style: 'percent', maximumSignificantDigits: 3 });
 

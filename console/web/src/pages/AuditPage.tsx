@@ -2,20 +2,22 @@ import { Anchor, Box, Group, Stack } from '@mantine/core';
 import { Link } from 'wouter';
 import type { Schemas } from '../api/client';
 import { useApi } from '../api/queries';
-import { configLink, useParam } from '../app/location';
+import { configLink, link, useParam, useSetParams } from '../app/location';
 import { useNamespaceLabel } from '../app/namespaces';
 import { translator } from '../i18n';
-import { formatTime } from '../i18n/format';
+import { andMore, formatCount, formatTime, sumOf } from '../i18n/format';
 import { ruleText } from '../i18n/sentences';
 import zhAudit from '../i18n/zh/audit';
 import zhDrafts from '../i18n/zh/drafts';
 import { HostAnchor } from '../ui/anchors';
 import { useCursors } from '../ui/cursors';
 import { DataTable, pageSize, type Column } from '../ui/DataTable';
-import { ScopeFilter, SearchFilter, TimeFilter, useSearchText, useTime } from '../ui/filters';
+import { SearchFilter, TimeFilter, useSearchText, useTime } from '../ui/filters';
 import { Page, Panel } from '../ui/layout';
+import { AllNamespaces } from '../ui/NoRows';
 import { Loaded, Notice, Status } from '../ui/status';
 import { Ago, Captioned, Hint, maxName, UserText } from '../ui/text';
+import { justAfter, OneWrite } from './changes/OneWrite';
 
 const t = translator({ ...zhAudit, ...zhDrafts });
 
@@ -43,6 +45,23 @@ function actionOf({ action, new: value }: Entry) {
     'config.discard': t('Discarding of a draft'),
   };
   return words[action] ? `${words[action]} (${action})` : action;
+}
+
+/** The row of a write of several configurations. It leads to their records. */
+function Write({ counts = {}, target = '', began, time }: Entry) {
+  const label = useNamespaceLabel();
+  const [namespace] = target.split('/');
+  const actions = Object.entries(counts).map(([action, n]) => `${formatCount(n)} × ${action}`);
+  return (
+    <div>
+      {actions.join(', ')}
+      <Hint>
+        <Anchor component={Link} href={link('/audit', { namespace, in: namespace, write: began, to: time })} inherit>
+          <UserText text={target.replace(/^[^/]+/, label)} max={maxName} /> {andMore(sumOf(counts))}
+        </Anchor>
+      </Hint>
+    </div>
+  );
 }
 
 /** A target begins with the id of its namespace, if it has one. */
@@ -89,7 +108,7 @@ const columns: Column<Entry>[] = [
       </div>
     ),
   },
-  { title: 'Change', cell: (entry) => <Change {...entry} /> },
+  { title: 'Change', cell: (entry) => (entry.counts ? <Write {...entry} /> : <Change {...entry} />) },
   { title: 'Reason', cell: ({ reason, error }) => <Captioned text={reason} caption={error} /> },
   { title: 'Status', cell: ({ outcome }) => <Status tone={tones[outcome]}>{t(outcome)}</Status> },
 ];
@@ -129,28 +148,48 @@ function Reach({ searchedTo, ends = [] }: Feed) {
   );
 }
 
+/** What the fields ask for, or else the records of the one write that the URL names. */
+function useFilter() {
+  const [namespace] = useParam('in');
+  const fields = { q: useSearchText('q'), since: useTime('since'), until: useTime('until') };
+  const began = useTime('write');
+  const ended = useTime('to');
+  if (began && ended)
+    return { namespace, q: '', action: 'config.', since: began, until: justAfter(ended), fold: false };
+  return { namespace, ...fields, fold: true };
+}
+
 export function AuditPage() {
-  const filter = {
-    q: useSearchText('q'),
-    namespace: useParam('in')[0],
-    since: useTime('since'),
-    until: useTime('until'),
-  };
+  const filter = useFilter();
+  const setParams = useSetParams();
   const { cursor, pager } = useCursors(filter);
-  const filtered = Object.values(filter).some(Boolean);
+  const searched = filter.q || filter.since || filter.until;
+  const empty = searched ? (
+    'Nothing matches.'
+  ) : (
+    <>{t('No records yet. Publish a configuration or drain an instance, and it is recorded here.')}</>
+  );
   const records = useApi(
     '/audit',
     { ...filter, cursor, limit: pageSize },
-    filtered || cursor ? searchEveryMs : undefined,
+    searched || cursor ? searchEveryMs : undefined,
   );
   return (
     <Page title={t('Audit log')} subtitle={t('Who changed what, and why.')}>
-      <Group gap="xs" align="end">
-        <SearchFilter name="q" label={t('Search')} />
-        <TimeFilter name="since" label={t('From')} />
-        <TimeFilter name="until" label={t('Until')} />
-        <ScopeFilter />
-      </Group>
+      {filter.fold ? (
+        <Group gap="xs" align="end">
+          <SearchFilter name="q" label={t('Search')} />
+          <TimeFilter name="since" label={t('From')} />
+          <TimeFilter name="until" label={t('Until')} />
+        </Group>
+      ) : (
+        <OneWrite time={filter.since} onLeave={() => setParams({ write: '', to: '' })} />
+      )}
+      {filter.namespace && filter.fold && (
+        <Hint>
+          {t('Changes of accounts, members and switches belong to no namespace.')} <AllNamespaces />
+        </Hint>
+      )}
       {records.data && <Gaps {...records.data} />}
       <Panel title={t('Recent changes')}>
         <Loaded query={records}>
@@ -160,7 +199,7 @@ export function AuditPage() {
                 rows={feed.items}
                 columns={columns}
                 rowKey={JSON.stringify}
-                empty={feed.next ? 'Nothing matches so far.' : filtered ? 'Nothing matches.' : undefined}
+                empty={feed.next ? 'Nothing matches so far.' : empty}
               />
               <Reach {...feed} />
               {pager(feed.next)}

@@ -6,28 +6,31 @@ import type { Schemas } from '../api/client';
 import { useApi } from '../api/queries';
 import { link, useParam, useServiceKey } from '../app/location';
 import { useFields } from '../change/fields';
-import { language, t, term } from '../i18n';
+import { language, term } from '../i18n';
 import { formatAddress } from '../i18n/format';
 import { differenceText } from '../i18n/sentences';
 import { explanationInChinese } from '../i18n/zh/explanations';
 import { HostAnchor } from '../ui/anchors';
 import { DataTable, type Column } from '../ui/DataTable';
-import { NamespaceSelect } from '../ui/filters';
 import { Page, Panel } from '../ui/layout';
 import { useMetadata } from '../ui/Metadata';
 import { Place, ServiceAnchor, Timeline } from '../ui/registry';
 import { Loaded, Notice } from '../ui/status';
 import { Hint, UserText } from '../ui/text';
+import { t } from './words';
 
 function useQuestion() {
+  const key = useServiceKey();
+  // Earlier releases left the protocol out of their links if it was HTTP.
+  const unnamed = key.service ? 'v1' : 'v2';
   return {
-    ...useServiceKey(),
+    ...key,
     cluster: useParam('cluster')[0],
     ip: useParam('ip')[0],
     port: useParam('port')[0],
     clusters: useParam('clusters')[0],
     healthyOnly: useParam('healthyOnly')[0],
-    protocol: useParam('protocol')[0],
+    protocol: useParam('protocol')[0] || unnamed,
   };
 }
 
@@ -35,24 +38,26 @@ type Question = ReturnType<typeof useQuestion>;
 
 export function ExplainPage() {
   const question = useQuestion();
+  // What has been typed stays when the header's namespace changes.
+  const key = JSON.stringify({ ...question, namespace: '' });
   return (
-    <Page key={JSON.stringify(question)} title={t('Explain')} subtitle={t('Why is an instance returned, or not?')}>
+    <Page key={key} title={t('Explain')} subtitle={t('Why is an instance returned, or not?')}>
       <QuestionForm {...question} />
       {question.service && <Answer {...question} />}
     </Page>
   );
 }
 
-function QuestionForm(question: Question) {
+function QuestionForm({ namespace, ...question }: Question) {
   const [, navigate] = useLocation();
   const [fields, bind] = useFields(question);
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    navigate(link('/explain', fields));
+    navigate(link('/explain', { namespace, ...fields }));
   };
   const protocols = [
-    { value: '', label: 'Nacos 1.x (HTTP)' },
-    { value: 'v2', label: 'Nacos 2.x, 3.x' },
+    { value: 'v2', label: 'Nacos 2.x, 3.x (gRPC)' },
+    { value: 'v1', label: 'Nacos 1.x (HTTP)' },
   ];
   const wanted = [
     { value: '', label: t('Any health') },
@@ -63,14 +68,13 @@ function QuestionForm(question: Question) {
       component="form"
       className="panel"
       p="md"
-      cols={{ base: 2, md: 5 }}
+      cols={{ base: 2, md: 4 }}
       style={{ alignItems: 'end' }}
       onSubmit={submit}
     >
       <TextInput label={t('Service')} style={{ gridColumn: '1 / -1' }} required {...bind('service')} />
       <TextInput label="IP" {...bind('ip')} />
       <TextInput label={t('Port')} type="number" {...bind('port')} />
-      <NamespaceSelect label={t('Namespace')} style={{ gridColumn: 'span 2' }} {...bind('namespace')} />
       <TextInput label={t('Group')} {...bind('group')} />
       <TextInput label={t('Cluster')} {...bind('cluster')} />
       <NativeSelect label={t('Consumer')} data={protocols} {...bind('protocol')} />

@@ -12,6 +12,7 @@ import { Place, PlacedService, ServiceAnchor } from '../ui/registry';
 import { ErrorNotice, Loaded, Notice, Status } from '../ui/status';
 import { ClientTable } from './clients/ClientTable';
 import { ListenedAt } from './configs/Listened';
+import { HostDrains } from './instances/HostDrains';
 import { InstanceTable } from './instances/InstanceTable';
 import { Switches } from './service/borrowed';
 import { Incomplete, Subscriptions } from './service/consumers';
@@ -29,7 +30,8 @@ export function HostPage() {
     <Page
       key={ip}
       title={ip || t('Host')}
-      subtitle={readsAll ? t('Host') : `${t('Host')} · ${t('Figures cover the services that your account may read.')}`}
+      subtitle={`${t('Host')} · ${t(readsAll ? 'All namespaces' : 'Figures cover the services that your account may read.')}`}
+      actions={ip && <HostDrains ip={ip} />}
     >
       {ip ? (
         <>
@@ -126,10 +128,7 @@ function AfterDrain({ ip }: { ip: string }) {
           <Switches plan={plan} />
           <Incomplete reasons={plan.incomplete} />
           {plan.services.length > 0 && (
-            <Panel
-              title={t('After a drain of this host')}
-              note={t("To drain it, press Drain on a service's page and tick the other instances at this address.")}
-            >
+            <Panel title={t('After a drain of this host')}>
               <DataTable
                 rows={plan.services.toSorted((a, b) => a.remaining - b.remaining)}
                 columns={columns}

@@ -5,13 +5,13 @@ import { useIsAdmin } from '../api/session';
 import { ChangeButton } from '../change/ChangeButton';
 import { ChangeDialog } from '../change/ChangeDialog';
 import { useFields } from '../change/fields';
-import { t } from '../i18n';
 import { switchText } from '../i18n/sentences';
 import type { Column } from '../ui/DataTable';
 import { Page } from '../ui/layout';
 import { ListPanel } from '../ui/ListPanel';
 import { Status } from '../ui/status';
 import { Captioned } from '../ui/text';
+import { t } from './words';
 
 type Setting = Schemas['Switch'];
 

@@ -3,16 +3,17 @@ import type { Schemas } from '../api/client';
 import { maxRows, slowPollMs, useApi } from '../api/queries';
 import { useParam } from '../app/location';
 import { useNamespaceLabel } from '../app/namespaces';
-import { t, term, type Message } from '../i18n';
+import { term, type Message } from '../i18n';
 import { ApplicationAnchor, HostAnchor } from '../ui/anchors';
 import type { Column } from '../ui/DataTable';
-import { ScopeFilter } from '../ui/filters';
 import { Page } from '../ui/layout';
 import { ListPanel } from '../ui/ListPanel';
+import { NoRows } from '../ui/NoRows';
 import { Doubts } from '../ui/problems';
 import { ServiceAnchor } from '../ui/registry';
 import { Status } from '../ui/status';
 import { UserText } from '../ui/text';
+import { t } from './words';
 
 type Spot = Schemas['WeakSpot'];
 
@@ -87,7 +88,6 @@ export function WeakSpotsPage() {
           value={kind ?? ''}
           onChange={({ target }) => setKind(target.value)}
         />
-        <ScopeFilter />
       </Group>
       <Doubts incomplete={query.data?.incomplete} />
       <ListPanel
@@ -95,7 +95,11 @@ export function WeakSpotsPage() {
         query={query}
         columns={columns}
         rowKey={JSON.stringify}
-        empty="No weak spots."
+        empty={
+          <NoRows filtered={kind}>
+            {t('No weak spots. A service is checked as soon as it has a serving instance.')}
+          </NoRows>
+        }
         command="problems --weak-spots -A"
       />
     </Page>

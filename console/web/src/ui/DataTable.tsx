@@ -1,6 +1,6 @@
 import { Box, Button, Checkbox, Group, Table, UnstyledButton } from '@mantine/core';
 import { ArrowDown, ArrowUp, ChevronsUpDown } from 'lucide-react';
-import { useState, type ReactNode } from 'react';
+import { useState, type ReactElement, type ReactNode } from 'react';
 import { t, type Message } from '../i18n';
 import { sortByAddress } from './addresses';
 import { Empty } from './layout';
@@ -28,7 +28,7 @@ interface Props<Row> {
   rows: Row[];
   columns: Column<Row>[];
   rowKey: (row: Row) => string;
-  empty?: Message;
+  empty?: Message | ReactElement;
   /** Sorts the rows by this ip:port. */
   addressOf?: (row: Row) => string;
   selection?: Selection<Row>;
@@ -61,7 +61,7 @@ export function DataTable<Row>(props: Props<Row>) {
   const { rows, columns, rowKey, addressOf, selection, empty = 'Nothing here yet.' } = props;
   const [wanted, setPage] = useState(0);
   const [sort, setSort] = useState<{ title: Message; order: Order }>();
-  if (rows.length === 0) return <Empty>{t(empty)}</Empty>;
+  if (rows.length === 0) return <Empty>{typeof empty === 'string' ? t(empty) : empty}</Empty>;
   const pages = Math.ceil(rows.length / pageSize);
   const page = Math.min(wanted, pages - 1);
   const shown = columns.filter((column) => !column.hidden);

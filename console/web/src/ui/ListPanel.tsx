@@ -1,5 +1,5 @@
 import { Box } from '@mantine/core';
-import type { ReactNode } from 'react';
+import type { ReactElement, ReactNode } from 'react';
 import { t, type Message } from '../i18n';
 import { formatCount } from '../i18n/format';
 import { DataTable, type Column } from './DataTable';
@@ -21,7 +21,7 @@ interface Props<Row> {
   query: { data: List<Row> | undefined; error: Error | null };
   columns: Column<Row>[];
   rowKey: (row: Row) => string;
-  empty?: Message;
+  empty?: Message | ReactElement;
   addressOf?: (row: Row) => string;
   /** The command that lists all rows. */
   command?: string;

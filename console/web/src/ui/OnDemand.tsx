@@ -9,15 +9,19 @@ interface Props<Module> {
   children: (module: Module) => ReactNode;
 }
 
-/** Renders with a script that the first page does not carry. After an upgrade the node no longer has it. */
-export function OnDemand<Module>({ name, load, children }: Props<Module>) {
-  const query = useQuery({
+/** Loads a script that the first page does not carry. After an upgrade the node no longer has it. */
+export function useScript<Module>(name: string, load: () => Promise<Module>) {
+  return useQuery({
     queryKey: ['script', name],
     queryFn: () => load().catch(() => Promise.reject(new Error(t('This part could not be loaded. Reload the page.')))),
     staleTime: 'static',
     refetchInterval: false,
   });
-  return <Loaded query={query}>{children}</Loaded>;
+}
+
+/** Renders with such a script, or says that it is missing. */
+export function OnDemand<Module>({ name, load, children }: Props<Module>) {
+  return <Loaded query={useScript(name, load)}>{children}</Loaded>;
 }
 
 /** A page in a script of its own. The pages of services and configurations stay in the first script, which outlives its node. */

@@ -47,30 +47,23 @@ export function useHealth<Choice>(choices: readonly Choice[]) {
   return choices.find((choice) => choice === health);
 }
 
-/** A choice among the namespaces that the caller may read, by name. The value is an id. */
-export function NamespaceSelect({ value, ...rest }: NativeSelectProps & { value: string }) {
+/** A choice among the namespaces that the caller may read, by name. The value is an id, or '' for all. */
+export function NamespaceSelect({
+  value,
+  offersAll,
+  ...rest
+}: NativeSelectProps & { value: string; offersAll?: boolean }) {
   const label = useNamespaceLabel();
   const ids = new Set([...(useNamespaces() ?? []).map(({ id }) => id), value]);
+  if (offersAll) ids.delete('');
   const data = [...ids]
     .map((id) => ({ value: id, label: revealControls(label(id)) }))
     .sort(
       (a, b) =>
         Number(b.value === defaultNamespace) - Number(a.value === defaultNamespace) || a.label.localeCompare(b.label),
     );
+  if (offersAll) data.unshift({ value: '', label: t('All namespaces') });
   return <NativeSelect data={data} value={value} {...rest} />;
-}
-
-export function NamespaceFilter() {
-  const [namespace, setNamespace] = useParam('namespace');
-  return (
-    <NamespaceSelect
-      miw={170}
-      maw="min(100%, 440px)"
-      aria-label={t('Namespace')}
-      value={namespace}
-      onChange={(event) => setNamespace(event.target.value)}
-    />
-  );
 }
 
 /** A time as a parameter of the URL. The field is in the browser's zone; the URL means the same in every zone. */
@@ -94,21 +87,4 @@ export function TimeFilter({ name, label }: { name: string; label: string }) {
 export function useTime(name: string) {
   const time = Date.parse(useParam(name)[0]);
   return Number.isNaN(time) ? '' : new Date(time).toISOString();
-}
-
-/** Unlike the namespace of other pages, this one may be left open, so it has a parameter of its own. */
-export function ScopeFilter() {
-  const [scope, setScope] = useParam('in');
-  const label = useNamespaceLabel();
-  const ids = new Set(['', ...(useNamespaces() ?? []).map(({ id }) => id), scope]);
-  const data = [...ids].map((id) => ({ value: id, label: id ? revealControls(label(id)) : t('All namespaces') }));
-  return (
-    <NativeSelect
-      maw="min(100%, 440px)"
-      aria-label={t('Namespace')}
-      data={data}
-      value={scope}
-      onChange={(event) => setScope(event.target.value)}
-    />
-  );
 }

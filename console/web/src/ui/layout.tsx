@@ -2,6 +2,7 @@ import { Box, Group, Stack, Text, Title } from '@mantine/core';
 import { useDocumentTitle } from '@mantine/hooks';
 import { useId, type ReactNode } from 'react';
 import { Link } from 'wouter';
+import { useHeadingFocus } from '../app/focus';
 import { revealControls } from '../i18n/format';
 import { Hint, maxName, UserText } from './text';
 
@@ -23,12 +24,13 @@ interface PageProps extends Frame {
 /** A page with its heading, which also names the browser tab. */
 export function Page({ title, subtitle, status, actions, children }: PageProps) {
   useDocumentTitle(`${revealControls(title)} · rollcall`);
+  useHeadingFocus();
   return (
     <Stack maw={1400} mx="auto">
       <Group justify="space-between">
         <Box flex="1 1 320px">
           <Group gap="2px 12px">
-            <Title fz={title.length > longTitle ? 'lg' : undefined}>
+            <Title tabIndex={-1} fz={title.length > longTitle ? 'lg' : undefined}>
               <UserText text={title} max={maxName} />
             </Title>
             {status}

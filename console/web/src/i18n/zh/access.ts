@@ -39,4 +39,9 @@ export default {
   'A group also gives this role, so the user keeps it.': '用户组也授予了此角色，因此该用户仍会保留它。',
   'Their logins end and their bound roles go. They can sign in again while a group gives them a role.':
     '其登录将失效，绑定的角色将被移除。只要用户组仍授予角色，该人员就可以再次登录。',
+  'No users yet. Press New user, and then assign a role.': '暂无用户。请先新建用户，再为其分配角色。',
+  'No roles yet. Assign one to a user, and then grant it a permission.': '暂无角色。请先为用户分配角色，再为角色授权。',
+  'No permissions yet. Grant one to a role, so that its users can read or write a namespace.':
+    '暂无权限。为角色授权后，其用户即可读写命名空间。',
+  'No tokens yet. Create one for a script or a pipeline.': '暂无令牌。可为脚本或流水线新建一个。',
 };

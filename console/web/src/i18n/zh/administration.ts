@@ -20,8 +20,6 @@ export default {
   'Last active': '最近活动',
   Subscriptions: '订阅数',
   Connections: '连接',
-  'No connections. Nacos 1.x clients use HTTP and appear with their services. Later SDKs must reach the gRPC port, 1000 above the HTTP port.':
-    '暂无连接。Nacos 1.x 客户端使用 HTTP，可在对应服务中查看。更新的 SDK 必须能访问 gRPC 端口，它比 HTTP 端口大 1000。',
   'All namespaces': '全部命名空间',
   Quota: '配额',
   'Set quota': '设置配额',
@@ -29,7 +27,6 @@ export default {
   'No limit': '不限',
   Default: '默认值',
   Switches: '开关',
-  'Switches apply to the whole cluster at once.': '开关立即对整个集群生效。',
   Change: '变更',
   'Nothing matches so far.': '暂未找到匹配的记录。',
   Users: '用户',

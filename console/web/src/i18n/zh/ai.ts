@@ -14,12 +14,7 @@ export default {
   'Agent card': 'Agent 卡片',
   '{n} live': '{n} 个在线',
   damaged: '已损坏',
-  'No live endpoint.': '没有在线的端点。',
-  'It needs none: its clients start it.': '无需端点：由客户端在本地启动。',
   Tools: '工具',
   Skills: '技能',
-  'This version lists none.': '此版本未列出任何内容。',
   Specification: '定义',
-  'None in this namespace yet. Point the Nacos 3 client of an MCP server or agent at this address, or try:':
-    '此命名空间中暂无内容。请将 MCP 服务或 Agent 的 Nacos 3 客户端指向此地址，或试试：',
 };

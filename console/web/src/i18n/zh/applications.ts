@@ -17,4 +17,7 @@ export default {
   'After a drain of this host': '下线此主机之后',
   'dependency down': '依赖不可用',
   'dependency degraded': '依赖容量受损',
+  'No applications yet. Start one whose Nacos client registers or subscribes here.':
+    '暂无应用。请启动一个通过 Nacos 客户端在此注册或订阅的应用。',
+  "As seen on its first {n} hosts. Each host's page has its own.": '仅统计其前 {n} 台主机，其他主机请查看各自的页面。',
 };

@@ -103,4 +103,6 @@ export default {
   From: '开始时间',
   Until: '结束时间',
   Address: '地址',
+  'Show all namespaces': '显示全部命名空间',
+  Registry: '注册中心',
 };

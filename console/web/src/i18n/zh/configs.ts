@@ -263,7 +263,6 @@ export default {
 
   Changes: '变更记录',
   'Changes of configurations': '配置变更记录',
-  'As far back as their histories go.': '范围以各配置保留的历史版本为限。',
   'Rolled back to {n}': '回滚到版本 {n}',
   'Restored from {n}': '从版本 {n} 恢复',
   'Cloned from {n}': '克隆自版本 {n}',
@@ -271,4 +270,15 @@ export default {
   repeat: '重复发布',
   'This version repeats the one before. It is compared with the last that differs.':
     '此版本与上一版本相同，这里与最近一个不同的版本对比。',
+  'No configurations yet. Press New configuration, or Import a zip from Nacos.':
+    '暂无配置。请点击“新建配置”，或“导入”来自 Nacos 的 zip 文件。',
+  'No configuration here that your account may read.': '这里没有您的账号可读取的配置。',
+  'No deleted configuration can be restored here.': '这里没有可恢复的已删除配置。',
+  'No versions yet. Write a text above and publish it.': '暂无版本。请在上方编写内容并发布。',
+  'All groups': '全部分组',
+  'Use in Spring Cloud': '在 Spring Cloud 中使用',
+  'For application.properties, beside spring.cloud.nacos.server-addr.':
+    '写入 application.properties，与 spring.cloud.nacos.server-addr 放在一起。',
+  'Spring would load nothing from this data ID. It needs one that ends in .properties, .yaml, .yml, .json or .xml.':
+    'Spring 无法从此 Data ID 加载任何内容，Data ID 须以 .properties、.yaml、.yml、.json 或 .xml 结尾。',
 };

@@ -11,4 +11,6 @@ export default {
   'Growth beyond a limit is refused. What is there stays.': '超出上限的新增将被拒绝，已有数据不受影响。',
   'Configurations in MiB, with their history': '配置及其历史版本（MiB）',
   'history {size}': '历史版本 {size}',
+  'No fallbacks. Set one to let a namespace borrow the services that it lacks from another.':
+    '暂无回退规则。设置后，命名空间可从其他命名空间借用自己缺少的服务。',
 };

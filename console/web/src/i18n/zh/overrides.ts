@@ -16,4 +16,18 @@ export default {
   'A term holds no instance, so a wait would prove nothing.': '有条件未匹配任何实例，因此等待的结果不可信。',
   'Matching instances that are still disabled: {n}': '仍有 {n} 个匹配的实例处于禁用状态',
   'What operators have set or drained, also for absent instances.': '运维人员调整或下线的实例，包括当前未注册的实例。',
+  'No instances yet. Start an application whose Nacos client points at this address.':
+    '暂无实例。请启动一个 Nacos 客户端指向此地址的应用。',
+  'No overrides. To drain an instance or change its weight, press Drain or Edit on its service’s page.':
+    '暂无手动调整。要下线实例或修改权重，请在其服务页面点击“下线”或“编辑”。',
+  'No standing drains. Drain by selector takes a zone, a cluster or a network out of traffic.':
+    '暂无下线规则。“按选择器下线”可将一个可用区、集群或网段移出流量。',
+  'It will end earlier than it would now.': '该规则将比原定时间更早结束。',
+  'You may not read all that the selector covers, so other services may lose their last instance.':
+    '您无权读取选择器涵盖的全部服务，其他服务也可能失去最后一个实例。',
+  'No instance matches “{term}”: the instances have values such as {found}.':
+    '没有实例匹配“{term}”：现有的值包括 {found}。',
+  'No instance matches “{term}”: check the selector, the namespace and the service.':
+    '没有实例匹配“{term}”：请检查选择器、命名空间和服务。',
+  'No instance matches all terms of the selector together.': '没有实例同时满足选择器的全部条件。',
 };

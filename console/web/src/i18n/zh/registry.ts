@@ -17,11 +17,9 @@ export default {
   Overrides: '手动调整',
   '{n} unhealthy': '{n} 个不健康',
   '{n} disabled': '{n} 个已禁用',
-  'Events per minute': '每分钟事件数',
   'All events': '全部事件',
   'last hour': '最近一小时',
   Failures: '故障',
-  'Last hour: {n} events, {failures} failures': '最近一小时：{n} 个事件，{failures} 次故障',
   'Recent changes': '最近变更',
   'No services yet. Point a Nacos client at this address, or try:': '暂无服务。请将 Nacos 客户端指向此地址，或尝试：',
   'Name, group, IP:port or key=value': '名称、分组、IP:端口 或 key=value',
@@ -115,8 +113,6 @@ export default {
   Enable: '上线',
   Override: '调整',
   'Consumers will receive this instance again.': '消费者将重新获取到此实例。',
-  'Consumers stop receiving this instance, which keeps running. A normal restart ends the drain, because most clients deregister at a clean shutdown. A crash or a reconnect does not.':
-    '消费者将不再获取到此实例，实例本身继续运行。多数客户端正常关闭时会注销，因此正常重启后实例会恢复上线；崩溃或重连则不会。',
   'Until it is changed back or deregistered': '直到手动恢复或实例注销',
   'Also the other instances at {ip} in this namespace: {n}': '同时处理此命名空间中 {ip} 上的其他 {n} 个实例',
   'Changed: {n} of {total}.': '{total} 个中已变更 {n} 个。',
@@ -153,10 +149,8 @@ export default {
   Headers: '请求头',
   Unchanged: '保持不变',
   Command: '命令',
-  'Why is an instance returned, or not?': '实例为什么会（或不会）被返回？',
   Consumer: '消费者',
   'Asks for': '查询范围',
-  'Asks for clusters': '查询的集群',
   Returned: '会返回',
   'Not returned': '不会返回',
   'Did you mean': '您要找的是不是',
@@ -164,4 +158,11 @@ export default {
   Checks: '检查项',
   Passed: '通过',
   Failed: '未通过',
+  'No services yet. Point a Nacos client at this address and namespace, and its service appears here.':
+    '暂无服务。将 Nacos 客户端指向此地址和命名空间，其服务就会显示在这里。',
+  'No instances. Start an application that registers under this name.': '暂无实例。请启动一个以此名称注册的应用。',
+  'Consumers stop receiving this instance, which keeps running.': '消费者将不再获取到此实例，实例本身继续运行。',
+  'Consumers stop receiving these instances, which keep running.': '消费者将不再获取到这些实例，实例本身继续运行。',
+  'A normal restart ends the drain, because most clients deregister at a clean shutdown. A crash or a reconnect does not.':
+    '多数客户端正常关闭时会注销，因此正常重启后实例会恢复上线；崩溃或重连则不会。',
 };

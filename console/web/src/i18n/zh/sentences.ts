@@ -195,8 +195,22 @@ function ownProblem({
   if (cause === 'near_miss') return `消费者${clusters ? `查询集群 ${clusters}，` : ''}获取不到任何实例${where}`;
 }
 
-function configChange({ action = '', revision, from, gray, author, reason }: Schemas['Change']) {
-  const what = table({
+const writes = table({
+  publish: '发布',
+  delete: '删除',
+  rollback: '回滚',
+  promote: '全量发布',
+  restore: '恢复',
+  clone: '克隆',
+});
+
+const writeCounts = (counts: Record<string, number>) =>
+  Object.entries(counts)
+    .map(([action, n]) => `${writes.get(action) ?? action} ${n} 项`)
+    .join('，');
+
+function configChange({ action = '', revision, from, gray, author, reason, counts }: Schemas['Change']) {
+  const single = table({
     publish: `发布为版本 ${revision}`,
     create: '已创建',
     update: '已更新',
@@ -206,6 +220,7 @@ function configChange({ action = '', revision, from, gray, author, reason }: Sch
     restore: `从版本 ${from} 恢复`,
     clone: `克隆自版本 ${from}`,
   }).get(action);
+  const what = counts ? writeCounts(counts) : single;
   return (
     what && `${gray ? `灰度内容 ${gray} ` : ''}${what}${author ? `（${author}）` : ''}${reason ? `：${reason}` : ''}`
   );

@@ -59,6 +59,7 @@ export function AccessPage() {
         }
         query={users}
         columns={userColumns}
+        empty={<>{t('No users yet. Press New user, and then assign a role.')}</>}
         rowKey={({ name }) => name}
       />
       <Loaded query={roles}>
@@ -87,7 +88,12 @@ function Roles({ roles, users }: { roles: Schemas['Role'][]; users: Schemas['Use
           </ChangeButton>
         }
       >
-        <DataTable rows={bindings} columns={bindingColumns} rowKey={JSON.stringify} />
+        <DataTable
+          rows={bindings}
+          columns={bindingColumns}
+          empty={<>{t('No roles yet. Assign one to a user, and then grant it a permission.')}</>}
+          rowKey={JSON.stringify}
+        />
       </Panel>
       <Panel
         title={t('Permissions')}
@@ -97,7 +103,12 @@ function Roles({ roles, users }: { roles: Schemas['Role'][]; users: Schemas['Use
           </ChangeButton>
         }
       >
-        <DataTable rows={permissions} columns={permissionColumns} rowKey={JSON.stringify} />
+        <DataTable
+          rows={permissions}
+          columns={permissionColumns}
+          empty={<>{t('No permissions yet. Grant one to a role, so that its users can read or write a namespace.')}</>}
+          rowKey={JSON.stringify}
+        />
       </Panel>
     </>
   );

@@ -1,15 +1,4 @@
-import {
-  Button,
-  Checkbox,
-  Code,
-  CopyButton,
-  Group,
-  Modal,
-  NativeSelect,
-  SimpleGrid,
-  Stack,
-  TextInput,
-} from '@mantine/core';
+import { Button, Checkbox, Group, Modal, NativeSelect, SimpleGrid, Stack, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { api, bodyOf, withQuery, type Schemas } from '../../api/client';
 import { maxRows, useApi } from '../../api/queries';
@@ -18,6 +7,7 @@ import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
 import { ChangeDialog, closeDialog } from '../../change/ChangeDialog';
 import { useFields } from '../../change/fields';
 import { formatTime } from '../../i18n/format';
+import { Copy, Snippet } from '../../ui/copy';
 import type { Column } from '../../ui/DataTable';
 import { ListPanel } from '../../ui/ListPanel';
 import { Notice, Status } from '../../ui/status';
@@ -65,7 +55,14 @@ export function Tokens() {
     </ChangeButton>
   );
   return (
-    <ListPanel title={t('API tokens')} actions={create} query={tokens} columns={columns} rowKey={({ name }) => name} />
+    <ListPanel
+      title={t('API tokens')}
+      actions={create}
+      query={tokens}
+      empty={<>{t('No tokens yet. Create one for a script or a pipeline.')}</>}
+      columns={columns}
+      rowKey={({ name }) => name}
+    />
   );
 }
 
@@ -152,19 +149,9 @@ function SecretDialog({ name, kind, secret }: Schemas['NewAPIToken']) {
       <Stack>
         <Notice tone="warn">{t('Copy the secret now. It is not shown again.')}</Notice>
         {kind === 'access-key' && t('The name is the access key (AK), and this is the secret key (SK).')}
-        <Code className="user-text" p="sm" style={{ userSelect: 'all' }}>
-          {secret}
-        </Code>
+        <Snippet text={secret} />
         <Group justify="end" gap="xs">
-          {isSecureContext && ( // browsers have no clipboard for plain HTTP
-            <CopyButton value={secret}>
-              {({ copied, copy }) => (
-                <Button variant="default" onClick={copy}>
-                  {copied ? t('Copied') : t('Copy')}
-                </Button>
-              )}
-            </CopyButton>
-          )}
+          <Copy text={secret} />
           <Button onClick={closeDialog}>{t('Close')}</Button>
         </Group>
       </Stack>

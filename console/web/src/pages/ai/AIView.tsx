@@ -6,17 +6,17 @@ import { contextPath, prefix } from '../../api/paths';
 import { useApi } from '../../api/queries';
 import { useCaller } from '../../api/session';
 import { aiLink, defaultNamespace, useParam } from '../../app/location';
-import { t } from '../../i18n';
 import { formatCount } from '../../i18n/format';
 import { useCursors } from '../../ui/cursors';
 import { DataTable, pageSize, type Column } from '../../ui/DataTable';
-import { NamespaceFilter, SearchFilter, useSearchText } from '../../ui/filters';
+import { SearchFilter, useSearchText } from '../../ui/filters';
 import { Empty, Page, Panel } from '../../ui/layout';
 import { Loaded } from '../../ui/status';
 import { Suggestion } from '../../ui/Suggestion';
 import { Hint, maxName, UserText } from '../../ui/text';
 import { EntryStatus, EntryView } from './EntryView';
 import { kindNames } from './words';
+import { t } from '../words';
 
 const columns: Column<Schemas['AIEntry']>[] = [
   {
@@ -54,7 +54,6 @@ function EntryList({ namespace }: { namespace: string }): ReactNode {
     <Page title={t('MCP and agents')}>
       <Group gap="xs">
         <SearchFilter name="q" label={t('Name')} />
-        <NamespaceFilter />
       </Group>
       <Panel title={t('MCP servers and agents')} actions={total}>
         <Loaded query={query}>

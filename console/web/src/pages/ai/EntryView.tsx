@@ -6,13 +6,13 @@ import { useApi, type QueryOf } from '../../api/queries';
 import { aiLink } from '../../app/location';
 import { useNamespaceLabel } from '../../app/namespaces';
 import { SecretsButton } from '../../editor/SecretsButton';
-import { t } from '../../i18n';
 import { formatCount, revealControls } from '../../i18n/format';
 import { DataTable, Pager, pageSize, type Column } from '../../ui/DataTable';
 import { Empty, Facts, Page, Panel } from '../../ui/layout';
 import { Loaded, Status } from '../../ui/status';
 import { Ago, Hint, maxName, UserText } from '../../ui/text';
 import { kindNames } from './words';
+import { t } from '../words';
 
 type Detail = Schemas['AIDetail'];
 
@@ -66,7 +66,9 @@ export function EntryView(entry: QueryOf<'/ai/entry'> & { namespace: string }): 
                   rows={detail.endpoints.map((endpoint, id) => ({ ...endpoint, id }))}
                   columns={endpointColumns}
                   rowKey={({ id }) => String(id)}
-                  empty={detail.live === undefined ? 'It needs none: its clients start it.' : 'No live endpoint.'}
+                  empty={
+                    <>{t(detail.live === undefined ? 'It needs none: its clients start it.' : 'No live endpoint.')}</>
+                  }
                 />
               </Panel>
               <Versions {...detail} />

@@ -1,3 +1,4 @@
+import type { ReactElement } from 'react';
 import type { Schemas } from '../../api/client';
 import { applicationLink } from '../../app/location';
 import { useNamespaceLabel } from '../../app/namespaces';
@@ -22,7 +23,7 @@ export function ApplicationStatus({ problem, provides }: Application) {
 }
 
 /** Applications, those with a problem first. */
-export function ApplicationTable({ applications }: { applications: Application[] }) {
+export function ApplicationTable({ applications, empty }: { applications: Application[]; empty: ReactElement }) {
   const label = useNamespaceLabel();
   const count = (title: Column<Application>['title'], of: (row: Application) => number): Column<Application> => ({
     title,
@@ -79,5 +80,5 @@ export function ApplicationTable({ applications }: { applications: Application[]
     },
   ];
   const rows = applications.toSorted((a, b) => Number(!a.problem) - Number(!b.problem));
-  return <DataTable rows={rows} columns={columns} rowKey={applicationLink} empty="Nothing matches." />;
+  return <DataTable rows={rows} columns={columns} rowKey={applicationLink} empty={empty} />;
 }

@@ -3,9 +3,10 @@ import { Redirect } from 'wouter';
 import { maxRows, slowPollMs, useApi } from '../../api/queries';
 import { applicationLink, useParam } from '../../app/location';
 import { formatCount } from '../../i18n/format';
-import { ScopeFilter, SearchFilter, useSlowSearchText } from '../../ui/filters';
+import { SearchFilter, useSlowSearchText } from '../../ui/filters';
 import { Empty, Page, Panel } from '../../ui/layout';
 import { Truncation } from '../../ui/ListPanel';
+import { NoRows } from '../../ui/NoRows';
 import { Doubts } from '../../ui/problems';
 import { Loaded } from '../../ui/status';
 import { Suggestion } from '../../ui/Suggestion';
@@ -14,11 +15,8 @@ import { ApplicationTable } from './ApplicationTable';
 import { t } from './words';
 
 export function ApplicationsPage() {
-  const query = useApi(
-    '/applications',
-    { namespace: useParam('in')[0], q: useSlowSearchText('q'), limit: maxRows },
-    slowPollMs,
-  );
+  const q = useSlowSearchText('q');
+  const query = useApi('/applications', { namespace: useParam('in')[0], q, limit: maxRows }, slowPollMs);
   // A link from a place that knows no namespace goes on to the application, if only one has that name.
   const [open] = useParam('open');
   const named = query.data?.items.filter(({ name }) => name === open) ?? [];
@@ -28,7 +26,6 @@ export function ApplicationsPage() {
     <Page title={t('Applications')} subtitle={t('Named by what their clients report, or else by what they register.')}>
       <Group gap="xs">
         <SearchFilter name="q" label={t('Application, SDK or IP')} />
-        <ScopeFilter />
       </Group>
       <Doubts incomplete={query.data?.incomplete} />
       <Panel title={t('Applications')} actions={total}>
@@ -40,7 +37,14 @@ export function ApplicationsPage() {
               </Empty>
             ) : (
               <>
-                <ApplicationTable applications={list.items} />
+                <ApplicationTable
+                  applications={list.items}
+                  empty={
+                    <NoRows filtered={q}>
+                      {t('No applications yet. Start one whose Nacos client registers or subscribes here.')}
+                    </NoRows>
+                  }
+                />
                 <Truncation list={list} command="apps -A" />
               </>
             )

@@ -3,8 +3,8 @@ import { useElementSize } from '@mantine/hooks';
 import { useEffect, useRef } from 'react';
 import type uPlot from 'uplot';
 import { serverNow, type Schemas } from '../../api/client';
-import { t } from '../../i18n';
 import { OnDemand } from '../../ui/OnDemand';
+import { t } from '../words';
 
 type Minute = Schemas['Minute'];
 

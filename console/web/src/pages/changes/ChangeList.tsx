@@ -1,9 +1,10 @@
 import { Anchor } from '@mantine/core';
+import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import type { Schemas } from '../../api/client';
-import { aiLink, configLink, serviceTabLink } from '../../app/location';
+import { aiLink, configLink, serviceTabLink, writeLink } from '../../app/location';
 import { t, term, type Message } from '../../i18n';
-import { formatAddress, formatTime } from '../../i18n/format';
+import { andMore, formatAddress, formatTime, sumOf } from '../../i18n/format';
 import { changeText, eventLabel } from '../../i18n/sentences';
 import { HostAnchor } from '../../ui/anchors';
 import { Empty } from '../../ui/layout';
@@ -36,8 +37,9 @@ function labelOf({ kind, action, event, counts = {} }: Change): [string, Tone] {
   return [term(kind === 'config' ? 'configuration' : kind), failed ? 'warn' : 'plain'];
 }
 
-function linkOf({ kind, namespace = '', group = '', name }: Change) {
+function linkOf({ kind, namespace = '', group = '', name, time, counts }: Change) {
   if (kind === 'member') return '/nodes';
+  if (kind === 'config' && counts) return writeLink({ namespace, time });
   if (kind === 'config') return `${configLink({ namespace, group, dataId: name })}#history`;
   if (kind === 'mcp' || kind === 'agent') return aiLink({ namespace, kind, name });
   return serviceTabLink({ namespace, group, service: name }, 'timeline');
@@ -47,6 +49,7 @@ function Subject(change: Change) {
   return (
     <Anchor component={Link} href={linkOf(change)} fw={500}>
       <UserText text={change.name} max={maxName} />
+      {change.kind === 'config' && change.counts && ` ${andMore(sumOf(change.counts))}`}
     </Anchor>
   );
 }
@@ -81,11 +84,11 @@ function ChangeItem({ change }: { change: Change }) {
 }
 
 /** A page of the timeline, with what it may lack. */
-export function ChangeList({ page, empty }: { page: Schemas['Changes']; empty: Message }) {
+export function ChangeList({ page, empty }: { page: Schemas['Changes']; empty: ReactNode }) {
   return (
     <>
       {page.items.length === 0 ? (
-        <Empty>{t(empty)}</Empty>
+        <Empty>{empty}</Empty>
       ) : (
         <ol className="rows changes">
           {page.items.map((change, i) => (

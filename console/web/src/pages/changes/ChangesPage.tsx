@@ -1,18 +1,18 @@
 import { Group, NativeSelect, SegmentedControl } from '@mantine/core';
 import { useApi } from '../../api/queries';
 import { useReadsOnlyConfigs } from '../../api/session';
-import { useParam } from '../../app/location';
-import { t } from '../../i18n';
+import { useParam, useSetParams } from '../../app/location';
 import { formatCount } from '../../i18n/format';
 import { useCursors } from '../../ui/cursors';
 import { pageSize } from '../../ui/DataTable';
-import { ScopeFilter } from '../../ui/filters';
 import { Page, Panel } from '../../ui/layout';
+import { NoRows } from '../../ui/NoRows';
 import { Loaded } from '../../ui/status';
 import { Hint } from '../../ui/text';
 import { ActivityChart } from './ActivityChart';
 import { changeKinds, ChangeList } from './ChangeList';
 import { ConfigChanges } from './ConfigChanges';
+import { t } from '../words';
 
 type Kind = keyof typeof changeKinds;
 
@@ -26,10 +26,13 @@ const periods = [
 export function ChangesPage() {
   const onlyConfigs = useReadsOnlyConfigs();
   const [namespace] = useParam('in');
-  const [wantedPeriod, setPeriod] = useParam('period');
-  const [wantedKind, setKind] = useParam('kind');
+  const [wantedPeriod] = useParam('period');
+  const [wantedKind] = useParam('kind');
+  const setParams = useSetParams();
   // Only configurations are searched by these, and the search is not bound to the last minutes.
-  const searched = [useParam('author'), useParam('since'), useParam('until')].some(([value]) => value);
+  const searched = [useParam('author'), useParam('since'), useParam('until'), useParam('write')].some(
+    ([value]) => value,
+  );
   const period = periods.find(({ value }) => value === wantedPeriod) ?? periods[searched ? 2 : 0];
   const kind =
     onlyConfigs || (searched && !wantedKind)
@@ -43,17 +46,16 @@ export function ChangesPage() {
           aria-label={t('Period')}
           data={periods.map(({ value, label }) => ({ value, label: t(label) }))}
           value={period.value}
-          onChange={setPeriod}
+          onChange={(value) => setParams({ period: value, write: '' })}
         />
         {!onlyConfigs && (
           <NativeSelect
             aria-label={t('Kind')}
             data={[{ value: '', label: t('All kinds') }, ...kinds]}
             value={kind ?? ''}
-            onChange={({ target }) => setKind(target.value || (searched ? 'all' : ''))}
+            onChange={({ target }) => setParams({ kind: target.value || (searched ? 'all' : ''), write: '' })}
           />
         )}
-        <ScopeFilter />
       </Group>
       {kind === 'config' ? (
         <ConfigChanges namespace={namespace} since={period.since} />
@@ -69,14 +71,23 @@ export function ChangesPage() {
 
 function Timeline(filter: { namespace: string; since: string; kind?: Kind }) {
   const { cursor, pager } = useCursors(filter);
-  const changes = useApi('/changes', { ...filter, cursor, limit: pageSize });
+  const changes = useApi('/changes', { ...filter, cursor, limit: pageSize, fold: true });
   const total = changes.data && <Hint>{t('Total: {n}', { n: formatCount(changes.data.total) })}</Hint>;
   return (
     <Panel title={t('Timeline')} actions={total}>
       <Loaded query={changes}>
         {(page) => (
           <>
-            <ChangeList page={page} empty="No changes in this period." />
+            <ChangeList
+              page={page}
+              empty={
+                <NoRows filtered={filter.kind}>
+                  {t(
+                    'No changes in this period. Choose a longer one, or register an instance or publish a configuration.',
+                  )}
+                </NoRows>
+              }
+            />
             {pager(page.next, page.total)}
           </>
         )}

@@ -2,14 +2,14 @@ import { Anchor, Box, Group } from '@mantine/core';
 import { Link } from 'wouter';
 import { configKey, type ConfigEvent } from '../../api/configs';
 import { useApi, type QueryOf } from '../../api/queries';
-import { configLink } from '../../app/location';
+import { configLink, useParam, writeLink } from '../../app/location';
 import { ChangeButton } from '../../change/ChangeButton';
-import { t } from '../../i18n';
-import { formatTime } from '../../i18n/format';
+import { andMore, formatCount, formatTime } from '../../i18n/format';
 import { DataTable, pageSize, type Column } from '../../ui/DataTable';
 import { useCursors } from '../../ui/cursors';
 import { SearchFilter, TimeFilter, useSearchText, useTime } from '../../ui/filters';
 import { Panel } from '../../ui/layout';
+import { NoRows } from '../../ui/NoRows';
 import { Place } from '../../ui/registry';
 import { Loaded } from '../../ui/status';
 import { Hint, maxName, UserText } from '../../ui/text';
@@ -17,15 +17,23 @@ import { VersionChange } from '../config/History';
 import { VersionDialog } from '../config/VersionDialog';
 import { authorOf } from '../config/words';
 import { explainOutage } from '../configs/outage';
+import { justAfter, OneWrite } from './OneWrite';
+import { t } from '../words';
 
 /** The timeline narrowed to configurations. Their histories also give diffs, and a search by user and time. */
 export function ConfigChanges({ namespace, since }: { namespace: string; since: string }) {
-  const filter = {
-    namespace,
-    author: useSearchText('author'),
-    since: useTime('since') || since,
-    until: useTime('until'),
-  };
+  const [, setWrite] = useParam('write');
+  const written = useTime('write');
+  const author = useSearchText('author');
+  const from = useTime('since');
+  const until = useTime('until');
+  if (written)
+    return (
+      <>
+        <OneWrite time={written} onLeave={() => setWrite('')} />
+        <ChangeTable filter={{ namespace, since: written, until: justAfter(written) }} filtered />
+      </>
+    );
   return (
     <>
       <Group gap="xs" align="end">
@@ -33,7 +41,10 @@ export function ConfigChanges({ namespace, since }: { namespace: string; since: 
         <TimeFilter name="since" label={t('From')} />
         <TimeFilter name="until" label={t('Until')} />
       </Group>
-      <ChangeTable filter={filter} />
+      <ChangeTable
+        filter={{ namespace, author, since: from || since, until, fold: true }}
+        filtered={Boolean(author || from || until)}
+      />
     </>
   );
 }
@@ -43,18 +54,24 @@ const columns: Column<ConfigEvent>[] = [
     title: 'Data ID',
     cell: (change) => (
       <Group gap="0 8px">
-        <Anchor component={Link} href={configLink(change)} fw={500}>
+        <Anchor component={Link} href={change.folded ? writeLink(change) : configLink(change)} fw={500}>
           <UserText text={change.dataId} max={maxName} />
+          {change.folded && ` ${andMore(change.folded)}`}
         </Anchor>
         <Hint>
-          <Place of={change} />
-          {change.appName && <UserText text={` · ${change.appName}`} />}
+          <Place of={change.folded ? { ...change, group: '' } : change} />
+          {!change.folded && change.appName && <UserText text={` · ${change.appName}`} />}
         </Hint>
       </Group>
     ),
   },
   { title: 'Revision', cell: ({ revision }) => revision },
-  { title: 'Change', brief: true, cell: (change) => <VersionChange {...change} /> },
+  {
+    title: 'Change',
+    brief: true,
+    cell: (change) =>
+      change.folded ? t('{n} changes in one write', { n: formatCount(change.folded) }) : <VersionChange {...change} />,
+  },
   { title: 'Reason', brief: true, cell: ({ reason }) => reason && <UserText text={reason} max={200} /> },
   { title: 'User', brief: true, cell: (change) => <UserText text={authorOf(change)} /> },
   {
@@ -70,15 +87,16 @@ const columns: Column<ConfigEvent>[] = [
     title: 'Actions',
     brief: true,
     width: 80,
-    cell: (change) => (
-      <ChangeButton label={t('Diff')}>
-        <VersionDialog name={configKey(change)} version={change} />
-      </ChangeButton>
-    ),
+    cell: (change) =>
+      !change.folded && (
+        <ChangeButton label={t('Diff')}>
+          <VersionDialog name={configKey(change)} version={change} />
+        </ChangeButton>
+      ),
   },
 ];
 
-function ChangeTable({ filter }: { filter: QueryOf<'/configs/changes'> }) {
+function ChangeTable({ filter, filtered }: { filter: QueryOf<'/configs/changes'>; filtered: boolean }) {
   const { cursor, pager } = useCursors(filter);
   const query = explainOutage(useApi('/configs/changes', { ...filter, limit: pageSize, cursor }));
   return (
@@ -90,7 +108,11 @@ function ChangeTable({ filter }: { filter: QueryOf<'/configs/changes'> }) {
               rows={items}
               columns={columns}
               rowKey={({ revision }) => String(revision)}
-              empty="Nothing matches."
+              empty={
+                <NoRows filtered={filtered}>
+                  {t('No changes in this period. Choose a longer one, or publish a configuration.')}
+                </NoRows>
+              }
             />
             {pager(next)}
           </>

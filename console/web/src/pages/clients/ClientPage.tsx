@@ -2,7 +2,6 @@ import type { Schemas } from '../../api/client';
 import { maxRows, slowPollMs, useApi } from '../../api/queries';
 import { useMayUseConfigs, useMayUseServices } from '../../api/session';
 import { useParam } from '../../app/location';
-import { t } from '../../i18n';
 import { hostOf } from '../../ui/addresses';
 import { ApplicationAnchor, HostAnchor } from '../../ui/anchors';
 import { Empty, Facts, Page, Panel } from '../../ui/layout';
@@ -13,6 +12,7 @@ import { ListenedAt } from '../configs/Listened';
 import { InstanceTable } from '../instances/InstanceTable';
 import { Subscriptions } from '../service/consumers';
 import { addressOf } from './ClientTable';
+import { t } from '../words';
 
 /** One gRPC connection. An account that may not list connections still sees what it may read of it. */
 export function ClientPage() {

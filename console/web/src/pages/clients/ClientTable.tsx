@@ -1,3 +1,4 @@
+import type { ReactElement } from 'react';
 import type { Schemas } from '../../api/client';
 import { t, type Message } from '../../i18n';
 import { ApplicationAnchor, ClientAnchor } from '../../ui/anchors';
@@ -42,7 +43,7 @@ export function ClientTable({
 }: {
   clients: Client[];
   unnamed?: boolean;
-  empty?: Message;
+  empty?: Message | ReactElement;
 }) {
   return (
     <DataTable

@@ -2,15 +2,16 @@ import { Group } from '@mantine/core';
 import { Redirect } from 'wouter';
 import { maxRows, slowPollMs, useApi } from '../../api/queries';
 import { useLink, useParam } from '../../app/location';
-import { t } from '../../i18n';
 import { formatCount } from '../../i18n/format';
 import { SearchFilter, useSearchText } from '../../ui/filters';
 import { Empty, Page, Panel } from '../../ui/layout';
 import { Truncation } from '../../ui/ListPanel';
+import { NoRows } from '../../ui/NoRows';
 import { Loaded } from '../../ui/status';
 import { Suggestion } from '../../ui/Suggestion';
 import { Hint } from '../../ui/text';
 import { ClientTable } from './ClientTable';
+import { t } from '../words';
 
 export function ClientsPage() {
   const [ip] = useParam('ip');
@@ -36,9 +37,11 @@ function Clients() {
               <ClientTable
                 clients={list.items}
                 empty={
-                  filter.q
-                    ? undefined
-                    : 'No connections. Nacos 1.x clients use HTTP and appear with their services. Later SDKs must reach the gRPC port, 1000 above the HTTP port.'
+                  <NoRows filtered={filter.q}>
+                    {t(
+                      'No connections. Nacos 1.x clients use HTTP and appear with their services. Later SDKs must reach the gRPC port, 1000 above the HTTP port.',
+                    )}
+                  </NoRows>
                 }
               />
               <Truncation list={list} command="clients" />

@@ -16,6 +16,7 @@ import { History } from './History';
 import { ListenerMistakes } from '../clients/Mistakes';
 import { useReleases } from './releases';
 import { Rollout, useRollout } from './Rollout';
+import { SpringPanel } from './SpringPanel';
 import { Workbench } from './Workbench';
 
 export function ConfigPage() {
@@ -61,6 +62,7 @@ function Sections({ name, gray, state }: { name: ConfigKey; gray: string; state:
       <Workbench name={name} gray={gray} state={state} changeable={changeable} writable={writable} />
       <Rollout query={rollout} releases={releases} />
       <ListenerMistakes {...name} />
+      {summary && <SpringPanel name={name} type={summary.formal?.type} />}
       <History name={name} state={state} />
     </>
   );

@@ -79,7 +79,12 @@ export function History({ name, state: { history, summary } }: { name: ConfigKey
           `${t('Only the first {n} are shown.', { n: maxRows })} ${t('The command line and the API list the rest.')}`
         }
       >
-        <DataTable rows={history} columns={columns} rowKey={({ revision }) => String(revision)} />
+        <DataTable
+          rows={history}
+          columns={columns}
+          rowKey={({ revision }) => String(revision)}
+          empty="No versions yet. Write a text above and publish it."
+        />
       </Panel>
     </div>
   );

@@ -17,8 +17,9 @@ import { formatBytes, formatCount, revealControls } from '../../i18n/format';
 import { useCursors } from '../../ui/cursors';
 import { DataTable, pageSize, type Column, type Selection } from '../../ui/DataTable';
 import { saveFile } from '../../ui/download';
-import { NamespaceFilter, SearchFilter, useSearchText } from '../../ui/filters';
+import { SearchFilter, useSearchText } from '../../ui/filters';
 import { Page, Panel } from '../../ui/layout';
+import { NoRows } from '../../ui/NoRows';
 import { ErrorNotice, Loaded, Notice, Status } from '../../ui/status';
 import { Ago, Hint, maxName, UserText } from '../../ui/text';
 import { RollbackDialog } from '../config/dialogs';
@@ -26,6 +27,7 @@ import { useUnpublished } from '../config/edits';
 import { authorOf } from '../config/words';
 import { Drafts } from '../drafts/Drafts';
 import { BatchCloneDialog, BatchDeleteDialog } from './batch';
+import { GroupFilter } from './GroupFilter';
 import { ImportDialog } from './ImportDialog';
 import { Listened } from './Listened';
 import { explainOutage } from './outage';
@@ -44,7 +46,12 @@ export function ConfigsPage() {
   const deleted = show === 'deleted';
   const address = useSearchText('address');
   const content = useSearchText('content');
-  const filter = { namespace, search: useSearchText('q'), content: deleted ? '' : content };
+  const filter = {
+    namespace,
+    group: useParam('inGroup')[0],
+    search: useSearchText('q'),
+    content: deleted ? '' : content,
+  };
   const download = useMutation({ mutationFn: () => exportZip(filter) });
   const actions = (
     <>
@@ -83,9 +90,9 @@ export function ConfigsPage() {
     <Page title={t('Configurations')} actions={actions}>
       <Group gap="xs">
         <SearchFilter name="q" label={t('Data ID, group, app or tag')} />
+        <GroupFilter namespace={namespace} deleted={deleted} />
         {!deleted && <SearchFilter name="content" label={t('Text in the content')} />}
         <SearchFilter name="address" label={t('Address of a listener')} />
-        <NamespaceFilter />
         <NativeSelect
           aria-label={t('Status')}
           data={[
@@ -186,7 +193,7 @@ const deletedColumns: Column<Summary>[] = [
 /** The server searches and pages, so a large namespace costs the browser no more than a small one. */
 function ConfigList({ filter, deleted }: { filter: Filter; deleted: boolean }) {
   const [sort, setSort] = useParam('sort');
-  const scope = { ...filter, deleted, sort: sort === 'time' ? ('time' as const) : undefined };
+  const scope = { ...filter, deleted, sort: sort === 'time' ? 'time' : 'dataId' } as const;
   const { cursor, pager } = useCursors(scope);
   const query = explainOutage(useApi('/configs', { ...scope, limit: pageSize, cursor }));
   // It outlasts pages and searches, so that a batch can be collected from several.
@@ -199,7 +206,11 @@ function ConfigList({ filter, deleted }: { filter: Filter; deleted: boolean }) {
   };
   const batch = { namespace: filter.namespace, configs: [...selected.values()], onDone: () => selected.clear() };
   const selectable = useMayChangeConfigs() && !deleted;
-  const mayDelete = useMayChangeConfigs(filter.namespace);
+  const mayChangeHere = useMayChangeConfigs(filter.namespace);
+  const creation = mayChangeHere
+    ? 'No configurations yet. Press New configuration, or Import a zip from Nacos.'
+    : 'No configuration here that your account may read.';
+  const firstStep = deleted ? 'No deleted configuration can be restored here.' : creation;
   const actions =
     selected.size > 0 ? (
       <>
@@ -207,7 +218,7 @@ function ConfigList({ filter, deleted }: { filter: Filter; deleted: boolean }) {
         <ChangeButton label={t('Clone')}>
           <BatchCloneDialog {...batch} />
         </ChangeButton>
-        {mayDelete && (
+        {mayChangeHere && (
           <ChangeButton label={t('Delete')}>
             <BatchDeleteDialog {...batch} />
           </ChangeButton>
@@ -241,7 +252,7 @@ function ConfigList({ filter, deleted }: { filter: Filter; deleted: boolean }) {
               columns={deleted ? deletedColumns : liveColumns}
               selection={selectable ? selection : undefined}
               rowKey={(config) => configLink(config)}
-              empty={filter.search || filter.content ? 'Nothing matches.' : undefined}
+              empty={<NoRows filtered={filter.search || filter.content || filter.group}>{t(firstStep)}</NoRows>}
             />
             {total === 0 && !deleted && <OtherNamespaces of="configs" />}
             {pager(next, total)}

@@ -68,15 +68,20 @@ function DraftTable({ drafts }: { drafts: Draft[] }) {
   );
 }
 
-/** One line, and on demand the drafts of the namespace whose data ID or group the search finds. */
+/** One line, and on demand the drafts of the namespace whose data ID or group the filters find. */
 function Folded({ drafts }: { drafts: Draft[] }) {
   const [namespace] = useParam('namespace');
   const [open] = useParam('drafts');
+  const [inGroup] = useParam('inGroup');
   const search = useSearchText('q').toLowerCase();
   const pattern = search.includes('*') ? search : `*${search}*`;
   const isFound = (name: string) => matches(pattern, name.toLowerCase());
   const here = drafts.filter((draft) => draft.namespace === namespace);
-  const found = here.filter(({ changes }) => changes.some(({ dataId, group }) => isFound(dataId) || isFound(group)));
+  const isWanted = ({ dataId, group }: Draft['changes'][number]) => {
+    if (inGroup && group !== inGroup) return false;
+    return isFound(dataId) || isFound(group);
+  };
+  const found = here.filter(({ changes }) => changes.some(isWanted));
   return (
     <>
       <WaitingHere here={here} elsewhere={drafts.filter((draft) => draft.namespace !== namespace)} />

@@ -182,7 +182,7 @@ function DiscardDialog({ draft, typedReason }: { draft: Draft; typedReason: stri
 
 function GoneDialog({ id }: { id: number }) {
   const [namespace] = useParam('namespace');
-  const history = link('/changes', { namespace, kind: 'config', period: 'all' });
+  const history = link('/changes', { namespace, in: namespace, kind: 'config', period: 'all' });
   return (
     <Modal
       opened

@@ -1,3 +1,4 @@
+import type { ReactElement } from 'react';
 import type { Schemas } from '../../api/client';
 import { serviceLink } from '../../app/location';
 import { formatAddress } from '../../i18n/format';
@@ -21,15 +22,22 @@ const columns: Column<Instance>[] = [
   { title: 'Registered', cell: ({ registeredAt }) => <Ago time={registeredAt} /> },
 ];
 
-/** Instances of any services. without names the columns that the page's subject makes needless. */
-export function InstanceTable({ instances, without = [] }: { instances: Instance[]; without?: string[] }) {
+interface Props {
+  instances: Instance[];
+  /** The columns that the page's subject makes needless. */
+  without?: string[];
+  empty?: ReactElement;
+}
+
+/** Instances of any services. */
+export function InstanceTable({ instances, without = [], empty }: Props) {
   return (
     <DataTable
       rows={instances}
       columns={columns.filter(({ title }) => !without.includes(title))}
       rowKey={(instance) => `${serviceLink(instance)} ${instance.cluster} ${formatAddress(instance)}`}
       addressOf={without.includes('Service') ? formatAddress : undefined}
-      empty="No instances."
+      empty={empty ?? 'No instances.'}
     />
   );
 }

@@ -4,9 +4,9 @@ import { useParam } from '../../app/location';
 import { formatAddress, formatTime } from '../../i18n/format';
 import { HostAnchor } from '../../ui/anchors';
 import type { Column } from '../../ui/DataTable';
-import { ScopeFilter } from '../../ui/filters';
 import { Page } from '../../ui/layout';
 import { ListPanel } from '../../ui/ListPanel';
+import { NoRows } from '../../ui/NoRows';
 import { PlacedService } from '../../ui/registry';
 import { Ago, Captioned } from '../../ui/text';
 import { StandingDrains } from './StandingDrains';
@@ -40,17 +40,18 @@ const columns: Column<Override>[] = [
 export function OverridesPage() {
   const query = useApi('/overrides', { namespace: useParam('in')[0], limit: maxRows });
   return (
-    <Page
-      title={t('Overrides')}
-      subtitle={t('What operators have set or drained, also for absent instances.')}
-      actions={<ScopeFilter />}
-    >
+    <Page title={t('Overrides')} subtitle={t('What operators have set or drained, also for absent instances.')}>
       <StandingDrains />
       <ListPanel
         title={t('Overrides')}
         query={query}
         columns={columns}
         rowKey={JSON.stringify}
+        empty={
+          <NoRows>
+            {t('No overrides. To drain an instance or change its weight, press Drain or Edit on its service’s page.')}
+          </NoRows>
+        }
         command="overrides -A"
       />
     </Page>

@@ -62,6 +62,7 @@ export function StandingDrains() {
       query={{ error, data: data && { ...data, items: data.items.toSorted((a, b) => elsewhere(a) - elsewhere(b)) } }}
       columns={columns}
       rowKey={(rule) => `${rule.namespace} ${rule.name}`}
+      empty={<>{t('No standing drains. Drain by selector takes a zone, a cluster or a network out of traffic.')}</>}
       command="overrides -A"
     />
   );

@@ -1,8 +1,8 @@
 import type { Schemas } from '../../api/client';
-import type { Message } from '../../i18n';
+import type { t } from './words';
 
 type Plan = Schemas['StandingDrainPlan'];
-type Doubt = [Message, Record<string, string>?];
+type Doubt = [Parameters<typeof t>[0], Record<string, string>?];
 
 /** Whether a new rule names instances and finds none. One such as "outside our network" matches nothing while all is well. */
 export const misses = ({ matched, present, partial, unmatched = [] }: Plan, select: string[]) =>

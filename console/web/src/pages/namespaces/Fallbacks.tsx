@@ -55,7 +55,12 @@ export function Fallbacks({ namespaces }: { namespaces: Schemas['Namespace'][] }
   );
   return (
     <Panel title={t('Fallbacks')} actions={admin && add}>
-      <DataTable rows={rules} columns={columns} rowKey={scopeOf} />
+      <DataTable
+        rows={rules}
+        columns={columns}
+        rowKey={scopeOf}
+        empty={<>{t('No fallbacks. Set one to let a namespace borrow the services that it lacks from another.')}</>}
+      />
     </Panel>
   );
 }

@@ -22,7 +22,10 @@ export function OverviewPage() {
   const cluster = useApi('/cluster');
   const { data } = cluster;
   return (
-    <Page title={t('Overview')} subtitle={data?.partial && t('Figures cover the services that your account may read.')}>
+    <Page
+      title={t('Overview')}
+      subtitle={t(data?.partial ? 'Figures cover the services that your account may read.' : 'All namespaces')}
+    >
       <Problems cluster={cluster} />
       {useMayUseConfigs('r') && <AllDrafts />}
       {data?.services === 0 && <FirstSteps />}
@@ -38,7 +41,7 @@ const changesEveryMs = 10_000;
 
 function RecentChanges() {
   const link = useLink();
-  const changes = useApi('/changes', { since: '1h', limit: shownChanges }, changesEveryMs);
+  const changes = useApi('/changes', { since: '1h', limit: shownChanges, fold: true }, changesEveryMs);
   const { items = [], total = 0 } = changes.data ?? {};
   const periods = (
     <>
@@ -55,7 +58,7 @@ function RecentChanges() {
   );
   return (
     <Panel title={t('Recent changes')} actions={periods}>
-      <Loaded query={changes}>{(page) => <ChangeList page={page} empty="No changes in the last hour." />}</Loaded>
+      <Loaded query={changes}>{(page) => <ChangeList page={page} empty={t('No changes in the last hour.')} />}</Loaded>
     </Panel>
   );
 }

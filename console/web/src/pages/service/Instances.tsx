@@ -2,7 +2,7 @@ import { Anchor, Box, Group, Progress, Stack } from '@mantine/core';
 import { Link } from 'wouter';
 import type { Schemas } from '../../api/client';
 import { maxRows, useApi } from '../../api/queries';
-import { link, serviceKey } from '../../app/location';
+import { explainLink, serviceKey } from '../../app/location';
 import { useMirror } from '../../app/namespaces';
 import { ChangeButton } from '../../change/ChangeButton';
 import { t, term } from '../../i18n';
@@ -160,7 +160,11 @@ function ClusterPanel({
         columns={columns}
         rowKey={formatAddress}
         addressOf={formatAddress}
-        empty={service.instances > 0 ? 'Nothing matches.' : 'No instances.'}
+        empty={
+          service.instances > 0
+            ? 'Nothing matches.'
+            : 'No instances. Start an application that registers under this name.'
+        }
       />
     </Panel>
   );
@@ -263,7 +267,7 @@ function Actions({ instance, writable }: { instance: Instance; writable: boolean
           />
         </ChangeButton>
       )}
-      <Anchor component={Link} href={link('/explain', instanceKey(instance))} fz="xs" p={4}>
+      <Anchor component={Link} href={explainLink(instanceKey(instance))} fz="xs" p={4}>
         {t('Why?')}
       </Anchor>
     </Group>

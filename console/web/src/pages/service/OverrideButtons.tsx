@@ -82,15 +82,20 @@ function EnableDialog({ instance }: Props) {
   );
 }
 
-function DrainDialog({ instance }: Props) {
+/** With wholeHost it drains all instances at the address in the namespace. */
+export function DrainDialog({ instance, wholeHost }: Props & { wholeHost?: boolean }) {
   const expiry = useExpiry(t('Duration of the drain'));
-  const { host, field } = useWholeAddress(instance);
+  const { host, field } = useWholeAddress(instance, undefined, wholeHost);
+  const stop = host
+    ? t('Consumers stop receiving these instances, which keep running.')
+    : t('Consumers stop receiving this instance, which keeps running.');
+  const end = t(
+    'A normal restart ends the drain, because most clients deregister at a clean shutdown. A crash or a reconnect does not.',
+  );
   return (
     <TrafficDialog
       action={t('Drain')}
-      effect={t(
-        'Consumers stop receiving this instance, which keeps running. A normal restart ends the drain, because most clients deregister at a clean shutdown. A crash or a reconnect does not.',
-      )}
+      effect={`${stop} ${end}`}
       instance={instance}
       host={host}
       planned={{ enabled: 'false' }}

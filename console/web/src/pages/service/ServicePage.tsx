@@ -3,7 +3,7 @@ import { Link, useLocation } from 'wouter';
 import { api, hasStatus, withQuery } from '../../api/client';
 import { maxRows, useApi } from '../../api/queries';
 import { useMayUseServices } from '../../api/session';
-import { link, serviceLink, useServiceKey, type ServiceKey, type ServiceTab } from '../../app/location';
+import { explainLink, link, serviceLink, useServiceKey, type ServiceKey, type ServiceTab } from '../../app/location';
 import { useMirror } from '../../app/namespaces';
 import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
 import { t } from '../../i18n';
@@ -37,7 +37,7 @@ function ServiceView({ name }: { name: ServiceKey }) {
   const onlyBorrows = borrowed && !own && !manual && minInstances === undefined;
   const actions = (
     <>
-      <Button component={Link} href={link('/explain', { ...name })} size="xs" variant="default">
+      <Button component={Link} href={explainLink(name)} size="xs" variant="default">
         {t('Missing an instance?')}
       </Button>
       {writable && query.data && (
@@ -54,7 +54,7 @@ function ServiceView({ name }: { name: ServiceKey }) {
     </>
   );
   const instances = absent ? (
-    <Empty>{t('No instances.')}</Empty>
+    <Empty>{t('No instances. Start an application that registers under this name.')}</Empty>
   ) : (
     <Loaded query={query}>
       {(service) => (

@@ -9,6 +9,7 @@ import { t } from '../../i18n';
 import { formatCount, revealControls } from '../../i18n/format';
 import { SortButton } from '../../ui/DataTable';
 import { Empty } from '../../ui/layout';
+import { NoRows } from '../../ui/NoRows';
 import { Loaded } from '../../ui/status';
 import { Suggestion } from '../../ui/Suggestion';
 import { Hint } from '../../ui/text';
@@ -62,7 +63,7 @@ interface Props {
   onSort: (sort: Sort) => void;
   /** The most severe first. */
   problems: Schemas['Problem'][];
-  /** Stands below "Nothing matches". */
+  /** Stands below the text of an empty list. */
   otherwise: ReactNode;
 }
 
@@ -121,7 +122,11 @@ export function ServiceTable({ filter, onSort, problems, otherwise }: Props) {
             <Hint>{t('Total: {n}', { n: formatCount(total) })}</Hint>
           ) : (
             <Empty>
-              <div>{t('Nothing matches.')}</div>
+              <NoRows filtered={filter.q || filter.health}>
+                {t(
+                  'No services yet. Point a Nacos client at this address and namespace, and its service appears here.',
+                )}
+              </NoRows>
               <Suggestion name={suggestion} />
               {otherwise}
             </Empty>

@@ -9,7 +9,7 @@ import { OtherNamespaces } from '../../app/OtherNamespaces';
 import { ChangeButton } from '../../change/ChangeButton';
 import { t, term } from '../../i18n';
 import { Several } from '../../ui/anchors';
-import { HealthFilter, NamespaceFilter, SearchFilter, useHealth, useSearchText } from '../../ui/filters';
+import { HealthFilter, SearchFilter, useHealth, useSearchText } from '../../ui/filters';
 import { Page } from '../../ui/layout';
 import { MirrorNotices } from '../../ui/mirrors';
 import { Doubts, problemTone } from '../../ui/problems';
@@ -40,7 +40,6 @@ export function ServicesPage() {
       <Doubts incomplete={problems?.incomplete} />
       <Group gap="xs">
         <SearchFilter name="q" label={t('Name, group, IP:port or key=value')} />
-        <NamespaceFilter />
         <HealthFilter choices={healthChoices} />
         <NativeSelect
           hiddenFrom="md"

@@ -265,9 +265,12 @@ test(
     await ui.submit();
     await expect(ui.dialog).toContainText('has been approved or discarded');
     await ui.link('Changes of configurations').click();
-    await expect(ui.row(`draft ${id} by cy`)).toHaveCount(2);
+    await expect(ui.row(`draft ${id} by cy`)).toHaveText([/2 changes in one write/]);
     await ui.menu('Audit log').click();
+    await ui.row('2 × config.draft').getByRole('link', { name: 'and 1 more' }).click();
     await expect(ui.row(`Draft ${id} (config.draft)`)).toHaveCount(2);
+    await page.goBack();
+    await ui.row('2 × config.approve').getByRole('link', { name: 'and 1 more' }).click();
     await expect(ui.row(`draft ${id} by cy`).first()).toContainText('Approval of a draft');
 
     const key = { namespace, dataId: 'c' };

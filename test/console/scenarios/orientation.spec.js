@@ -24,7 +24,7 @@ test('the namespace in the header applies to every list, and older links keep th
     await expect(ui.field('Namespace')).toHaveValue('north');
   }
 
-  await ui.open('/instances?namespace=north');
+  await ui.open('/instances?namespace=north&q=127.40.0.2');
   await expect(choice(ui).locator(':checked')).toHaveText('All namespaces');
   await expect(ui.row('south-api')).toBeVisible();
   await ui.open('/instances?namespace=north&in=south');
@@ -140,7 +140,7 @@ test('an empty list names a first step, and an empty search does not', async ({ 
     await expect(ui.main).toContainText('Nothing matches.');
     await expect(ui.main).not.toContainText(step);
   }
-  await ui.open('/instances?in=vacant');
+  await ui.open('/instances?in=vacant&q=127.40.0.1');
   await ui.button('Show all namespaces').click();
   await expect(ui.row('north-api')).toBeVisible();
   await expect(heading(page)).toBeFocused();

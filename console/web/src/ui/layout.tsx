@@ -39,7 +39,9 @@ export function Page({ title, subtitle, status, actions, children }: PageProps) 
             {subtitle}
           </Box>
         </Box>
-        <Group gap="xs">{actions}</Group>
+        <Group gap="xs" maw="100%">
+          {actions}
+        </Group>
       </Group>
       {children}
     </Stack>

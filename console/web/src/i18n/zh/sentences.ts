@@ -257,6 +257,7 @@ export const switches = table({
 
 /** These have no fields beside them, so they are known by their wording. */
 const patterns: [RegExp, string][] = [
+  [/^no application (.+) is known in namespace (\S+)$/, '命名空间 $2 中没有已知的应用 $1'],
   [/^no client listens to (\S+), so there is none to choose$/, '没有客户端监听 $1，无法选择'],
   [/^no listener of (\S+) can be chosen.*/, '$1 没有可选的监听者：它们已使用其他灰度内容、没有 IP 地址或已断开连接'],
   [

@@ -1,7 +1,7 @@
 import type { Schemas } from '../../api/client';
 import { maxRows, slowPollMs, useApi } from '../../api/queries';
 import { useMayUseServices } from '../../api/session';
-import { useNamespaceLabel } from '../../app/namespaces';
+import { useNamespaces } from '../../app/namespaces';
 import { ChangeButton } from '../../change/ChangeButton';
 import { revealControls } from '../../i18n/format';
 import { DrainDialog } from '../service/OverrideButtons';
@@ -16,7 +16,8 @@ export function HostDrains({ ip }: { ip: string }) {
 }
 
 function HostDrain({ instance, named }: { instance: Schemas['Instance']; named: boolean }) {
-  const name = revealControls(useNamespaceLabel()(instance.namespace));
+  const namespace = useNamespaces()?.find(({ id }) => id === instance.namespace);
+  const name = revealControls(namespace?.name || instance.namespace);
   return (
     useMayUseServices('w', instance.namespace) && (
       <ChangeButton label={named ? t('Drain host in {name}', { name }) : t('Drain host')}>

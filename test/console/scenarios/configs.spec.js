@@ -176,7 +176,7 @@ test(
     await ui.logIn(reader);
     await expect(page.getByRole('main')).toContainText('your account may not change');
     await expect(ui.editor).toHaveAttribute('aria-readonly', 'true');
-    await expect(page.getByRole('main').getByRole('button')).toHaveText(['Diff']);
+    await expect(page.getByRole('main').getByRole('button')).toHaveText(['Copy', 'Diff']);
 
     await withCluster({ size: 1, auth: false, flags: { 'config-service': false } }, async ({ nodes }) => {
       await page.goto(`${nodes[0].url}/ui/configs`);

@@ -282,6 +282,7 @@ test(
       { changes: [{ action: 'rollback', ...key, revision }] },
     );
     await cluster.call('POST /configs/draft/approve', { id: draft.id });
+    await ui.button('Show all changes').click();
     await expect(ui.row(`Rolled back to ${revision}`)).toContainText('Approval of a draft');
     await ui.shoot('draft-audit');
   },

@@ -172,7 +172,7 @@ export function AuditPage() {
   const records = useApi(
     '/audit',
     { ...filter, cursor, limit: pageSize },
-    searched || cursor ? searchEveryMs : undefined,
+    searched || filter.namespace || cursor ? searchEveryMs : undefined,
   );
   return (
     <Page title={t('Audit log')} subtitle={t('Who changed what, and why.')}>

@@ -328,7 +328,7 @@ test('a service that was cleaned up is still down, until it is deleted', async (
   await expect(ui.main).toContainText('This service does not exist', { timeout: 180_000 });
   await page.keyboard.press('Control+k');
   await page.getByRole('dialog').getByLabel('Search').fill('retired');
-  await expect(page.getByRole('option').first()).toHaveText(/^retired.*down$/);
+  await expect(ui.dialog.getByRole('option').first()).toHaveText(/^retired.*down$/);
   await page.keyboard.press('Enter');
   await expect(ui.panel('Problems')).toContainText('Waiting: cart');
   await ui.tab('Dependencies').click();

@@ -219,8 +219,8 @@ func (n *Node) stop(ctx context.Context) error {
 	return n.store.Close()
 }
 
-// Campaign makes n start an election now, which deposes a leader. Tests use it to start a cluster
-// whose election timeout is long. It reports false if n does not run Raft yet or ctx ends first.
+// Campaign makes n start an election now, which deposes a leader. A lone node and the failover detector use it,
+// and tests whose election timeout is long. It reports false if n does not run Raft yet or ctx ends first.
 func Campaign(ctx context.Context, n *Node) bool {
 	return n.local.Raft() != nil && n.core.transport.Campaign(ctx)
 }

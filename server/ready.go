@@ -13,6 +13,9 @@ func (n *Node) ready() error {
 	if err := n.raft.Ready(); err != nil {
 		return err
 	}
+	if n.opts.Auth && n.state.Accounts().Key == "" {
+		return registry.ErrNotReady.Because("node is not ready: the first account is being made")
+	}
 	if n.departure.Announced() {
 		return registry.ErrNotReady.Because("node is about to be removed, and hands its clients over")
 	}

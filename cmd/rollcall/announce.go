@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -31,9 +32,22 @@ func newAnnouncer(stderr io.Writer, o server.Options) hclog.Logger {
 	return hclog.New(&hclog.LoggerOptions{Name: "rollcall", Level: level, JSONFormat: o.LogFormat == "json", Output: stderr})
 }
 
+// readiness returns the check of whether a node has started. With --auth that takes the first account, or no login would succeed.
+func readiness(node *server.Node, o server.Options) func() error {
+	return func() error {
+		if err := node.Raft().Ready(); err != nil {
+			return err
+		}
+		if o.Auth && node.State().Accounts().Key == "" {
+			return errors.New("the first account is being made")
+		}
+		return nil
+	}
+}
+
 // awaitReady is false if ctx ends first.
-func awaitReady(ctx context.Context, node *server.Node) bool {
-	for node.Raft().Ready() != nil {
+func awaitReady(ctx context.Context, ready func() error) bool {
+	for ready() != nil {
 		select {
 		case <-ctx.Done():
 			return false

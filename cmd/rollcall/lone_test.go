@@ -63,3 +63,23 @@ func TestServe_WarnsOnceThatAccountsAreOff(t *testing.T) {
 		})
 	}
 }
+
+func TestServe_TakesALoginAsSoonAsItIsReady(t *testing.T) {
+	const password = "a-first-password"
+	file := folderOf(t, "password", password) + "/password"
+	for name, isReady := range map[string]func(*process, *lines) bool{
+		"by its log": func(_ *process, log *lines) bool { return strings.Contains(log.String(), "node is ready") },
+		"by its probe": func(p *process, _ *lines) bool {
+			status, _ := p.ask(http.MethodGet, "/readyz")
+			return status == http.StatusOK
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p, log := launch(t, freeport.FreeAddress(t), nil, "--data-dir", t.TempDir(), "--grpc-addr", "off", "--auth", "--auth-admin-password-file", file)
+			p.until(t, "is ready", func() bool { return isReady(p, log) })
+			if status, text := p.ask(http.MethodPost, "/nacos/v1/auth/login?username=admin&password="+password); status != http.StatusOK {
+				t.Errorf("the login: %d %s", status, text)
+			}
+		})
+	}
+}

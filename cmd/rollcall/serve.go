@@ -231,11 +231,12 @@ func serve(ctx context.Context, opts server.Options, onceReady nodeStep) error {
 	}
 	err = node.Start(ctx)
 	if err == nil {
-		stopping := systemd.Notify(node.Raft().Ready)
+		ready := readiness(node, opts)
+		stopping := systemd.Notify(ready)
 		group, running := errgroup.WithContext(ctx)
 		group.Go(func() error { return node.Wait(running) })
 		group.Go(func() error {
-			if !awaitReady(running, node) {
+			if !awaitReady(running, ready) {
 				return nil
 			}
 			return onceReady(running, node)

@@ -9,7 +9,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/protocol/dubbo"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -227,7 +226,7 @@ func (m miss) mistake() apiv1.Mistake {
 		out.Summary += fmt.Sprintf(". %q is the name of the namespace with the id %s. Commands and clients take the id", m.meant.Name, ids)
 		out.Advice = "set spring.cloud.nacos.config.namespace and spring.cloud.nacos.discovery.namespace to " + ids
 		if out.Dubbo {
-			out.Advice = "set namespace=" + ids + " in " + dubbo.Registry
+			out.Advice = "set namespace=" + ids + " in " + dubboConfigs
 		}
 		return out
 	}
@@ -240,7 +239,7 @@ func (m miss) mistake() apiv1.Mistake {
 	}
 	out.Advice = "correct " + strings.Join(differs, " and ")
 	if out.Dubbo {
-		out.Advice = "publish it under the key that Dubbo asks for, or correct namespace= or group= in " + dubbo.Registry
+		out.Advice = "publish it under the key that Dubbo asks for, or correct namespace= or group= in " + dubboConfigs
 	}
 	return out
 }

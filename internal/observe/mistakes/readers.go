@@ -64,8 +64,8 @@ func (s *Search) unwatched(readers []Reader) (found []apiv1.Mistake) {
 	return found
 }
 
-// reads are the last of each key that no listen has followed, the newest first. The result is not nil.
-func (s *Search) reads(readers []Reader) []apiv1.ConfigRead {
+// reads are the last of each key that no listen has followed, the newest first.
+func (s *Search) reads(readers []Reader) (found []apiv1.ConfigRead) {
 	last := map[config.Key]Read{}
 	for _, reader := range readers {
 		for _, r := range reader.Reads {
@@ -78,7 +78,6 @@ func (s *Search) reads(readers []Reader) []apiv1.ConfigRead {
 	}
 	newestFirst := func(a, b Read) int { return cmp.Or(b.At.Compare(a.At), a.Key.Compare(b.Key)) }
 	sorted := slices.SortedFunc(maps.Values(last), newestFirst)
-	found := []apiv1.ConfigRead{}
 	for _, r := range sorted[:min(len(sorted), maxListed)] {
 		found = append(found, apiv1.ConfigRead{ConfigKey: apiv1.ConfigKey(r.Key), Found: r.Found, Last: r.At.UTC()})
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/protocol/dubbo"
 )
 
 // refused makes one mistake of what a client is refused in a namespace, for each action and cause.
@@ -102,6 +101,11 @@ func (s *Search) describeRefusals(group []Refusal) apiv1.Mistake {
 	m.Summary = fmt.Sprintf("%s %s: %s", verb, what, causeText(r, m.User))
 	m.Dubbo = slices.ContainsFunc(group, Refusal.isDubbos)
 	m.Advice = refusalAdvice(r, m.Dubbo)
+	// Dubbo's and Spring Cloud's clients in one process look alike, and either may be the one that is refused.
+	hasOthers := slices.ContainsFunc(group, func(r Refusal) bool { return !r.isDubbos() })
+	if ofSpring := refusalAdvice(r, false); hasOthers && ofSpring != m.Advice {
+		m.Advice += "; if it uses Spring Cloud too, " + ofSpring
+	}
 	return m
 }
 
@@ -143,7 +147,7 @@ func causeText(r Refusal, user string) string {
 func refusalAdvice(r Refusal, ofDubbo bool) string {
 	settings := "spring.cloud.nacos.username and spring.cloud.nacos.password"
 	if ofDubbo {
-		settings = "username= and password= in " + dubbo.Registry
+		settings = "username= and password= in " + r.dubboAddress()
 	}
 	switch {
 	case r.Cause == apiv1.CauseNoCredentials:
@@ -155,7 +159,7 @@ func refusalAdvice(r Refusal, ofDubbo bool) string {
 	case r.Cause != apiv1.CauseForbidden:
 		return "restart the application so that it logs in again, with the new password if that was changed, or give it a valid token or access key"
 	case ofDubbo:
-		return "add the permission with rollcall accounts grant, or correct namespace= or group= in " + dubbo.Registry
+		return "add the permission with rollcall accounts grant, or correct namespace= or group= in " + r.dubboAddress()
 	case r.IsConfig():
 		return "add the permission with rollcall accounts grant, or correct spring.cloud.nacos.config.namespace or " + configSettings["group"]
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/dubbo"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -124,10 +125,7 @@ func registered(k registry.ServiceKey, in *registry.Instance) Name {
 }
 
 // IsDubboName reports whether a service is named as Dubbo names an interface.
-func IsDubboName(k registry.ServiceKey) bool {
-	category, _, found := strings.Cut(k.Name(), ":")
-	return found && (category == "providers" || category == "consumers" || category == "routers" || category == "configurators")
-}
+func IsDubboName(k registry.ServiceKey) bool { return dubbo.IsInterface(k.Name()) }
 
 // ofSession is zero for a connection that has registered nothing readable in the namespace.
 func (v *View) ofSession(id, namespace string) Name {

@@ -87,7 +87,7 @@ type Mistakes struct {
 	Items []Mistake `json:"items" doc:"At most 100. Problems come first, and then hosts with few."`
 	Notes []string  `json:"notes,omitempty" doc:"One sentence for each reason why some may be missing."`
 
-	Reads []ConfigRead `json:"reads,omitzero" doc:"Only with address and the kind missing_config or unwatched: up to 100 configurations that its gRPC clients have read at their start without listening to them, the newest first."`
+	Reads []ConfigRead `json:"reads,omitempty" doc:"Only with address and the kind missing_config or unwatched: up to 100 configurations that its gRPC clients have read at their start without listening to them, the newest first."`
 }
 
 // ConfigRead is the last read of a configuration from one address.

@@ -27,10 +27,14 @@ func IsProvider(m Metadata) bool {
 	return isApplication || isInterface
 }
 
-// IsService reports whether a name is that of an interface, or of Dubbo's probe. An application's name tells nothing.
-func IsService(name string) bool {
-	return name == probe || strings.HasPrefix(name, "providers:") || strings.HasPrefix(name, "consumers:")
+// IsInterface reports whether a service is named as Dubbo names an interface.
+func IsInterface(name string) bool {
+	category, _, found := strings.Cut(name, ":")
+	return found && slices.Contains([]string{"providers", "consumers", "routers", "configurators"}, category)
 }
+
+// IsService reports whether a name is that of an interface, or of Dubbo's probe. An application's name tells nothing.
+func IsService(name string) bool { return name == probe || IsInterface(name) }
 
 var ruleEndings = []string{".configurators", ".migration", ".condition-router", ".tag-router", ".script-router", ".MESHAPPRULE"}
 

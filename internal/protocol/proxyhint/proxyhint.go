@@ -30,7 +30,7 @@ var texts = [...]string{
 	HTTP2OnHTTPPort: "a connection began with HTTP/2, but this port takes HTTP/1.1; " +
 		"forward gRPC as TCP to the gRPC port, by default 1000 above the HTTP port",
 	HTTP1OnGRPCPort: "a connection began with HTTP/1, but this port takes gRPC; " +
-		"forward the gRPC port as TCP with a stream section (nginx) or mode tcp (HAProxy), and send HTTP to the HTTP port",
+		"give clients and commands the HTTP port, and have a proxy forward the gRPC port as TCP, with a stream section (nginx) or mode tcp (HAProxy)",
 }
 
 // interval is the least time between two lines with the same hint.

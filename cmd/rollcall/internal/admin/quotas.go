@@ -108,8 +108,7 @@ func newQuotaConfigs() *cobra.Command {
 		}
 		return cli.Listing[apiv1.ConfigHolder]{
 			Header: []any{"NAMESPACE", "GROUP", "DATA ID", "CONTENTS", "HISTORY", "SPARE", "VERSIONS"},
-			Name:   func(c apiv1.ConfigHolder) string { return spell.Config(c.ConfigKey) },
-			Scope:  func(c apiv1.ConfigHolder) (string, string) { return cli.UnlessChosen(namespace, c.Namespace), "" },
+			Name:   func(c apiv1.ConfigHolder) string { return spell.ConfigIn(namespace, c.ConfigKey) },
 			Row: func(c apiv1.ConfigHolder) []any {
 				contents := size(c.Contents)
 				if c.Deleted {

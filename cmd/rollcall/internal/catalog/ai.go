@@ -99,7 +99,7 @@ func renderAI(t *output.Text, d apiv1.AIDetail) {
 	if d.Kind == apiv1.AIAgent {
 		noun, tools = "Agent:", "Skills"
 	}
-	t.Name("", d.Name)
+	t.Name(d.Name)
 	t.Row(noun, d.Name)
 	t.Row("Namespace:", d.Namespace)
 	t.Row("Version:", d.Version)

@@ -72,7 +72,7 @@ func listApps(ctx context.Context, s *cli.Session, namespace, search string) (er
 		t.Row("NAMESPACE", "APPLICATION", "INSTANCES", "HOSTS", "PROVIDES", "SUBSCRIBES", "PROBLEM", "PROTOCOLS", "SDKS")
 		for _, a := range found.Items {
 			t.Row(a.Namespace, a.Name, a.Instances, len(a.Hosts), len(a.Provides), len(a.Subscribes), trouble(a), a.Protocols, a.SDKs)
-			t.Name(cli.UnlessChosen(namespace, a.Namespace), a.Name)
+			t.Name(spell.NameIn(namespace, a.Namespace, a.Name))
 		}
 	})
 }
@@ -94,7 +94,7 @@ func suggestion(name string) string {
 }
 
 func renderApp(t *output.Text, a apiv1.ApplicationDetail) {
-	t.Name("", a.Name)
+	t.Name(a.Name)
 	t.Row("Application:", a.Name+" (named by its "+a.NamedBy+")")
 	t.Row("Namespace:", a.Namespace)
 	t.Row("Instances:", a.Instances)

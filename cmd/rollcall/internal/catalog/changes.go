@@ -41,7 +41,7 @@ func printChanges(ctx context.Context, s *cli.Session, query url.Values, limit i
 				name = spell.Service(apiv1.ServiceKey{Group: c.Group, Service: c.Name})
 			}
 			t.Row(c.Time, c.Kind, c.Namespace, name, c.Summary)
-			t.Name(cli.UnlessChosen(query.Get("namespace"), c.Namespace), name)
+			t.Name(spell.NameIn(query.Get("namespace"), c.Namespace, name))
 		}
 	})
 }

@@ -36,7 +36,7 @@ func newClients() *cobra.Command {
 				}
 			},
 			Empty: "No gRPC clients found. HTTP clients hold no connection: see rollcall instances. " +
-				"An SDK of 2.0 or later must reach the gRPC port, which is 1000 above the HTTP port (9848 by default).",
+				"An SDK of 2.0 or later must reach the gRPC port, which is 1000 above the port that it is given.",
 		}.Fetch(ctx, s, "clients", withFlags(s, api.Query("q", *search), "node", "ip", "app"))
 	})
 }

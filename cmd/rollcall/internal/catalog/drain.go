@@ -50,7 +50,10 @@ namespace that exists now. A value that no instance has needs confirmation.`,
 	var selector drainSelector
 	scoped(cmd, awaiting(func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) (err error) {
 		named := f.NArg() > 0
-		if f.NArg() == 1 && !f.Changed("ip") && len(selector.terms()) == 0 && isAddress(f.Arg(0)) { // beside a selector it is a service
+		addressAlone := f.NArg() == 1 && !f.Changed("ip") && isAddress(f.Arg(0))
+		if addressAlone && len(selector.terms()) > 0 {
+			s.Note("Beside a selector, %q is the name of a service. For a host, use --ip.", f.Arg(0))
+		} else if addressAlone {
 			named = false
 			key.ServiceKey = serviceOf(s, nil)
 			*ip = f.Arg(0)

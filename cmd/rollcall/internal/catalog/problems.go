@@ -128,7 +128,7 @@ func printProblems(s *cli.Session, namespace string, found apiv1.Problems, value
 			t.Row(apiv1.ProblemMirror, m.Namespace, "", output.Age(m.Contact), "", mirrorCause(m))
 		}
 		for _, p := range found.Items {
-			t.Name(cli.UnlessChosen(namespace, p.Namespace), spell.Service(p.ServiceKey))
+			t.Name(spell.ServiceIn(namespace, p.ServiceKey))
 		}
 		rows := apiv1.ByCause(found.Items)
 		if kind, _ := s.Cmd.Flags().GetString("kind"); kind == apiv1.ProblemNoFailover {
@@ -231,7 +231,7 @@ func printWeakSpots(ctx context.Context, s *cli.Session, namespace string) (err 
 				name, dependents = spell.Service(apiv1.ServiceKey{Group: w.Group, Service: w.Service}), w.Dependents
 			}
 			t.Row(w.Kind, w.Namespace, name, dependents, cmp.Or(w.Detail, "-"))
-			t.Name(cli.UnlessChosen(namespace, w.Namespace), name)
+			t.Name(spell.NameIn(namespace, w.Namespace, name))
 		}
 	})
 }

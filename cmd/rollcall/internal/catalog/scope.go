@@ -147,9 +147,8 @@ func within[T any](scope apiv1.ServiceKey, l cli.Listing[T], key func(T) apiv1.S
 		Header: lead("NAMESPACE", "SERVICE", l.Header), Empty: l.Empty + where,
 		Row:  func(item T) []any { return lead(key(item).Namespace, spell.Service(key(item)), l.Row(item)) },
 		Name: l.Name,
-		Scope: func(item T) (string, string) {
-			return cli.UnlessChosen(scope.Namespace, key(item).Namespace), cli.UnlessChosen(scope.Service, spell.Service(key(item)))
-		},
+		// Also in a list of one service, since drain takes an address alone for all services at it.
+		Service: func(item T) string { return spell.ServiceIn(scope.Namespace, key(item)) },
 	}
 }
 

@@ -54,7 +54,7 @@ consumer has been behind. Clients of DNS and gRPC clients that only look service
 			ip, port, _ := parseAddress(v.Address) // the server wrote it
 			return apiv1.InstanceKey{ServiceKey: v.ServiceKey, IP: ip, Port: port}
 		})
-		return within(key.ServiceKey, cli.Listing[apiv1.Subscriber]{
+		listing := within(key.ServiceKey, cli.Listing[apiv1.Subscriber]{
 			Header: []any{"APP", "ADDRESS", "PROTOCOL", "CLUSTERS", "AGENT", "STATE", "SINCE", "WHY"},
 			Name:   func(v apiv1.Subscriber) string { return v.Address },
 			Row: func(v apiv1.Subscriber) []any {
@@ -71,8 +71,9 @@ consumer has been behind. Clients of DNS and gRPC clients that only look service
 				return []any{cmp.Or(v.Application, v.App), v.Address, v.Protocol, v.Clusters, v.Agent, v.State, output.Age(v.Since), why}
 			},
 			Empty: empty,
-		}, func(v apiv1.Subscriber) apiv1.ServiceKey { return v.ServiceKey }).
-			WithOptional(borrowedHeader, all, func(v apiv1.Subscriber) string { return sourceOf(borrowers[v.ServiceKey]) }).Print(s, all)
+		}, func(v apiv1.Subscriber) apiv1.ServiceKey { return v.ServiceKey })
+		listing.Service = nil // SERVICE IP would name a provider
+		return listing.WithOptional(borrowedHeader, all, func(v apiv1.Subscriber) string { return sourceOf(borrowers[v.ServiceKey]) }).Print(s, all)
 	})
 }
 

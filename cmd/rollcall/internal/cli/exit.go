@@ -50,7 +50,11 @@ func Execute(ctx context.Context, root *cobra.Command, args []string, stdout, st
 	acceptFormsBelow(root)
 	addAliases(root)
 	args = withoutGet(root, args)
-	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return flagError(cmd, args, err) })
+	parsed := true
+	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
+		parsed = false
+		return flagError(cmd, args, err)
+	})
 	root.SetArgs(args)
 	root.SetOut(stdout)
 	root.SetErr(stderr)
@@ -59,7 +63,7 @@ func Execute(ctx context.Context, root *cobra.Command, args []string, stdout, st
 		return ExitOK
 	}
 	code, advice := classify(err)
-	if hint := misreading(cmd); hint != "" && slices.Contains([]int{ExitUsage, ExitNotFound}, code) {
+	if hint := misreading(cmd, parsed); hint != "" && slices.Contains([]int{ExitUsage, ExitNotFound}, code) {
 		advice += "\n" + hint
 	}
 	for line := range strings.SplitSeq("rollcall: "+err.Error()+advice, "\n") {

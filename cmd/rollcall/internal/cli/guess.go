@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"strings"
@@ -11,7 +12,10 @@ import (
 // suggestion names the commands that may be meant by words whose first is no subcommand of cmd.
 func suggestion(cmd *cobra.Command, words []string) string {
 	word := strings.ToLower(words[0])
-	next := strings.ToLower(strings.Join(words[1:min(2, len(words))], ""))
+	next := ""
+	if len(words) > 1 {
+		next = strings.ToLower(words[1])
+	}
 	meant := meaning(cmd, word, next)
 	if len(meant) == 0 && verbOf(word).words == "" { // meaning beats spelling: get is one letter from set
 		meant = meaning(cmd, corrected(cmd, word), next)
@@ -26,17 +30,21 @@ func suggestion(cmd *cobra.Command, words []string) string {
 }
 
 // misreading is the hint for a command that has failed or found nothing, if its first argument looks like a subcommand or a host.
-func misreading(cmd *cobra.Command) string {
+// After a bad flag, parsed is false and the arguments behind that are unknown.
+func misreading(cmd *cobra.Command, parsed bool) string {
 	subject, word := nounOf(cmd.Root(), pathOf(cmd)), cmd.Flags().Arg(0)
 	if subject == nil || cmd.HasSubCommands() {
 		return ""
 	}
-	if word == "" && subject != cmd {
+	if word == "" && parsed && subject != cmd {
 		return "Did you mean " + subject.CommandPath() + "?"
 	}
 	meant := actionOn(subject, word)
 	if _, err := netip.ParseAddr(word); err == nil && cmd.Flag("ip") != nil {
 		meant = []string{pathOf(cmd) + " --ip " + word}
+	}
+	if flag := flagFor(cmd, word); strings.Contains(flag, " ") { // a value, as in "instances unhealthy"
+		meant = []string{pathOf(cmd) + " --" + flag}
 	}
 	takesName := cmd.Parent() == cmd.Root() && cmd.Use != cmd.Name() // the other lists have understood the word
 	if !takesName {
@@ -52,6 +60,9 @@ func misreading(cmd *cobra.Command) string {
 func meaning(cmd *cobra.Command, word, next string) []string {
 	if sub := child(cmd, word); sub != nil {
 		return []string{pathOf(sub)}
+	}
+	if command := cmp.Or(removal(word, next), removal(next, word)); command != "" {
+		return []string{command}
 	}
 	if cmd.HasParent() {
 		return below(cmd, word)
@@ -70,9 +81,13 @@ func meaning(cmd *cobra.Command, word, next string) []string {
 		return []string{pathOf(subject)}
 	}
 	for _, parent := range cmd.Commands() {
-		if sub := child(parent, word); sub != nil {
+		sub := child(parent, word)
+		if sub != nil && parent.Name() != "bench" { // a guess must not put load on a cluster
 			meant = append(meant, pathOf(sub))
 		}
+	}
+	if subject := nounOf(cmd, next); subject != nil && len(meant) > 0 { // "recover config" is no members recover
+		return orElse(actionOn(subject, word), subject)
 	}
 	return meant
 }

@@ -86,21 +86,12 @@ func List(cmd *cobra.Command) *cobra.Command {
 // IsList reports whether List has marked a command.
 func IsList(cmd *cobra.Command) bool { return cmd.Annotations[listKey] != "" }
 
-// UnlessChosen returns an item's namespace or service for -o name, or nothing if the command line has chosen one.
-func UnlessChosen(chosen, own string) string {
-	if chosen != "" {
-		return ""
-	}
-	return own
-}
-
 // Listing prints items of one type: as a table, or as an array or names for scripts.
 type Listing[T any] struct {
 	Header []any
 	Row    func(T) []any
-	// Name is what other commands take as their argument for an item. Scope, if set, is what they need beside that.
-	Name  func(T) string
-	Scope func(T) (namespace, service string)
+	// Name is what other commands take as their argument for an item. Service, if set, is the argument before it.
+	Name, Service func(T) string
 	// Empty goes to standard error in place of a table without rows.
 	Empty string
 }
@@ -127,7 +118,7 @@ func (l Listing[T]) Fetch(ctx context.Context, s *Session, resource string, filt
 
 // Print prints the items.
 func (l Listing[T]) Print(s *Session, items []T) error {
-	if hint := misreading(s.Cmd); hint != "" && len(items) == 0 {
+	if hint := misreading(s.Cmd, true); hint != "" && len(items) == 0 {
 		defer s.Note("%s", hint)
 	}
 	if len(items) == 0 && s.Format == output.Table {
@@ -148,14 +139,14 @@ func (l Listing[T]) Render(t *output.Text, items []T) {
 
 // AddName adds an item's line for -o name to t.
 func (l Listing[T]) AddName(t *output.Text, item T) {
-	var namespace, service, name string
-	if l.Scope != nil {
-		namespace, service = l.Scope(item)
+	var service, name string
+	if l.Service != nil {
+		service = l.Service(item)
 	}
 	if l.Name != nil {
 		name = l.Name(item)
 	}
-	t.Name(namespace, service, name)
+	t.Name(service, name)
 }
 
 // Names lists one name for each item of a resource, for completion.

@@ -50,6 +50,9 @@ func flagError(cmd *cobra.Command, args []string, err error) error {
 			return unknown
 		}
 	}
+	if flag := flagFor(cmd, strings.TrimPrefix(err.Error(), "unknown flag: --")); flag != "" {
+		return Usagef("%w, did you mean --%s?: see %s --help", err, flag, cmd.CommandPath())
+	}
 	return Usagef("%w: see %s --help", err, cmd.CommandPath())
 }
 

@@ -67,14 +67,18 @@ var verbs = []verb{
 	{reads, "history revisions versions", "configs history, instances=events, services=events"},
 	{reads, "watch", "services=watch, instances=watch"},
 	{reads, "budget changes compare debug diff doctor explain export help listeners service store verify", ""},
-	{changes, "create add new", "instances=register, configs set, namespaces create, services set, accounts create, tokens create, " +
-		"backup save, quotas set, tls init, contexts=login, accounts roles=accounts bind, members=serve --join"},
+	{changes, "create add new", "instances=register, configs set NAME --if-revision 0, namespaces create, services set, accounts create, tokens create, " +
+		"backup save, quotas set, tls init, contexts=login, accounts roles=accounts grant, accounts roles=accounts bind, members=serve --join"},
 	{changes, "set put write update publish patch", "configs set, instances=set, services set, namespaces set, quotas set, switches set"},
 	{changes, "edit", "configs edit, instances=set, services set, namespaces set, quotas set, switches set"},
 	{changes, "register", "instances=register, services=register"},
 	{changes, "drain cordon maint disable", "instances=drain, services=drain, members=drain"},
 	{changes, "undrain uncordon enable", "instances=undrain, services=undrain, members=undrain"},
 	{changes, "undo revert", "configs rollback, instances=undrain"},
+	{changes, "restore", "configs rollback, backup restore"},
+	{changes, "undelete", "configs rollback"},
+	{changes, "beta gray canary release", "configs set NAME --gray-ips IP"},
+	{changes, "stop end", ""},
 	{changes, "approve accept", "configs approve, configs drafts=configs approve"},
 	{changes, "copy cp", "configs clone"},
 	{changes, "use use-context", "contexts use, configs=contexts use"},
@@ -84,13 +88,46 @@ var verbs = []verb{
 	{changes, "agent server start run", "serve"},
 	{changes, "join", "members=serve --join"},
 	{changes, "move-leader", "members transfer-leader"},
-	{changes, "delete del rm remove destroy drop erase purge unset", "configs delete, instances=deregister, services delete, namespaces delete, " +
+	{changes, deletingWords, "configs delete, instances=deregister, services delete, namespaces delete, " +
 		"accounts delete, tokens revoke, members remove, quotas delete, contexts delete, " +
-		"configs drafts=configs discard, accounts roles=accounts unbind, overrides=set --clear"},
+		"configs drafts=configs discard, accounts roles=accounts revoke, accounts roles=accounts unbind, overrides=set --clear"},
+	{changes, "unset", "overrides=set --clear, instances=set --clear, quotas delete"},
 	{changes, "deregister unregister", "instances=deregister, services=deregister"},
 	{changes, "leave force-leave", "members remove"},
 	{changes, "abort cancel", "configs delete NAME --gray GRAY, configs discard, configs drafts=configs discard"},
 	{changes, "discard reject deny decline", "configs discard, configs drafts=configs discard"},
+}
+
+const deletingWords = "delete del rm remove destroy drop erase purge"
+
+// removal returns the command for deleting a part of something, or nothing. The one for the whole would delete too much.
+func removal(verb, part string) string {
+	switch {
+	case !among(verb, deletingWords+" stop end abort cancel"):
+		return ""
+	case among(part, "drain drains"):
+		return "undrain"
+	case among(part, "gray grays grey beta betas canary tag rollout rollouts"):
+		return "configs delete NAME --gray GRAY"
+	case among(part, "history revision revisions") && among(verb, deletingWords):
+		return "configs trim"
+	}
+	return ""
+}
+
+// flags has the flag, perhaps with its value, for each name that users try instead.
+var flags = map[string]string{
+	"unhealthy": "health unhealthy", "healthy": "health healthy", "state": "health", "status": "health",
+	"beta": "gray", "beta-ips": "gray-ips", "ip": "address", "address": "ip", "by": "author", "author": "by", "tenant": "namespace",
+}
+
+// flagFor returns the flag of cmd that a name stands for, or nothing.
+func flagFor(cmd *cobra.Command, name string) string {
+	own, _, _ := strings.Cut(flags[name], " ")
+	if cmd.Flag(own) == nil {
+		return ""
+	}
+	return flags[name]
 }
 
 // nounOf returns the command that shows what a word names, or nil.

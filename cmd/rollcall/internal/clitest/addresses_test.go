@@ -135,7 +135,7 @@ func TestExplain_DialsOnlyOnRequest(t *testing.T) {
 func TestDoctor_NamesAHostThatLogsInAndNeverConnects(t *testing.T) {
 	onFirstDay(t, demandAccounts, func(d *firstDay) {
 		d.as("admin")
-		d.prints("clients", 0, "gRPC port.*9848")
+		d.prints("clients", 0, "gRPC port.*1000 above")
 		d.spring("127.0.2.2", "")
 		d.pass(time.Minute)
 		d.login("127.0.2.1", "admin")

@@ -39,9 +39,11 @@ func TestDubbo_IsToldItsOwnSettingForCredentials(t *testing.T) {
 		probe := grpcclient.Config{Group: "Dubbo-Nacos-Test", DataID: "Dubbo-Nacos-Test"}
 		d.refused(d.spring("127.0.2.1", ""), "ConfigQueryRequest", probe.With(nil))
 		provider := d.spring("127.0.2.2", d.login("127.0.2.2", "reader"))
-		d.refused(provider, "InstanceRequest", registration("orders"))
 		d.refused(provider, "InstanceRequest", registration("providers:rpc.Orders::"))
-		d.prints("problems", 0, "set username= and password= in dubbo.registry.address", "accounts grant.*dubbo.registry.address", "!spring")
+		d.prints("problems", 0, "set username= and password= in dubbo.registry.address", "dubbo.config-center.address", "accounts grant.*dubbo.registry.address", "!spring")
+
+		d.refused(provider, "InstanceRequest", registration("orders"))
+		d.prints("problems", 0, "dubbo.registry.address; if it uses Spring Cloud too, .*spring.cloud.nacos.discovery.namespace")
 	})
 }
 

@@ -19,34 +19,35 @@ var namesOfLists = map[string]string{
 	"accounts roles":                         "ROLE_ADMIN,",
 	"ai":                                     "",
 	"apps -q orders":                         "orders,",
-	"apps -A -q orders":                      "-n public orders,",
+	"apps -A -q orders":                      "public/orders,",
 	"apps orders":                            "orders,",
 	"audit --action namespace":               "prod,",
 	"clients":                                `[\w.-]+,`,
 	"configs":                                "a.yaml,SHOP/b.yaml,",
-	"configs list -A":                        "-n prod c.yaml,-n public a.yaml,-n public SHOP/b.yaml,",
+	"configs list -A":                        "prod/DEFAULT_GROUP/c.yaml,public/DEFAULT_GROUP/a.yaml,public/SHOP/b.yaml,",
 	"configs changes":                        "SHOP/b.yaml,a.yaml,",
-	"configs changes -A --limit 1":           "-n prod c.yaml,",
+	"configs changes -A --limit 1":           "prod/DEFAULT_GROUP/c.yaml,",
 	"configs drafts":                         `\d+,`,
+	"subscribers -A":                         `127.2.0.1:\d+,`,
 	"configs history a.yaml":                 `\d+,\d+,`,
 	"configs listeners a.yaml":               "127.2.0.1,",
-	"configs listeners --address 127.2.0.1":  "-n public a.yaml,",
+	"configs listeners --address 127.2.0.1":  "public/DEFAULT_GROUP/a.yaml,",
 	"contexts":                               "home,",
-	"events orders":                          "127.1.0.1:80,127.1.0.2:80,",
+	"events orders":                          "orders 127.1.0.1:80,orders 127.1.0.2:80,",
 	"events --summary -n prod --kind config": "c.yaml,",
 	"instances":                              "orders 127.1.0.1:80,orders 127.1.0.2:80,PAY@@tax 127.1.0.3:80,",
-	"instances orders":                       "127.1.0.1:80,127.1.0.2:80,",
-	"instances -A --ip 127.1.0.4":            "-n prod orders 127.1.0.4:80,",
+	"instances orders":                       "orders 127.1.0.1:80,orders 127.1.0.2:80,",
+	"instances -A --ip 127.1.0.4":            "prod/DEFAULT_GROUP@@orders 127.1.0.4:80,",
 	"members":                                "n1,n2,n3,",
 	"namespaces":                             "(prod,|public,){2}",
 	"overrides":                              "orders 127.1.0.2:80,",
-	"overrides --standing":                   `[^,]*zone=a'?,`,
+	"overrides --standing":                   `public/[^,]*zone=a'?,`,
 	"problems --weak-spots -n prod":          "orders,shop,",
 	"quotas":                                 "(prod,|public,){2}",
 	"quotas configs prod":                    "c.yaml,",
-	"quotas configs --limit 1":               "-n public a.yaml,",
+	"quotas configs --limit 1":               "public/DEFAULT_GROUP/a.yaml,",
 	"services":                               "orders,PAY@@tax,",
-	"services -A -q orders":                  "-n prod orders,-n public orders,",
+	"services -A -q orders":                  "prod/DEFAULT_GROUP@@orders,public/DEFAULT_GROUP@@orders,",
 	"services -n empty":                      "",
 	"subscribers orders":                     `127.2.0.1:\d+,`,
 	"switches":                               `(\w+,)*pushEnabled,(\w+,)*`,
@@ -90,9 +91,19 @@ func TestNames_OfEveryList(t *testing.T) {
 		}
 		d.Fails("configs drafts 1 -o name", cli.ExitUsage, "-o name")
 
+		for line := range strings.Lines(d.Must("overrides orders -o name")) {
+			d.Must("undrain " + strings.TrimSpace(line))
+		}
+		d.printsNames("overrides", "")
+		for word := range strings.FieldsSeq(d.Must("configs -A -o name")) {
+			d.Fails("configs delete --yes "+word, cli.ExitUsage, "GROUP/DATAID")
+		}
+		d.Fails("configs delete a.yaml SHOP/b.yaml", cli.ExitNotFound, "one NAME at a time")
+		d.printsNames("configs", "a.yaml,SHOP/b.yaml,")
+
 		d.Must("services set orders -n prod --min-instances 2")
 		d.pass(2 * time.Minute)
-		if r := d.Exec("problems -o name"); r.Stdout != "-n prod orders\n" || r.Code != cli.ExitDiffers {
+		if r := d.Exec("problems -o name"); r.Stdout != "prod/DEFAULT_GROUP@@orders\n" || r.Code != cli.ExitDiffers {
 			t.Errorf("problems: %+v", r)
 		}
 	})

@@ -99,7 +99,7 @@ func TestListeners_AtAnAddressWithoutAnySayWhatToCheck(t *testing.T) {
 		d.login("127.0.2.1", "admin")
 		d.pass(30 * time.Second)
 		d.prints("configs listeners --address 127.0.2.1", 0, "127.0.2.1 logged in as admin, and then neither connected", "1000 above", "!9848")
-		d.prints("configs listeners --address 127.0.2.2", 0, "No node has seen", "spring.config.import", "server-addr", "rollcall doctor", "!9848", "!127.0.2.1")
+		d.prints("configs listeners --address 127.0.2.2", 0, "leaves no trace", "spring.config.import", "server-addr", "rollcall doctor", "!9848", "!127.0.2.1")
 		d.prints("configs listeners orders.yaml", 0, "!127.0.2.1")
 	})
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/spell"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
@@ -60,10 +61,7 @@ func (s session) printChanges(entries []apiv1.ConfigChangeEntry) error {
 	}
 	err := cli.Listing[apiv1.ConfigChangeEntry]{
 		Header: []any{"NAMESPACE", "TIME", "NAME", "REPLACES", "REVISION", "CHANGE", "BY", "REASON"}[first:],
-		Name:   func(e apiv1.ConfigChangeEntry) string { return name(e.ConfigKey) },
-		Scope: func(e apiv1.ConfigChangeEntry) (string, string) {
-			return cli.UnlessChosen(s.namespace, e.Namespace), ""
-		},
+		Name:   func(e apiv1.ConfigChangeEntry) string { return spell.ConfigIn(s.namespace, e.ConfigKey) },
 		Row: func(e apiv1.ConfigChangeEntry) []any {
 			replaces := ""
 			if e.Replaces != 0 {

@@ -51,10 +51,11 @@ func newDiff() *cobra.Command {
 		if last := len(args) - 1; last > 0 && !isNumber(args[last]) {
 			args = args[:last] // it has become --gray
 		}
+		fitsGray := *gray != "" && len(args) > 0 && len(args) <= 2
 		switch {
 		case cmd.Flags().Changed("file") && cmd.Flags().Changed("to-namespace"):
 			return cli.Usagef("--file and --to-namespace do not go together")
-		case cmd.Flags().Changed("gray") && (*gray == "" || len(args) == 0 || len(args) > 2):
+		case cmd.Flags().Changed("gray") && !fitsGray:
 			return cli.Usagef("--gray needs the name of a gray content, NAME and at most one revision")
 		case cmd.Flags().Changed("to-context") && (*cluster == "" || *path != "" || len(args) > 1):
 			return cli.Usagef("--to-context needs the name of a context, and does not go with --file or revisions")

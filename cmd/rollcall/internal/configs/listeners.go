@@ -80,7 +80,7 @@ func newListeners() *cobra.Command {
 					why = l.Gray.Name + ": " + audience(*l.Gray)
 				}
 				t.Row(address(l), l.Node, holds(l), served, currency(l.Current, r.Missing), apps.of(l.App, l.Address, k.DataID), why)
-				t.Name("", l.Address)
+				t.Name(l.Address)
 			}
 			if r.Missing {
 				t.Line("%s does not exist, so nothing is served to %s.", k, output.Count(r.Total, "listener"))

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/spell"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/protocol/dubbo"
 )
@@ -49,7 +49,6 @@ func (s session) printListening(ctx context.Context, address string) error {
 // listening is what the nodes know of the clients at an address.
 type listening struct {
 	apiv1.ConfigWatches
-	// Reads are nil if the node cannot tell.
 	Reads []apiv1.ConfigRead `json:"reads,omitempty"`
 }
 
@@ -61,7 +60,7 @@ func (l listening) render(t *output.Text, apps *appNames, address, namespace, wh
 	}
 	for _, w := range l.Items {
 		t.Row(w.Namespace, name(w.ConfigKey), apps.of(w.App, address, w.DataID), w.Node, currency(w.Current, w.Missing))
-		t.Name(cli.UnlessChosen(namespace, w.Namespace), name(w.ConfigKey))
+		t.Name(spell.ConfigIn(namespace, w.ConfigKey))
 	}
 	if len(l.Reads) == 0 {
 		return
@@ -70,7 +69,7 @@ func (l listening) render(t *output.Text, apps *appNames, address, namespace, wh
 	t.Row("NAMESPACE", "ONLY READ", "FOUND", "LAST")
 	for _, r := range l.Reads {
 		t.Row(r.Namespace, name(r.ConfigKey), r.Found, output.Age(r.Last))
-		t.Name(cli.UnlessChosen(namespace, r.Namespace), name(r.ConfigKey))
+		t.Name(spell.ConfigIn(namespace, r.ConfigKey))
 	}
 }
 
@@ -85,10 +84,8 @@ func (s session) noteWhatToCheck(l listening) {
 	if l.Total+len(l.Reads) > 0 {
 		return
 	}
-	if l.Reads != nil && len(l.Unanswered) == 0 {
-		s.Note("No node has seen it read one over gRPC in the last ten minutes either.")
-	}
-	s.Note("If an application there lacks one, check that spring.config.import names it, also if it has a bootstrap.yml. " +
+	s.Note("An application that has listened and then exited leaves no trace. " +
+		"If one there lacks a configuration, check that spring.config.import names it, also if it has a bootstrap.yml. " +
 		"Then run rollcall doctor in its network, with its server-addr as --addr.")
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/spell"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
@@ -33,8 +34,7 @@ func newList(use string) *cobra.Command {
 		}
 		l := cli.Listing[apiv1.ConfigSummary]{
 			Header: []any{"NAMESPACE", "GROUP", "DATA ID", "TYPE", "SIZE", "REVISION", "AGE", "BY", "GRAY"},
-			Name:   func(c apiv1.ConfigSummary) string { return name(c.ConfigKey) },
-			Scope:  func(c apiv1.ConfigSummary) (string, string) { return cli.UnlessChosen(s.namespace, c.Namespace), "" },
+			Name:   func(c apiv1.ConfigSummary) string { return spell.ConfigIn(s.namespace, c.ConfigKey) },
 			Row:    summaryRow, Empty: "No configurations found.",
 		}
 		if *all {

@@ -41,7 +41,7 @@ func newDelete() *cobra.Command {
 	addAllow(cmd, stopEmptyNamespace)
 	cli.AddYes(cmd)
 	addWait(cmd)
-	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
+	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, args []string) error {
 		if err := s.checkNamespaceOfKey(); err != nil {
 			return err
 		}
@@ -54,6 +54,8 @@ func newDelete() *cobra.Command {
 		switch {
 		case *purge:
 			c.Action, what = apiv1.ConfigPurge, what+" and its history"
+		case len(args) > 0 && *c.IfRevision == 0:
+			return cli.Exitf(cli.ExitNotFound, "configuration %s has no gray content %q; delete takes one NAME at a time, as with xargs -L1", k, *gray)
 		case cmd.Flags().Changed("gray") && (*gray == "" || *c.IfRevision == 0):
 			return cli.Exitf(cli.ExitNotFound, "configuration %s has no gray content %q", k, *gray)
 		case *gray != "":

@@ -32,6 +32,7 @@ const (
 type entrance struct {
 	node, host, port string
 	grpcPort         int  // 0 without gRPC
+	ownGRPCPort      int  // the member's, if the command was given its own HTTP port
 	given            bool // it is the command's, not a member's own
 	greets           bool // its gRPC port is known to take plain text
 
@@ -42,28 +43,15 @@ type entrance struct {
 // clients may live in another network than the operator.
 func checkPorts(ctx context.Context, c *api.Client, nodes []apiv1.NodeDiagnostics) (findings []finding) {
 	given := givenEntrances(c.Config().Addrs, nodes)
-	all := slices.Clone(given)
-	direct := len(given) == 0
-	for _, n := range nodes {
-		host, port, _ := net.SplitHostPort(n.HTTPAddress) // the node has validated it
-		i := slices.IndexFunc(given, func(e *entrance) bool { return e.host == host && e.port == port })
-		if host == "" || net.ParseIP(host).IsUnspecified() { // a single node advertises no host
-			host = c.Host()
-			i = slices.IndexFunc(given, func(e *entrance) bool { return e.host == host })
-		}
-		if i < 0 {
-			all = append(all, &entrance{node: n.ID, host: host, port: port, grpcPort: n.GRPCPort})
-			continue
-		}
-		given[i].node = n.ID
-		direct = true
-	}
+	others := otherMembers(given, nodes, c.Host())
+	all := slices.Concat(given, others)
 	var dials sync.WaitGroup
 	for _, e := range all {
 		dials.Go(func() { e.try(ctx) })
 	}
 	dials.Wait()
-	reachesMember := slices.ContainsFunc(all, func(e *entrance) bool { return !e.given && e.httpErr == nil })
+	direct := len(given) == 0 || len(others) < len(nodes)
+	reachesMember := slices.ContainsFunc(others, func(e *entrance) bool { return e.httpErr == nil })
 	if !direct && !reachesMember { // behind a mapping or a proxy, no client uses the members' own ports
 		all = given
 	}
@@ -73,7 +61,32 @@ func checkPorts(ctx context.Context, c *api.Client, nodes []apiv1.NodeDiagnostic
 	return findings
 }
 
-// givenEntrances leaves out a URL without a port, which leads to a web proxy and is no address for an SDK.
+// otherMembers tells each given entrance which member it leads to, and returns the entrances of the remaining members.
+// anyHost is that of a single node, which advertises none.
+func otherMembers(given []*entrance, nodes []apiv1.NodeDiagnostics, anyHost string) (others []*entrance) {
+	for _, n := range nodes {
+		host, port, _ := net.SplitHostPort(n.HTTPAddress) // the node has validated it
+		i := slices.IndexFunc(given, func(e *entrance) bool { return e.host == host && e.port == port })
+		if host == "" || net.ParseIP(host).IsUnspecified() {
+			host = anyHost
+			i = slices.IndexFunc(given, func(e *entrance) bool { return e.host == host })
+		}
+		if i < 0 {
+			others = append(others, &entrance{node: n.ID, host: host, port: port, grpcPort: n.GRPCPort})
+			continue
+		}
+		given[i].node = n.ID
+		if n.GRPCPort == 0 {
+			given[i].grpcPort = 0
+		}
+		if given[i].port == port {
+			given[i].ownGRPCPort = n.GRPCPort
+		}
+	}
+	return others
+}
+
+// givenEntrances leaves out a URL without a port or with a prefix, which leads to a web proxy and is no address for an SDK.
 func givenEntrances(urls []string, nodes []apiv1.NodeDiagnostics) (given []*entrance) {
 	servesGRPC, hasTLS := false, false
 	for _, n := range nodes {
@@ -83,7 +96,8 @@ func givenEntrances(urls []string, nodes []apiv1.NodeDiagnostics) (given []*entr
 	for _, text := range urls {
 		u, _ := url.Parse(text) // the client has parsed it before
 		port, err := strconv.Atoi(u.Port())
-		if err != nil {
+		hasPrefix := u.Path != "" && len(api.Roots(text)) == 1
+		if err != nil || hasPrefix {
 			continue
 		}
 		e := &entrance{host: u.Hostname(), port: u.Port(), given: true, greets: !hasTLS && u.Scheme == "http"}
@@ -113,11 +127,16 @@ func (e *entrance) finding() finding {
 	const open = "if clients run in this network, open the port or correct --http-addr and --advertise"
 	address := net.JoinHostPort(e.host, e.port)
 	switch {
+	case e.httpErr != nil && e.node == "":
+		return finding{check, e.node, warned, e.httpErr.Error(), "correct this address in --addr or the context, or start what should listen there"}
 	case e.httpErr != nil:
 		return finding{check, e.node, warned, e.httpErr.Error(), open}
 	case e.grpcErr != nil && e.given:
 		advice := fmt.Sprintf("an SDK that is given %s also needs port %d; if applications use this address, open or forward %[2]d as TCP to the gRPC port",
 			address, e.grpcPort)
+		if e.ownGRPCPort != 0 && e.ownGRPCPort != e.grpcPort {
+			advice += fmt.Sprintf(", which --grpc-addr has put at %d, unless the SDKs are set to that", e.ownGRPCPort)
+		}
 		return finding{check, e.node, warned, e.grpcErr.Error(), advice}
 	case e.grpcErr != nil:
 		return finding{check, e.node, warned, e.grpcErr.Error(), open}

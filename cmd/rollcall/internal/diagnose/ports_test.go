@@ -103,6 +103,8 @@ func TestCheckPorts_WarnsOfAMembersOwnPortOnlyWhereClientsMayUseIt(t *testing.T)
 			{"127.0.0.1:18848", []apiv1.NodeDiagnostics{closed}, ":ok"},
 			{"127.0.0.1:18848", []apiv1.NodeDiagnostics{lone}, "lone:ok"},
 			{"http://127.0.0.1", []apiv1.NodeDiagnostics{lone}, "lone:warn"},
+			{"http://127.0.0.1:18848/rollcall", []apiv1.NodeDiagnostics{open}, "open:ok"},
+			{"127.0.1.1", []apiv1.NodeDiagnostics{open, {ID: "grpc", HTTPAddress: "127.0.1.2:8848", GRPCPort: 9848}}, "open:ok grpc:warn"},
 		} {
 			client, err := api.New(api.Config{Addrs: []string{c.addr}})
 			if err != nil {
@@ -115,6 +117,26 @@ func TestCheckPorts_WarnsOfAMembersOwnPortOnlyWhereClientsMayUseIt(t *testing.T)
 			if strings.Join(got, " ") != c.want {
 				t.Errorf("%s: got %q, want %q", c.addr, got, c.want)
 			}
+		}
+	})
+}
+
+func TestCheckPorts_NamesTheCauseOfAGivenAddress(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		serve(t, "127.0.1.1:8848", func(net.Conn) {})
+		client, err := api.New(api.Config{Addrs: []string{"127.0.1.1", "127.0.1.9"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		found := checkPorts(t.Context(), client, []apiv1.NodeDiagnostics{{ID: "n1", HTTPAddress: "127.0.1.1:8848", GRPCPort: 9900}})
+		if len(found) != 2 {
+			t.Fatalf("findings: %+v", found)
+		}
+		if !regexp.MustCompile(`needs port 9848.*--grpc-addr has put at 9900`).MatchString(found[0].Advice) {
+			t.Errorf("for a moved gRPC port: %s", found[0].Advice)
+		}
+		if !strings.Contains(found[1].Advice, "--addr or the context") {
+			t.Errorf("for a mistyped address: %s", found[1].Advice)
 		}
 	})
 }

@@ -60,7 +60,7 @@ func render(t *output.Text, list apiv1.Members) {
 		}
 		t.Row(m.ID, m.PeerAddress, role(m), m.Voter, health(m), m.Version, lag,
 			output.Age(m.LastContact), output.Age(m.Since))
-		t.Name("", m.ID)
+		t.Name(m.ID)
 	}
 	q, verdict := list.Quorum, "no quorum"
 	if q.CanLose >= 0 {

@@ -7,17 +7,13 @@ import (
 )
 
 // Name adds a line for the format Names: the arguments that name an item, of which empty ones are left out.
-// namespace is empty unless the list spans several.
-func (t *Text) Name(namespace string, arguments ...string) {
+func (t *Text) Name(arguments ...string) {
 	words := slices.DeleteFunc(slices.Clone(arguments), func(word string) bool { return word == "" })
 	if len(words) == 0 {
 		return
 	}
 	if slices.ContainsFunc(words, func(word string) bool { return strings.HasPrefix(word, "-") }) {
 		words = slices.Insert(words, 0, "--") // a name must not become a flag
-	}
-	if namespace != "" {
-		words = slices.Insert(words, 0, "-n", namespace)
 	}
 	t.names = append(t.names, words)
 }

@@ -12,14 +12,14 @@ func TestNames_AreSafeForXargs(t *testing.T) {
 		{"", `it's "so"`}:            `'it'\''s "so"'`,
 		{"", "a\nb\x1b[2J"}:          `'a\nb\x1b[2J'`,
 		{"", "--purge"}:              "-- --purge",
-		{"my space", "-y"}:           "-n 'my space' -- -y",
+		{"my service", "-y"}:         "-- 'my service' -y",
 	} {
 		var out strings.Builder
 		err := Printer{W: &out, Format: Names}.Print(nil, func(t *Text) {
 			t.Row("HEADER")
 			t.Name(name[0], name[1])
 			t.Name(name[0], name[1])
-			t.Name(name[0], "")
+			t.Name("")
 		})
 		if err != nil || out.String() != want+"\n" {
 			t.Errorf("%q: got %q, %v", name, &out, err)

@@ -27,6 +27,31 @@ func Config(k apiv1.ConfigKey) string {
 	return k.Group + "/" + k.DataID
 }
 
+// ServiceIn is Service for a list of one namespace. If listed is empty, for all of them, it puts the namespace
+// into the same word, so that no command takes the name for one in its own namespace.
+func ServiceIn(listed string, k apiv1.ServiceKey) string {
+	if listed != "" {
+		return Service(k)
+	}
+	return k.Namespace + "/" + k.Group + "@@" + k.Service
+}
+
+// ConfigIn is ServiceIn for a configuration.
+func ConfigIn(listed string, k apiv1.ConfigKey) string {
+	if listed != "" {
+		return Config(k)
+	}
+	return k.String()
+}
+
+// NameIn is ServiceIn for what has no group.
+func NameIn(listed, namespace, name string) string {
+	if listed != "" || namespace == "" {
+		return name
+	}
+	return namespace + "/" + name
+}
+
 // Consumer is its address with what else identifies it.
 func Consumer(c apiv1.Subscriber) string {
 	ip, _, err := net.SplitHostPort(c.Address)

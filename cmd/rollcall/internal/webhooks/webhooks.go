@@ -64,7 +64,7 @@ func render(t *output.Text, list apiv1.Webhooks) {
 	for _, w := range list.Items {
 		t.Row(w.Name, w.Format, cmp.Or(strings.Join(w.Namespaces, ","), "all"), w.State, w.Delivered, w.Pending, w.Skipped,
 			output.Age(w.OldestPending), output.Age(w.LastDelivery))
-		t.Name("", w.Name)
+		t.Name(w.Name)
 	}
 	if list.Problem != "" {
 		t.Line("Nothing is delivered: %s", list.Problem)

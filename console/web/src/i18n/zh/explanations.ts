@@ -220,6 +220,10 @@ function detailOf({ check, ok, detail }: Schemas['Fact'], answer: Answer, questi
         : '但没有注册该服务；如果它已启动完毕，请检查 spring-boot-starter-web 及内嵌服务器、Spring Cloud Alibaba 与 Spring Boot 的版本是否匹配，以及 spring.cloud.nacos.discovery.namespace 和 .group';
       return client && `${client} 读取过配置 ${name}，${rest}`;
     }
+    case 'frameworks': {
+      const [, count, address] = /^(\d+) of Dubbo, such as (\S+),/.exec(detail) ?? [];
+      return count && `${count} 个 Dubbo 实例（如 ${address}）也会被 Spring Cloud 消费者调用；请为 Dubbo 的提供者和消费者使用另一个分组，例如在 dubbo.registry.address 中加上 group=DUBBO`;
+    }
     case 'edit': {
       const [, list, ago, who, left] =
         /^(.*), last changed (\S+) ago(.*?)(?:; it applies if the instance returns within (\S+))?$/.exec(detail) ?? [];
@@ -258,6 +262,7 @@ export const explanationInChinese = (answer: Answer, question: Question) => ({
   summary:
     summaryOf(answer, question)?.concat(
       sourceOf(answer) ? `实例列表借自 ${sourceOf(answer)}。` : '',
+      answer.facts.some(({ check }) => check === 'frameworks') ? '该服务混有 Dubbo 和 Spring Cloud 的实例。' : '',
       ...(answer.shared ?? [])
         .slice(0, 1)
         .map(({ total, address }) => `${total} 台主机注册了 ${address}，它不可能指向所有这些主机。`),

@@ -11,21 +11,27 @@ const actions = {
   login: '登录',
 };
 
-const credentials = 'spring.cloud.nacos.username 和 spring.cloud.nacos.password';
+const dubboRegistry = 'dubbo.registry.address';
+const dubboConfigs = `${dubboRegistry}（以及已设置的 dubbo.config-center.address 和 dubbo.metadata-report.address）`;
 
 const settings = new Map([
   ['namespace', 'spring.cloud.nacos.config.namespace'],
-  ['group', 'spring.cloud.nacos.config.group'],
+  ['group', '分组（spring.config.import 中的 group= 优先于 spring.cloud.nacos.config.group；未导入的配置在 shared-configs 或 extension-configs 中有自己的 group）'],
   ['name', 'spring.config.import 中的名称或 spring.cloud.nacos.config.name'],
   ['extension', 'spring.config.import 中的扩展名或 spring.cloud.nacos.config.file-extension'],
 ]);
 
 const label = (group = '', name = '') => (group === 'DEFAULT_GROUP' ? name : `${group}@@${name}`);
 
-function refusal({ cause, action, user, namespace, group, name }: Mistake) {
+function refusal({ cause, action, user, namespace, group, name, dubbo }: Mistake) {
   const isConfig = action.endsWith('_config');
   const right = action === 'register' || action === 'write_config' ? 'w' : 'r';
-  const section = `spring.cloud.nacos.${isConfig ? 'config' : 'discovery'}`;
+  const address = isConfig ? dubboConfigs : dubboRegistry;
+  const credentials = dubbo ? `${address} 中的 username= 和 password=` : 'spring.cloud.nacos.username 和 spring.cloud.nacos.password';
+  const springPlace = isConfig
+    ? `spring.cloud.nacos.config.namespace 或${settings.get('group')}`
+    : 'spring.cloud.nacos.discovery.namespace 或 spring.cloud.nacos.discovery.group';
+  const place = dubbo ? `${address} 中的 namespace= 或 group=` : springPlace;
   const restart = '请重启应用使其重新登录（如果密码已更改，请使用新密码），或为它提供有效的令牌或访问密钥';
   return new Map([
     ['no_credentials', ['它没有发送凭据', `请设置 ${credentials}`]],
@@ -37,7 +43,7 @@ function refusal({ cause, action, user, namespace, group, name }: Mistake) {
       'forbidden',
       [
         `账号 ${user} 缺少对 ${namespace}:${group}:${isConfig ? 'config' : 'naming'}/${name} 的 ${right} 权限`,
-        `请用 rollcall accounts grant 添加权限，或更正 ${section}.namespace 或 ${section}.group`,
+        `请用 rollcall accounts grant 添加权限，或更正 ${place}`,
       ],
     ],
   ]).get(cause ?? '');
@@ -45,30 +51,32 @@ function refusal({ cause, action, user, namespace, group, name }: Mistake) {
 
 /** What the client does, and what to change. */
 export function mistakeInChinese(mistake: Mistake): Pick<Mistake, 'summary' | 'advice'> {
-  const { kind, action, namespace, group, name, more, last, nearMiss, meantNamespace } = mistake;
+  const { kind, action, namespace, group, name, more, last, nearMiss, meantNamespace, dubbo } = mistake;
   if (kind === 'unwatched')
     return {
       summary: `读取过配置 ${label(group, name)}，但没有监听它，因此收不到变更`,
       advice:
-        '请从 spring.config.import 中去掉 refreshEnabled=false，在 shared-configs 中设置 refresh: true，或让每个 CommandLineRunner 都能返回',
+        '请从 spring.config.import 中去掉 refreshEnabled=false，去掉 spring.cloud.nacos.config.refresh-enabled=false，或让每个 CommandLineRunner 都能返回；未导入的配置需要在 shared-configs 或 extension-configs 中设置 refresh: true',
     };
   const absent = `${last ? '读取' : '监听'}的配置 ${label(group, name)} 在命名空间 ${namespace} 中不存在`;
   if (meantNamespace)
     return {
       summary: `${absent}。“${namespace}”是命名空间 ${meantNamespace} 的名称，而命令和客户端需要的是 ID`,
-      advice: `请将 spring.cloud.nacos.config.namespace 和 spring.cloud.nacos.discovery.namespace 设为 ${meantNamespace}`,
+      advice: dubbo ? `请在 ${dubboConfigs}中设置 namespace=${meantNamespace}` : `请将 spring.cloud.nacos.config.namespace 和 spring.cloud.nacos.discovery.namespace 设为 ${meantNamespace}`,
     };
   if (nearMiss) {
     const wrong = nearMiss.differs.split(', ').map((part) => settings.get(part) ?? part);
     return {
       summary: `${absent}，但命名空间 ${nearMiss.namespace} 中有 ${label(nearMiss.group, nearMiss.dataId)}`,
-      advice: `请更正 ${wrong.join('，以及 ')}`,
+      advice: dubbo ? `请用 Dubbo 请求的名称发布它，或更正 ${dubboConfigs}中的 namespace= 或 group=` : `请更正 ${wrong.join('，以及 ')}`,
     };
   }
   const [why, advice] = (kind === 'refused' && refusal(mistake)) || [];
   if (!why || !advice) return mistake;
   const what = action === 'login' ? '' : ` ${label(group, name)}${more ? ` 等 ${more + 1} 项` : ''}`;
-  return { summary: `无法${actions[action]}${what}：${why}`, advice };
+  const mayUseSpring = mistake.advice.includes('if it uses Spring Cloud too');
+  const ofSpring = mayUseSpring ? `；如果它也使用 Spring Cloud，${refusal({ ...mistake, dubbo: false })?.[1]}` : '';
+  return { summary: `无法${actions[action]}${what}：${why}`, advice: advice + ofSpring };
 }
 
 export const noteInChinese = (note: string) =>

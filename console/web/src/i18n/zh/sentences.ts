@@ -138,8 +138,8 @@ function whereOf(miss: Schemas['NearMiss']) {
   return `；它的实例位于${[...new Set(places)].join('、')}`;
 }
 
-export const sharedAddress = ({ total, address, hosts }: Schemas['SharedAddress']) =>
-  `${total} 台主机注册了 ${address}（${hosts.join('、')}）；请在每台主机上将 spring.cloud.nacos.discovery.ip 设为消费者可访问的地址，或设置元数据 rollcall.shared=true`;
+export const sharedAddress = ({ total, address, hosts, dubbo }: Schemas['SharedAddress']) =>
+  `${total} 台主机注册了 ${address}（${hosts.join('、')}）；请在每台主机上将 ${dubbo ? 'DUBBO_IP_TO_REGISTRY' : 'spring.cloud.nacos.discovery.ip'} 设为消费者可访问的地址，或设置元数据 rollcall.shared=true`;
 
 export function failover(found: Schemas['Failover']) {
   const { verdict, cause = '', source, serving, mirror, sources = [], standingDrain, drainedIP } = found;

@@ -40,6 +40,7 @@ export default {
   claim: '注册来源',
   registration: '注册',
   reconnect: '重连',
+  frameworks: '框架',
   address: '地址',
   threshold: '保护阈值',
   weight: '权重',

@@ -29,7 +29,7 @@ type listInput struct {
 	Namespace string `query:"namespace" doc:"Only changes of this namespace, or within it."`
 	Since     string `query:"since" example:"24h" doc:"An RFC 3339 time, or a duration before now."`
 	Until     string `query:"until" doc:"Like since, but exclusive."`
-	Fold      bool   `query:"fold" doc:"List a write of several configurations as one record, which has counts."`
+	Fold      bool   `query:"fold" doc:"List a write of several configurations as one record, which has folded."`
 	rest.Paging
 }
 

@@ -1,14 +1,13 @@
 package audit
 
 import (
-	"cmp"
 	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-// failedWriteGap is the most time between two records of a write that failed, which has no index to be known by.
+// failedWriteGap is the most time between the first and last record of a write that failed, which has no index to be known by.
 const failedWriteGap = time.Second
 
 // sameWrite reports whether an older record is of the same write of configurations as a row, and in its namespace.
@@ -24,7 +23,7 @@ func sameWrite(row, older *apiv1.AuditRecord) bool {
 	}
 	sameRequest := row.Origin == older.Origin && row.Request == older.Request && row.Reason == older.Reason
 	sameOutcome := row.Outcome == older.Outcome && row.Error == older.Error
-	return sameRequest && sameOutcome && cmp.Or(row.Began, row.Time).Sub(older.Time) < failedWriteGap
+	return sameRequest && sameOutcome && row.Time.Sub(older.Time) < failedWriteGap
 }
 
 // configOf is a target without its gray content.
@@ -44,17 +43,19 @@ func (f *Found) fold(r *apiv1.AuditRecord) bool {
 		return false
 	}
 	row := &f.Records[first]
-	if row.Counts == nil {
+	if row.Folded == nil {
 		if configOf(row) == configOf(r) {
 			return false
 		}
-		row.Counts, row.Old, row.New = map[string]int{}, nil, nil
+		row.Folded = &apiv1.FoldedRecords{Counts: map[string]int{}}
+		row.Old = nil
+		row.New = nil
 		for _, newer := range f.Records[first:] {
-			row.Counts[newer.Action]++
+			row.Folded.Counts[newer.Action]++
 		}
 		f.Records = f.Records[:first+1]
 	}
-	row.Counts[r.Action]++
-	row.Began = r.Time
+	row.Folded.Counts[r.Action]++
+	row.Folded.Began = r.Time
 	return true
 }

@@ -10,17 +10,17 @@ import (
 
 func TestFold_TellsRefusedWritesApartByTheirTime(t *testing.T) {
 	s := newScan(Search{Query: Query{Limit: 10}, Bytes: 1000, Fold: true}, nil)
-	for i, age := range []time.Duration{0, time.Millisecond, 2 * time.Millisecond, time.Minute} {
+	for i, age := range []time.Duration{0, time.Millisecond, failedWriteGap - time.Millisecond, failedWriteGap} {
 		s.take(&apiv1.AuditRecord{Time: start.Add(-age), Action: "config.publish", Target: fmt.Sprint("dev/G/", i), Outcome: "refused"}, 1)
 	}
 	rows := s.found.Records
-	if len(rows) != 2 || rows[0].Counts["config.publish"] != 3 || rows[1].Counts != nil {
+	if len(rows) != 2 || rows[0].Folded.Counts["config.publish"] != 3 || rows[1].Folded != nil {
 		t.Errorf("rows %+v, want one of three records and a single one", rows)
 	}
 }
 
 func TestMerge_MissesNoRecordThatAnotherNodeMadeDuringAFoldedWrite(t *testing.T) {
-	write := apiv1.AuditRecord{Time: second(9), Began: second(1), Counts: map[string]int{"config.publish": 2}}
+	write := apiv1.AuditRecord{Time: second(9), Folded: &apiv1.FoldedRecords{Began: second(1), Counts: map[string]int{"config.publish": 2}}}
 	during := apiv1.AuditRecord{Time: second(5)}
 	feed := merge(Search{Query: Query{Limit: 2}}, map[string]Found{
 		"n1": {Records: []apiv1.AuditRecord{write}},

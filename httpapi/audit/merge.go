@@ -35,7 +35,7 @@ func merge(s Search, found map[string]Found) (feed apiv1.AuditFeed) {
 	if len(all) >= s.Limit {
 		last, next := all[s.Limit-2], all[s.Limit-1]
 		all, cut = all[:s.Limit-1], position(last)
-		if last.Counts != nil { // its other records lie before its time
+		if last.Folded != nil { // its other records lie before its time
 			cut = min(cut, position(next)+1)
 		}
 	}

@@ -82,8 +82,14 @@ type AuditRecord struct {
 	Index   uint64 `json:"index,omitempty"`
 	Skipped uint64 `json:"skipped,omitempty" doc:"Records of this action and outcome left out before this one."`
 
-	Counts map[string]int `json:"counts,omitempty" doc:"With fold: the records that it stands for, by action. It is the last of them, without values."`
-	Began  time.Time      `json:"began,omitzero" doc:"With counts: the time of the first."`
+	// Folded is a pointer, so that programs can still compare records.
+	Folded *FoldedRecords `json:"folded,omitempty" doc:"With fold: the records that it stands for. It is the last of them, without values."`
+}
+
+// FoldedRecords are those of one write of several configurations.
+type FoldedRecords struct {
+	Counts map[string]int `json:"counts" doc:"By action."`
+	Began  time.Time      `json:"began" doc:"The time of the first."`
 }
 
 // AuditFeed is a page of the audit logs of all nodes.

@@ -101,6 +101,5 @@ test('changes of namespaces and switches are audited with user and reason', asyn
   await expect(ui.row('defaultCacheMillis')).not.toContainText('4321');
 
   await ui.link('Audit log').click();
-  await ui.button('Show all namespaces').click();
   for (const reason of ['for the fair', 'fewer polls']) await expect(ui.row(reason)).toContainText('admin');
 });

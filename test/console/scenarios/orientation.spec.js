@@ -52,7 +52,7 @@ test('the menu has headings, and offers an account only its namespace and pages'
   await expect(choice(ui).getByRole('option')).toHaveText(['All namespaces', 'south']);
   await ui.link('127.40.0.2:8080').click();
   await expect(ui.row('south-api', ui.panel('Instances'))).toBeVisible();
-  await expect(ui.button('Drain host')).toHaveCount(0);
+  await expect(ui.main.getByRole('button', { name: 'Drain host' })).toHaveCount(0);
 });
 
 test('configurations are found by group and name, and say how Spring imports them', async ({ ui, page, cluster }) => {
@@ -72,6 +72,7 @@ test('configurations are found by group and name, and say how Spring imports the
   expect((await page.evaluate(() => navigator.clipboard.readText())).split('\n')).toEqual([
     'spring.config.import=nacos:zebra?group=A',
     'spring.cloud.nacos.config.namespace=grouped',
+    'spring.cloud.nacos.discovery.namespace=grouped',
     'spring.cloud.nacos.config.file-extension=yaml',
   ]);
 });
@@ -111,6 +112,19 @@ test('a host is drained from its page, one namespace at a time', async ({ ui, pa
   await expect(ui.main.getByRole('button', { name: 'Drain host' })).toHaveText(['Drain host in aside']);
   const { items } = await cluster.call('GET /instances', { ip, health: 'disabled' });
   expect(items.map(({ namespace, service }) => `${namespace}/${service}`)).toEqual(['hosted/a', 'hosted/b']);
+
+  await ui.open(at('/host', { ip, namespace: 'hosted' }));
+  const buttons = ui.main.getByRole('button', { name: / host in / });
+  await expect(buttons).toHaveText(['Enable host in hosted', 'Drain host in aside']);
+  await ui.openDialog('Enable host in hosted');
+  await ui.confirm();
+  await expect(buttons).toHaveText(['Drain host in hosted', 'Drain host in aside']);
+  expect((await cluster.call('GET /instances', { ip, health: 'disabled' })).items).toEqual([]);
+});
+
+test('the header says that a mistyped namespace is unknown', async ({ ui }) => {
+  await ui.open(at('/configs', { namespace: 'prdo' }));
+  await expect(choice(ui).locator('option:checked')).toHaveText('prdo (unknown)');
 });
 
 test('explain assumes gRPC, except in a link that meant HTTP', async ({ ui, page }) => {

@@ -30,7 +30,7 @@ import { OverviewPage } from '../pages/overview/OverviewPage';
 import { ServicePage } from '../pages/service/ServicePage';
 import { ServicesPage } from '../pages/services/ServicesPage';
 import { pageOnDemand } from '../ui/OnDemand';
-import { link, useParam } from './location';
+import { defaultNamespace, link, useParam } from './location';
 
 interface Section {
   path: string;
@@ -149,8 +149,11 @@ export function useSections() {
   const onlyAI = useReadsOnlyAI();
   const [namespace] = useParam('namespace');
   const chosen = useChosenNamespace();
-  const hrefOf = ({ path, scoped }: Section) =>
-    link(path, { namespace: chosen || namespace, in: scoped ? chosen : '' });
+  const hrefOf = ({ path, scoped }: Section) => {
+    // Nobody may have chosen the default, which must not hide the records of accounts and of other namespaces.
+    const showsAll = !scoped || (path === '/audit' && chosen === defaultNamespace);
+    return link(path, { namespace: chosen || namespace, in: showsAll ? '' : chosen });
+  };
   return sections
     .filter(({ adminOnly, clusterWide }) => (admin || !adminOnly) && (readsAll || !clusterWide))
     .filter(({ registry }) => !(registry && onlyConfigs))

@@ -48,7 +48,8 @@ function actionOf({ action, new: value }: Entry) {
 }
 
 /** The row of a write of several configurations. It leads to their records. */
-function Write({ counts = {}, target = '', began, time }: Entry) {
+function Write({ folded, target = '', time }: Entry) {
+  const { counts = {}, began } = folded ?? {};
   const label = useNamespaceLabel();
   const [namespace] = target.split('/');
   const actions = Object.entries(counts).map(([action, n]) => `${formatCount(n)} × ${action}`);
@@ -108,7 +109,7 @@ const columns: Column<Entry>[] = [
       </div>
     ),
   },
-  { title: 'Change', cell: (entry) => (entry.counts ? <Write {...entry} /> : <Change {...entry} />) },
+  { title: 'Change', cell: (entry) => (entry.folded ? <Write {...entry} /> : <Change {...entry} />) },
   { title: 'Reason', cell: ({ reason, error }) => <Captioned text={reason} caption={error} /> },
   { title: 'Status', cell: ({ outcome }) => <Status tone={tones[outcome]}>{t(outcome)}</Status> },
 ];

@@ -54,10 +54,12 @@ export function NamespaceSelect({
   ...rest
 }: NativeSelectProps & { value: string; offersAll?: boolean }) {
   const label = useNamespaceLabel();
-  const ids = new Set([...(useNamespaces() ?? []).map(({ id }) => id), value]);
+  const known = useNamespaces()?.map(({ id }) => id);
+  const ids = new Set([...(known ?? []), value]);
+  const labelOf = (id: string) => (!known || known.includes(id) ? label(id) : t('{name} (unknown)', { name: id }));
   if (offersAll) ids.delete('');
   const data = [...ids]
-    .map((id) => ({ value: id, label: revealControls(label(id)) }))
+    .map((id) => ({ value: id, label: revealControls(labelOf(id)) }))
     .sort(
       (a, b) =>
         Number(b.value === defaultNamespace) - Number(a.value === defaultNamespace) || a.label.localeCompare(b.label),

@@ -103,6 +103,7 @@ export default {
   From: '开始时间',
   Until: '结束时间',
   Address: '地址',
+  '{name} (unknown)': '{name}（未知）',
   'Show all namespaces': '显示全部命名空间',
   Registry: '注册中心',
 };

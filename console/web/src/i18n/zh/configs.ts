@@ -277,8 +277,10 @@ export default {
   'No versions yet. Write a text above and publish it.': '暂无版本。请在上方编写内容并发布。',
   'All groups': '全部分组',
   'Use in Spring Cloud': '在 Spring Cloud 中使用',
-  'For application.properties, beside spring.cloud.nacos.server-addr.':
-    '写入 application.properties，与 spring.cloud.nacos.server-addr 放在一起。',
+  'For application.properties, beside spring.cloud.nacos.server-addr. Join several imports with commas.':
+    '写入 application.properties，与 spring.cloud.nacos.server-addr 放在一起。多个导入用逗号连接。',
+  'Spring reads this as properties. For another format, set the type.':
+    'Spring 会按 properties 读取它。如果是其他格式，请设置类型。',
   'Spring would load nothing from this data ID. It needs one that ends in .properties, .yaml, .yml, .json or .xml.':
     'Spring 无法从此 Data ID 加载任何内容，Data ID 须以 .properties、.yaml、.yml、.json 或 .xml 结尾。',
 };

@@ -222,7 +222,10 @@ function detailOf({ check, ok, detail }: Schemas['Fact'], answer: Answer, questi
     }
     case 'frameworks': {
       const [, count, address] = /^(\d+) of Dubbo, such as (\S+),/.exec(detail) ?? [];
-      return count && `${count} 个 Dubbo 实例（如 ${address}）也会被 Spring Cloud 消费者调用；请为 Dubbo 的提供者和消费者使用另一个分组，例如在 dubbo.registry.address 中加上 group=DUBBO`;
+      return (
+        count &&
+        `${count} 个 Dubbo 实例（如 ${address}）也会被 Spring Cloud 消费者调用；请为 Dubbo 的提供者和消费者使用另一个分组，例如在 dubbo.registry.address 中加上 group=DUBBO`
+      );
     }
     case 'edit': {
       const [, list, ago, who, left] =

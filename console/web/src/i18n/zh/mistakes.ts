@@ -16,7 +16,10 @@ const dubboConfigs = `${dubboRegistry}（以及已设置的 dubbo.config-center.
 
 const settings = new Map([
   ['namespace', 'spring.cloud.nacos.config.namespace'],
-  ['group', '分组（spring.config.import 中的 group= 优先于 spring.cloud.nacos.config.group；未导入的配置在 shared-configs 或 extension-configs 中有自己的 group）'],
+  [
+    'group',
+    '分组（spring.config.import 中的 group= 优先于 spring.cloud.nacos.config.group；未导入的配置在 shared-configs 或 extension-configs 中有自己的 group）',
+  ],
   ['name', 'spring.config.import 中的名称或 spring.cloud.nacos.config.name'],
   ['extension', 'spring.config.import 中的扩展名或 spring.cloud.nacos.config.file-extension'],
 ]);
@@ -27,7 +30,9 @@ function refusal({ cause, action, user, namespace, group, name, dubbo }: Mistake
   const isConfig = action.endsWith('_config');
   const right = action === 'register' || action === 'write_config' ? 'w' : 'r';
   const address = isConfig ? dubboConfigs : dubboRegistry;
-  const credentials = dubbo ? `${address} 中的 username= 和 password=` : 'spring.cloud.nacos.username 和 spring.cloud.nacos.password';
+  const credentials = dubbo
+    ? `${address} 中的 username= 和 password=`
+    : 'spring.cloud.nacos.username 和 spring.cloud.nacos.password';
   const springPlace = isConfig
     ? `spring.cloud.nacos.config.namespace 或${settings.get('group')}`
     : 'spring.cloud.nacos.discovery.namespace 或 spring.cloud.nacos.discovery.group';
@@ -62,13 +67,17 @@ export function mistakeInChinese(mistake: Mistake): Pick<Mistake, 'summary' | 'a
   if (meantNamespace)
     return {
       summary: `${absent}。“${namespace}”是命名空间 ${meantNamespace} 的名称，而命令和客户端需要的是 ID`,
-      advice: dubbo ? `请在 ${dubboConfigs}中设置 namespace=${meantNamespace}` : `请将 spring.cloud.nacos.config.namespace 和 spring.cloud.nacos.discovery.namespace 设为 ${meantNamespace}`,
+      advice: dubbo
+        ? `请在 ${dubboConfigs}中设置 namespace=${meantNamespace}`
+        : `请将 spring.cloud.nacos.config.namespace 和 spring.cloud.nacos.discovery.namespace 设为 ${meantNamespace}`,
     };
   if (nearMiss) {
     const wrong = nearMiss.differs.split(', ').map((part) => settings.get(part) ?? part);
     return {
       summary: `${absent}，但命名空间 ${nearMiss.namespace} 中有 ${label(nearMiss.group, nearMiss.dataId)}`,
-      advice: dubbo ? `请用 Dubbo 请求的名称发布它，或更正 ${dubboConfigs}中的 namespace= 或 group=` : `请更正 ${wrong.join('，以及 ')}`,
+      advice: dubbo
+        ? `请用 Dubbo 请求的名称发布它，或更正 ${dubboConfigs}中的 namespace= 或 group=`
+        : `请更正 ${wrong.join('，以及 ')}`,
     };
   }
   const [why, advice] = (kind === 'refused' && refusal(mistake)) || [];

@@ -7,10 +7,10 @@ export default {
   'No changes in this period. Choose a longer one, or publish a configuration.':
     '此时间范围内没有变更。请选择更长的时间范围，或发布配置。',
   '{n} changes in one write': '一次写入 {n} 项变更',
-  'This is the write of {time}.': '这是 {time} 的那次写入。',
+  'These are the changes of {time}.': '这些是 {time} 的变更。',
   'Show all changes': '显示全部变更',
   'Drain host in {name}': '在 {name} 中下线主机',
-  'Drain host': '下线主机',
+  'Enable host in {name}': '在 {name} 中上线主机',
   'No connections. Nacos 1.x clients use HTTP and appear with their services. Later SDKs must reach the gRPC port, 1000 above the HTTP port.':
     '暂无连接。Nacos 1.x 客户端使用 HTTP，可在对应服务中查看。更新的 SDK 必须能访问 gRPC 端口，它比 HTTP 端口大 1000。',
   'Switches apply to the whole cluster at once.': '开关立即对整个集群生效。',

@@ -15,7 +15,7 @@ export function OneWrite({ time, onLeave }: { time: string; onLeave: () => void 
   };
   return (
     <Notice tone="plain">
-      {t('This is the write of {time}.', { time: formatTime(time) })}{' '}
+      {t('These are the changes of {time}.', { time: formatTime(time) })}{' '}
       <Anchor component="button" type="button" underline="always" onClick={leave}>
         {t('Show all changes')}
       </Anchor>

@@ -4,12 +4,13 @@ import type { ConfigKey } from '../../api/configs';
 const parsed = ['properties', 'yaml', 'yml', 'json', 'xml'];
 
 /**
- * The lines of application.properties that import a configuration, and whether Spring can parse it.
+ * The lines of application.properties that import a configuration and register in its namespace, and whether Spring can parse it.
  * Names hold only letters, digits and _-.: so nothing needs escaping.
  */
 export function springImport({ namespace, group, dataId }: ConfigKey, type = 'text') {
   const lines = [`spring.config.import=nacos:${dataId}?group=${group}`];
-  if (namespace !== 'public') lines.push(`spring.cloud.nacos.config.namespace=${namespace}`);
+  if (namespace !== 'public')
+    lines.push(...['config', 'discovery'].map((client) => `spring.cloud.nacos.${client}.namespace=${namespace}`));
   // All after the last dot counts as the extension. Only a name without a dot leaves it to a setting.
   const [, extension] = /\.([^.]*)$/.exec(dataId) ?? [];
   if (extension !== undefined) return { lines, parses: parsed.includes(extension.toLowerCase()) };

@@ -1,28 +1,41 @@
 import type { Schemas } from '../../api/client';
 import { maxRows, slowPollMs, useApi } from '../../api/queries';
 import { useMayUseServices } from '../../api/session';
+import { useParam } from '../../app/location';
 import { useNamespaces } from '../../app/namespaces';
 import { ChangeButton } from '../../change/ChangeButton';
 import { revealControls } from '../../i18n/format';
-import { DrainDialog } from '../service/OverrideButtons';
+import { isDrained } from '../service/override';
+import { DrainDialog, EnableDialog } from '../service/OverrideButtons';
 import { t } from '../words';
 
-/** A drain of a host covers one namespace, so each in which it still has an enabled instance gets a button. */
+/** A drain of a host covers one namespace, so each in which it has instances gets its buttons, the header's first. */
 export function HostDrains({ ip }: { ip: string }) {
+  const [chosen] = useParam('namespace');
   const instances = useApi('/instances', { ip, limit: maxRows }, slowPollMs).data?.items ?? [];
-  const several = new Set(instances.map(({ namespace }) => namespace)).size > 1;
-  const enabled = new Map(instances.filter((one) => one.enabled).map((one) => [one.namespace, one]));
-  return [...enabled].map(([namespace, instance]) => <HostDrain key={namespace} instance={instance} named={several} />);
+  const namespaces = new Set([chosen, ...instances.map(({ namespace }) => namespace)]);
+  return [...namespaces].map((id) => (
+    <HostDrain key={id} id={id} instances={instances.filter(({ namespace }) => namespace === id)} />
+  ));
 }
 
-function HostDrain({ instance, named }: { instance: Schemas['Instance']; named: boolean }) {
-  const namespace = useNamespaces()?.find(({ id }) => id === instance.namespace);
-  const name = revealControls(namespace?.name || instance.namespace);
+function HostDrain({ id, instances }: { id: string; instances: Schemas['Instance'][] }) {
+  const name = revealControls(useNamespaces()?.find((namespace) => namespace.id === id)?.name || id);
+  const enabled = instances.find((one) => one.enabled);
+  const drained = instances.find(isDrained);
+  if (!useMayUseServices('w', id)) return null;
   return (
-    useMayUseServices('w', instance.namespace) && (
-      <ChangeButton label={named ? t('Drain host in {name}', { name }) : t('Drain host')}>
-        <DrainDialog instance={instance} wholeHost />
-      </ChangeButton>
-    )
+    <>
+      {enabled && (
+        <ChangeButton label={t('Drain host in {name}', { name })}>
+          <DrainDialog instance={enabled} wholeHost />
+        </ChangeButton>
+      )}
+      {drained && (
+        <ChangeButton label={t('Enable host in {name}', { name })}>
+          <EnableDialog instance={drained} wholeHost />
+        </ChangeButton>
+      )}
+    </>
   );
 }

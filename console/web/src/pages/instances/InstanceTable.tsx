@@ -11,7 +11,7 @@ import { InstanceState } from '../service/Instances';
 type Instance = Schemas['Instance'];
 
 const columns: Column<Instance>[] = [
-  { title: 'Service', cell: (instance) => <PlacedService of={instance} /> },
+  { title: 'Service', cell: (instance) => <PlacedService of={instance} alwaysPlaced /> },
   { title: 'Instance', brief: true, cell: (instance) => <HostAnchor address={formatAddress(instance)} /> },
   {
     title: 'Application',

@@ -58,10 +58,12 @@ export function useExpiry(label: string, until?: string, unlimited = t('Until it
   };
 }
 
-function EnableDialog({ instance }: Props) {
-  const { host, field } = useWholeAddress(instance, isDrained);
+/** With wholeHost it ends the drain of all instances at the address in the namespace. */
+export function EnableDialog({ instance, wholeHost }: Props & { wholeHost?: boolean }) {
+  const { host, field } = useWholeAddress(instance, isDrained, wholeHost);
   // Ending a drain is not enough for an instance that its client has disabled.
-  const force = !instance.link && (!ownValues(instance).enabled || hidesEdit(instance, 'enabled'));
+  const disabledBeneath = !ownValues(instance).enabled || hidesEdit(instance, 'enabled');
+  const force = disabledBeneath && !instance.link && !wholeHost;
   return (
     <TrafficDialog
       action={t('Enable')}

@@ -20,6 +20,7 @@ func TestUpkeep_IsReturnsAndRemovalsOnly(t *testing.T) {
 		"a reconnect with one more":  {publish("next", service("listed"), 3, 10), false},
 		"a reconnect that has grown": {publish("next", service("listed"), 2, 100), false},
 		"a new instance":             {register(service("new"), 1, 10), false},
+		"the first account":          {command.AuthInit{}, true},
 		"a new service":              {command.ServiceCreate{Key: service("new")}, false},
 	} {
 		if got := l.Upkeep(c.command); got != c.want {

@@ -120,6 +120,12 @@ test('a host is drained from its page, one namespace at a time', async ({ ui, pa
   await ui.confirm();
   await expect(buttons).toHaveText(['Drain host in hosted', 'Drain host in aside']);
   expect((await cluster.call('GET /instances', { ip, health: 'disabled' })).items).toEqual([]);
+
+  await cluster.call('PUT /drain', { namespace: 'hosted', service: 'a', ip, port: 8080 }, {});
+  await cluster.sync();
+  await page.reload();
+  await expect(ui.main).toContainText('drained');
+  await expect(buttons).toHaveText(['Drain host in hosted', 'Drain host in aside']);
 });
 
 test('the header says that a mistyped namespace is unknown', async ({ ui }) => {

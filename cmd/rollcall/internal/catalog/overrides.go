@@ -66,7 +66,7 @@ func overrideListing(veil *veil) cli.Listing[apiv1.Override] {
 
 var ruleListing = cli.Listing[apiv1.CountedDrain]{
 	Header: []any{"NAMESPACE", "STANDING DRAIN", "INSTANCES", "SERVICES", "AGE", "UNTIL", "AUTHOR", "REASON"},
-	Name:   func(r apiv1.CountedDrain) string { return r.Namespace + "/" + r.Name },
+	Name:   func(r apiv1.CountedDrain) string { return r.Namespace + " " + r.Name },
 	Row: func(r apiv1.CountedDrain) []any {
 		return []any{r.Namespace, r.Name, r.Instances, r.Services, output.Age(r.Since), r.Until, r.Author, r.Reason}
 	},

@@ -61,7 +61,8 @@ func meaning(cmd *cobra.Command, word, next string) []string {
 	if sub := child(cmd, word); sub != nil {
 		return []string{pathOf(sub)}
 	}
-	if command := cmp.Or(removal(word, next), removal(next, word)); command != "" {
+	takesParts := !cmd.HasParent() || cmd.Name() == "configs" // "namespaces rm beta" names a namespace
+	if command := cmp.Or(removal(word, next), removal(next, word)); command != "" && takesParts {
 		return []string{command}
 	}
 	if cmd.HasParent() {

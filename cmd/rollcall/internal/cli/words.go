@@ -77,7 +77,7 @@ var verbs = []verb{
 	{changes, "undo revert", "configs rollback, instances=undrain"},
 	{changes, "restore", "configs rollback, backup restore"},
 	{changes, "undelete", "configs rollback"},
-	{changes, "beta gray canary release", "configs set NAME --gray-ips IP"},
+	{changes, "beta gray canary", "configs set NAME --gray-ips IP"},
 	{changes, "stop end", ""},
 	{changes, "approve accept", "configs approve, configs drafts=configs approve"},
 	{changes, "copy cp", "configs clone"},
@@ -109,25 +109,27 @@ func removal(verb, part string) string {
 		return "undrain"
 	case among(part, "gray grays grey beta betas canary tag rollout rollouts"):
 		return "configs delete NAME --gray GRAY"
-	case among(part, "history revision revisions") && among(verb, deletingWords):
-		return "configs trim"
+	case among(part, "history revisions") && among(verb, deletingWords):
+		return "configs trim NAME"
 	}
 	return ""
 }
 
-// flags has the flag, perhaps with its value, for each name that users try instead.
+// flags has the flag, perhaps with its value, for each name that users try instead. Of several, the first that a command has counts.
 var flags = map[string]string{
 	"unhealthy": "health unhealthy", "healthy": "health healthy", "state": "health", "status": "health",
-	"beta": "gray", "beta-ips": "gray-ips", "ip": "address", "address": "ip", "by": "author", "author": "by", "tenant": "namespace",
+	"beta": "gray-ips, gray", "beta-ips": "gray-ips", "ip": "address", "address": "ip", "by": "author", "author": "by", "tenant": "namespace",
 }
 
 // flagFor returns the flag of cmd that a name stands for, or nothing.
 func flagFor(cmd *cobra.Command, name string) string {
-	own, _, _ := strings.Cut(flags[name], " ")
-	if cmd.Flag(own) == nil {
-		return ""
+	for flag := range strings.SplitSeq(flags[name], ", ") {
+		own, _, _ := strings.Cut(flag, " ")
+		if cmd.Flag(own) != nil {
+			return flag
+		}
 	}
-	return flags[name]
+	return ""
 }
 
 // nounOf returns the command that shows what a word names, or nil.

@@ -19,35 +19,35 @@ var namesOfLists = map[string]string{
 	"accounts roles":                         "ROLE_ADMIN,",
 	"ai":                                     "",
 	"apps -q orders":                         "orders,",
-	"apps -A -q orders":                      "public/orders,",
+	"apps -A -q orders":                      "'public orders',",
 	"apps orders":                            "orders,",
 	"audit --action namespace":               "prod,",
 	"clients":                                `[\w.-]+,`,
 	"configs":                                "a.yaml,SHOP/b.yaml,",
-	"configs list -A":                        "prod/DEFAULT_GROUP/c.yaml,public/DEFAULT_GROUP/a.yaml,public/SHOP/b.yaml,",
+	"configs list -A":                        "'prod c.yaml','public a.yaml','public SHOP/b.yaml',",
 	"configs changes":                        "SHOP/b.yaml,a.yaml,",
-	"configs changes -A --limit 1":           "prod/DEFAULT_GROUP/c.yaml,",
+	"configs changes -A --limit 1":           "'prod c.yaml',",
 	"configs drafts":                         `\d+,`,
 	"subscribers -A":                         `127.2.0.1:\d+,`,
 	"configs history a.yaml":                 `\d+,\d+,`,
 	"configs listeners a.yaml":               "127.2.0.1,",
-	"configs listeners --address 127.2.0.1":  "public/DEFAULT_GROUP/a.yaml,",
+	"configs listeners --address 127.2.0.1":  "'public a.yaml',",
 	"contexts":                               "home,",
 	"events orders":                          "orders 127.1.0.1:80,orders 127.1.0.2:80,",
 	"events --summary -n prod --kind config": "c.yaml,",
 	"instances":                              "orders 127.1.0.1:80,orders 127.1.0.2:80,PAY@@tax 127.1.0.3:80,",
 	"instances orders":                       "orders 127.1.0.1:80,orders 127.1.0.2:80,",
-	"instances -A --ip 127.1.0.4":            "prod/DEFAULT_GROUP@@orders 127.1.0.4:80,",
+	"instances -A --ip 127.1.0.4":            "'prod orders' 127.1.0.4:80,",
 	"members":                                "n1,n2,n3,",
 	"namespaces":                             "(prod,|public,){2}",
 	"overrides":                              "orders 127.1.0.2:80,",
-	"overrides --standing":                   `public/[^,]*zone=a'?,`,
+	"overrides --standing":                   `'public [^,]*zone=a',`,
 	"problems --weak-spots -n prod":          "orders,shop,",
 	"quotas":                                 "(prod,|public,){2}",
 	"quotas configs prod":                    "c.yaml,",
-	"quotas configs --limit 1":               "public/DEFAULT_GROUP/a.yaml,",
+	"quotas configs --limit 1":               "'public a.yaml',",
 	"services":                               "orders,PAY@@tax,",
-	"services -A -q orders":                  "prod/DEFAULT_GROUP@@orders,public/DEFAULT_GROUP@@orders,",
+	"services -A -q orders":                  "'prod orders','public orders',",
 	"services -n empty":                      "",
 	"subscribers orders":                     `127.2.0.1:\d+,`,
 	"switches":                               `(\w+,)*pushEnabled,(\w+,)*`,
@@ -95,15 +95,17 @@ func TestNames_OfEveryList(t *testing.T) {
 			d.Must("undrain " + strings.TrimSpace(line))
 		}
 		d.printsNames("overrides", "")
-		for word := range strings.FieldsSeq(d.Must("configs -A -o name")) {
-			d.Fails("configs delete --yes "+word, cli.ExitUsage, "GROUP/DATAID")
+		for list, command := range map[string]string{"configs": "configs set -f next ", "services": "services set --threshold 0.5 "} {
+			for line := range strings.Lines(d.Must(list + " -A -o name")) {
+				d.Fails(command+strings.TrimSpace(line), cli.ExitUsage, "")
+			}
 		}
 		d.Fails("configs delete a.yaml SHOP/b.yaml", cli.ExitNotFound, "one NAME at a time")
 		d.printsNames("configs", "a.yaml,SHOP/b.yaml,")
 
 		d.Must("services set orders -n prod --min-instances 2")
 		d.pass(2 * time.Minute)
-		if r := d.Exec("problems -o name"); r.Stdout != "prod/DEFAULT_GROUP@@orders\n" || r.Code != cli.ExitDiffers {
+		if r := d.Exec("problems -o name"); r.Stdout != "'prod orders'\n" || r.Code != cli.ExitDiffers {
 			t.Errorf("problems: %+v", r)
 		}
 	})

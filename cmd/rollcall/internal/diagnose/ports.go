@@ -50,7 +50,7 @@ func checkPorts(ctx context.Context, c *api.Client, nodes []apiv1.NodeDiagnostic
 		dials.Go(func() { e.try(ctx) })
 	}
 	dials.Wait()
-	direct := len(given) == 0 || len(others) < len(nodes)
+	direct := len(others) < len(nodes)
 	reachesMember := slices.ContainsFunc(others, func(e *entrance) bool { return e.httpErr == nil })
 	if !direct && !reachesMember { // behind a mapping or a proxy, no client uses the members' own ports
 		all = given
@@ -66,9 +66,12 @@ func checkPorts(ctx context.Context, c *api.Client, nodes []apiv1.NodeDiagnostic
 func otherMembers(given []*entrance, nodes []apiv1.NodeDiagnostics, anyHost string) (others []*entrance) {
 	for _, n := range nodes {
 		host, port, _ := net.SplitHostPort(n.HTTPAddress) // the node has validated it
-		i := slices.IndexFunc(given, func(e *entrance) bool { return e.host == host && e.port == port })
-		if host == "" || net.ParseIP(host).IsUnspecified() {
+		onAnyHost := host == "" || net.ParseIP(host).IsUnspecified()
+		if onAnyHost {
 			host = anyHost
+		}
+		i := slices.IndexFunc(given, func(e *entrance) bool { return e.host == host && e.port == port })
+		if i < 0 && onAnyHost { // its port may be mapped
 			i = slices.IndexFunc(given, func(e *entrance) bool { return e.host == host })
 		}
 		if i < 0 {

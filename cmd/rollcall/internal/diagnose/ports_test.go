@@ -102,11 +102,12 @@ func TestCheckPorts_WarnsOfAMembersOwnPortOnlyWhereClientsMayUseIt(t *testing.T)
 			{"127.0.0.1:18848", []apiv1.NodeDiagnostics{open, closed}, ":ok open:ok closed:warn"},
 			{"127.0.0.1:18848", []apiv1.NodeDiagnostics{closed}, ":ok"},
 			{"127.0.0.1:18848", []apiv1.NodeDiagnostics{lone}, "lone:ok"},
-			{"http://127.0.0.1", []apiv1.NodeDiagnostics{lone}, "lone:warn"},
+			{"http://127.0.0.1", []apiv1.NodeDiagnostics{lone}, ""},
+			{"127.0.1.1:8849,127.0.1.1:8848", []apiv1.NodeDiagnostics{lone}, ":warn lone:ok"},
 			{"http://127.0.0.1:18848/rollcall", []apiv1.NodeDiagnostics{open}, "open:ok"},
 			{"127.0.1.1", []apiv1.NodeDiagnostics{open, {ID: "grpc", HTTPAddress: "127.0.1.2:8848", GRPCPort: 9848}}, "open:ok grpc:warn"},
 		} {
-			client, err := api.New(api.Config{Addrs: []string{c.addr}})
+			client, err := api.New(api.Config{Addrs: strings.Split(c.addr, ",")})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -27,30 +27,22 @@ func Config(k apiv1.ConfigKey) string {
 	return k.Group + "/" + k.DataID
 }
 
-// ServiceIn is Service for a list of one namespace. If listed is empty, for all of them, it puts the namespace
-// into the same word, so that no command takes the name for one in its own namespace.
-func ServiceIn(listed string, k apiv1.ServiceKey) string {
-	if listed != "" {
-		return Service(k)
-	}
-	return k.Namespace + "/" + k.Group + "@@" + k.Service
-}
-
-// ConfigIn is ServiceIn for a configuration.
-func ConfigIn(listed string, k apiv1.ConfigKey) string {
-	if listed != "" {
-		return Config(k)
-	}
-	return k.String()
-}
-
-// NameIn is ServiceIn for what has no group.
+// NameIn is an item's name in a list of one namespace. If listed is empty, for all of them, the namespace comes first. The
+// space makes that no valid name, so that no command takes it for one in its own namespace; a slash is valid in a group.
 func NameIn(listed, namespace, name string) string {
 	if listed != "" || namespace == "" {
 		return name
 	}
-	return namespace + "/" + name
+	return namespace + " " + name
 }
+
+// ServiceIn is NameIn for a service.
+func ServiceIn(listed string, k apiv1.ServiceKey) string {
+	return NameIn(listed, k.Namespace, Service(k))
+}
+
+// ConfigIn is NameIn for a configuration.
+func ConfigIn(listed string, k apiv1.ConfigKey) string { return NameIn(listed, k.Namespace, Config(k)) }
 
 // Consumer is its address with what else identifies it.
 func Consumer(c apiv1.Subscriber) string {

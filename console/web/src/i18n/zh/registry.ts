@@ -162,6 +162,7 @@ export default {
     '暂无服务。将 Nacos 客户端指向此地址和命名空间，其服务就会显示在这里。',
   'No instances. Start an application that registers under this name.': '暂无实例。请启动一个以此名称注册的应用。',
   'Consumers stop receiving this instance, which keeps running.': '消费者将不再获取到此实例，实例本身继续运行。',
+  'Consumers will receive these instances again.': '消费者将重新获取到这些实例。',
   'Consumers stop receiving these instances, which keep running.': '消费者将不再获取到这些实例，实例本身继续运行。',
   'A normal restart ends the drain, because most clients deregister at a clean shutdown. A crash or a reconnect does not.':
     '多数客户端正常关闭时会注销，因此正常重启后实例会恢复上线；崩溃或重连则不会。',

@@ -19,10 +19,13 @@ export function HostDrains({ ip }: { ip: string }) {
   ));
 }
 
+/** The end of a host's drain leaves such a drain alone. */
+const hasOwnDrain = ({ override }: Schemas['Instance']) => override?.drain && !override.drain.host;
+
 function HostDrain({ id, instances }: { id: string; instances: Schemas['Instance'][] }) {
   const name = revealControls(useNamespaces()?.find((namespace) => namespace.id === id)?.name || id);
   const enabled = instances.find((one) => one.enabled);
-  const drained = instances.find(isDrained);
+  const drained = instances.find((one) => isDrained(one) && !hasOwnDrain(one));
   if (!useMayUseServices('w', id)) return null;
   return (
     <>

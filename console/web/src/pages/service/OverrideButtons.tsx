@@ -64,13 +64,14 @@ export function EnableDialog({ instance, wholeHost }: Props & { wholeHost?: bool
   // Ending a drain is not enough for an instance that its client has disabled.
   const disabledBeneath = !ownValues(instance).enabled || hidesEdit(instance, 'enabled');
   const force = disabledBeneath && !instance.link && !wholeHost;
+  const resume = host ? 'Consumers will receive these instances again.' : 'Consumers will receive this instance again.';
   return (
     <TrafficDialog
       action={t('Enable')}
       effect={t(
         instance.link
           ? 'This site no longer holds the instance back. It serves if its own cluster has enabled it.'
-          : 'Consumers will receive this instance again.',
+          : resume,
       )}
       instance={instance}
       host={host}

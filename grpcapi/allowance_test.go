@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
@@ -83,7 +84,7 @@ func TestUnreadResponses_StayWithinTheAllowance(t *testing.T) {
 		},
 	} {
 		t.Run(kind, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
 				memory := inflight.New(5<<20, 1<<20)
 				w := startConfigs(t, allow(memory))
 				c := w.setUpRaw()
@@ -112,7 +113,7 @@ func TestUnreadResponses_StayWithinTheAllowance(t *testing.T) {
 }
 
 func TestUnreadResponses_ShareACachedList(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		memory := inflight.New(5<<20, 1<<20)
 		w := startVirtual(t, allow(memory))
 		w.changed(key("orders"), hosts(0, 1024))
@@ -135,7 +136,7 @@ func TestUnreadResponses_ShareACachedList(t *testing.T) {
 }
 
 func TestUnreadResponses_EndOnlyAConnectionWithoutInstances(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		memory := inflight.New(5<<20, 1<<20)
 		w := startVirtual(t, allow(memory))
 		w.changed(key("orders"), hosts(0, 512))
@@ -157,7 +158,7 @@ func TestUnreadResponses_EndOnlyAConnectionWithoutInstances(t *testing.T) {
 }
 
 func TestIncompleteMessages_CostAConnectionNoInstances(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		memory := inflight.New(20<<20, 1<<20)
 		w := startVirtual(t, allow(memory))
 		c := w.setUpRaw()
@@ -190,7 +191,7 @@ func TestIncompleteMessages_CostAConnectionNoInstances(t *testing.T) {
 }
 
 func TestFullPool_SmallCallsSucceedAndLargeOnesAreRetryable(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		memory := inflight.New(20<<20, 1<<20)
 		w := startConfigs(t, allow(memory))
 		w.changed(key("large"), hosts(0, 200))
@@ -225,7 +226,7 @@ func TestFullPool_SmallCallsSucceedAndLargeOnesAreRetryable(t *testing.T) {
 }
 
 func TestFullPool_APushIsDelayedNotLost(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		memory := inflight.New(20<<20, 1<<20)
 		w := startVirtual(t, allow(memory))
 		c := w.dial()
@@ -246,7 +247,7 @@ func TestFullPool_APushIsDelayedNotLost(t *testing.T) {
 
 func TestUnreadPush_IsReservedUntilItIsRead(t *testing.T) {
 	for _, encoding := range []string{"identity", "gzip"} {
-		synctest.Test(t, func(t *testing.T) {
+		memnet.Test(t, func(t *testing.T) {
 			memory := inflight.New(20<<20, 1<<20)
 			w := startVirtual(t, allow(memory))
 			c := w.dialRaw()
@@ -266,7 +267,7 @@ func TestUnreadPush_IsReservedUntilItIsRead(t *testing.T) {
 }
 
 func TestSubscriptions_BeyondTheShareAreRefusedAndTheRestStay(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		memory := inflight.New(20<<20, 100<<10)
 		w := startVirtual(t, allow(memory))
 		c, granted := w.dialAs(grpcclient.JavaSetup), 0
@@ -305,7 +306,7 @@ func TestFuzzyWatches_DrawOnTheSubscriptionMemory(t *testing.T) {
 		known = append(known, "public@@g@@"+noise(i, 100))
 	}
 	for _, kind := range []string{"NamingFuzzyWatchRequest", "ConfigFuzzyWatchRequest"} {
-		synctest.Test(t, func(t *testing.T) {
+		memnet.Test(t, func(t *testing.T) {
 			memory := inflight.New(20<<20, 100<<10)
 			c := startConfigs(t, allow(memory)).dialConfigs()
 			watch := func(pattern, action string) object {
@@ -328,7 +329,7 @@ func TestFuzzyWatches_DrawOnTheSubscriptionMemory(t *testing.T) {
 
 func TestSubscription_ReservesWhatItKeeps(t *testing.T) {
 	for _, clusters := range []string{"", "HZ", noise(0, 1000)} {
-		synctest.Test(t, func(t *testing.T) {
+		memnet.Test(t, func(t *testing.T) {
 			const count = 1000
 			memory := inflight.New(20<<20, 20<<20)
 			w := startVirtual(t, func(o *grpcapi.Options) { o.Memory, o.ListCacheBytes = memory, 0 })

@@ -8,6 +8,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
@@ -65,7 +66,7 @@ func TestFullPool_ConcurrentSmallCallsSucceed(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
 				memory := inflight.New(20<<20, 1<<20)
 				w := startVirtual(t, allow(memory))
 				for service, count := range map[string]int{"small": 6, "medium": 38, "cached": 200, "large": 200} {
@@ -88,7 +89,7 @@ func TestFullPool_ConcurrentSmallCallsSucceed(t *testing.T) {
 }
 
 func TestFullPool_CallsThatWaitInVainAreRefused(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		memory := inflight.New(20<<20, 1<<20)
 		c := startVirtual(t, allow(memory)).setUpRaw()
 		defer fill(memory.Requests)()

@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/roster"
@@ -51,7 +52,7 @@ func ignoreConfigs(c *grpcclient.Client) {
 }
 
 func TestConfigNotify_MergesAndRepeatsUntilAcknowledged(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startConfigs(t, nil)
 		c := w.dialConfigs()
 		c.ListenConfigs(shopConfig.Holding(""))
@@ -76,7 +77,7 @@ func TestConfigNotify_MergesAndRepeatsUntilAcknowledged(t *testing.T) {
 }
 
 func TestConfigNotify_RepeatsEnd(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startConfigs(t, func(o *grpcapi.Options) { o.Conn.SweepInterval = 250 * time.Millisecond })
 		silent, leaving := w.dialConfigs(), w.dialConfigs()
 		for _, c := range []*grpcclient.Client{silent, leaving} {
@@ -96,7 +97,7 @@ func TestConfigNotify_RepeatsEnd(t *testing.T) {
 }
 
 func TestConfigNotify_LargeContentIsPacedAndDelaysNoList(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startConfigs(t, func(o *grpcapi.Options) { o.Conn.PushBudget = 1 << 20 })
 		subscriber := w.dial()
 		subscriber.Subscribe("orders", "")
@@ -128,7 +129,7 @@ func TestConfigNotify_LargeContentIsPacedAndDelaysNoList(t *testing.T) {
 }
 
 func TestConfigs_LaggingNodeSaysNeitherAbsentNorChanged(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startConfigs(t, nil)
 		c := w.dialConfigs()
 		w.elsewhere(shopConfig, "v1")
@@ -140,7 +141,7 @@ func TestConfigs_LaggingNodeSaysNeitherAbsentNorChanged(t *testing.T) {
 }
 
 func TestConfigs_WithoutAMajorityListenersWait(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startConfigs(t, nil)
 		c := w.dialConfigs()
 		c.PublishConfig(shopConfig, "v1", nil)
@@ -164,7 +165,7 @@ func conditionOf(ready func() error) func() roster.Condition {
 }
 
 func TestConfigs_NodeThatIsNotReadySendsReadersToSnapshots(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startConfigs(t, func(o *grpcapi.Options) { o.Condition = conditionOf(o.Ready) })
 		c := w.dialConfigs()
 		w.set(func() { w.ready = registry.ErrNotReady })
@@ -177,7 +178,7 @@ func TestConfigs_NodeThatIsNotReadySendsReadersToSnapshots(t *testing.T) {
 
 // SDKs repeat a request after an ErrorResponse, which must not happen to a write that may be stored.
 func TestConfigPublish_OnlyWhatHadNoEffectIsRepeated(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startConfigs(t, nil)
 		c := w.dialConfigs()
 		for err, want := range map[error]string{
@@ -192,7 +193,7 @@ func TestConfigPublish_OnlyWhatHadNoEffectIsRepeated(t *testing.T) {
 }
 
 func TestConfigPublish_WaitingRequestsAreBoundedInBytes(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startConfigs(t, allow(inflight.New(130<<20, 1<<20))) // a request and its log entry take 20 MiB
 		c, release := w.dialConfigs(), make(chan struct{})
 		w.set(func() { w.before = func(command.Command) error { <-release; return nil } })
@@ -217,7 +218,7 @@ func TestConfigPublish_WaitingRequestsAreBoundedInBytes(t *testing.T) {
 type namingOnly struct{ grpcapi.Access }
 
 func TestConfigs_AreDeniedByAnAccessThatDoesNotKnowThem(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startConfigs(t, func(o *grpcapi.Options) { o.Access = namingOnly{} }).dialConfigs()
 		equal(t, "query", c.QueryConfig(shopConfig), "error 403")
 	})
@@ -243,7 +244,7 @@ func told(c *grpcclient.Client) string {
 }
 
 func TestConfigFuzzyWatch_TellsKeysThatComeAndGo(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startConfigs(t, nil)
 		c := w.open()
 		c.SetUp(grpcclient.ConfigSetup(nil))
@@ -270,7 +271,7 @@ func TestConfigFuzzyWatch_TellsKeysThatComeAndGo(t *testing.T) {
 }
 
 func TestConfigFuzzyWatch_WaitsForAConfirmedState(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startConfigs(t, nil)
 		c := w.dialConfigs()
 		w.cut(true)
@@ -284,7 +285,7 @@ func TestConfigFuzzyWatch_WaitsForAConfirmedState(t *testing.T) {
 }
 
 func TestConfigFuzzyWatch_Limits(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startConfigs(t, func(o *grpcapi.Options) { o.Fuzzy.MaxPatterns, o.Fuzzy.MaxMatches = 1, 1 })
 		first, second := w.dialConfigs(), w.dialConfigs()
 		first.PublishConfig(shopConfig, "v1", nil)

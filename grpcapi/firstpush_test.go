@@ -2,12 +2,12 @@ package grpcapi_test
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/grpcapi"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
@@ -16,7 +16,7 @@ import (
 func TestPush_OneFollowsEverySubscription(t *testing.T) {
 	for service, want := range map[string][]string{"filled": {"10.0.0.1"}, "empty": nil, "unknown": nil} {
 		t.Run(service, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
 				w := startVirtual(t, nil)
 				w.changed(key("filled"), put("10.0.0.1", 1))
 				w.changed(key("empty"), func(*registry.Draft) {})
@@ -36,7 +36,7 @@ func TestPush_OneFollowsEverySubscription(t *testing.T) {
 }
 
 func TestPush_NoneFollowsASubscriptionThatEnded(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startVirtual(t, nil).dial()
 		c.Subscribe("orders", "")
 		c.Unsubscribe("orders", "")
@@ -45,7 +45,7 @@ func TestPush_NoneFollowsASubscriptionThatEnded(t *testing.T) {
 }
 
 func TestPush_TheOneAfterASubscriptionIsNeitherARetryNorAChange(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		metrics := prometheus.NewRegistry()
 		w := startVirtual(t, func(o *grpcapi.Options) { o.Metrics = metrics })
 		c := w.dial()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
@@ -78,7 +79,7 @@ func (w *world) sample(name, label string) float64 {
 func TestFlow_OneListIsUnacknowledgedAtMost(t *testing.T) {
 	for release, want := range map[string]time.Duration{"acknowledgement": 0, "timeout": 4 * time.Second} {
 		t.Run(release, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
 				w := startPushing(t, nil)
 				c := w.subscribers(1, grpcclient.GoSetup, "orders")[0]
 				c.Subscribe("other", "")
@@ -115,7 +116,7 @@ func TestFlow_TheMergeWindowGrowsWithBytesTimesSubscribers(t *testing.T) {
 	for _, tc := range []struct{ bytes, subscribers, lists int }{
 		{1 << 10, 8, 40}, {100 << 10, 1, 40}, {100 << 10, 8, 12}, {300 << 10, 8, 5},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		memnet.Test(t, func(t *testing.T) {
 			// The default budget depends on the cores, and would delay some subscribers of the largest list.
 			w := startPushing(t, func(o *grpcapi.Options) { o.Conn.PushBudget = 1 << 30 })
 			all := w.subscribers(tc.subscribers, benchSetup, "orders")
@@ -141,7 +142,7 @@ func TestFlow_TheMergeWindowGrowsWithBytesTimesSubscribers(t *testing.T) {
 
 func TestFlow_ARolloutStaysWithinTheBudgetAndDelaysNoQuietService(t *testing.T) {
 	const budget, size, subscribers, seconds = 1 << 20, 64 << 10, 32, 5
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startPushing(t, func(o *grpcapi.Options) { o.Conn.PushBudget = budget })
 		all := w.subscribers(subscribers, benchSetup, "large")
 		quiet := w.subscribers(1, benchSetup, "quiet")[0]
@@ -168,7 +169,7 @@ func TestFlow_ARolloutStaysWithinTheBudgetAndDelaysNoQuietService(t *testing.T) 
 }
 
 func TestFlow_APushThatWaitedStaysWhilePushesAreOff(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startPushing(t, func(o *grpcapi.Options) { o.Conn.PushBudget = 1 << 20 })
 		all := w.subscribers(2, benchSetup, "orders")
 		w.changed(key("orders"), padded("10.0.0.1", 1<<20))
@@ -185,7 +186,7 @@ func TestFlow_APushThatWaitedStaysWhilePushesAreOff(t *testing.T) {
 
 func TestFlow_LargeListsAreCompressedForClientsThatOfferGzip(t *testing.T) {
 	const size = 1 << 20
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startPushing(t, nil)
 		zipped, plain := w.subscribers(1, grpcclient.JavaSetup, "orders")[0], w.subscribers(1, benchSetup, "orders")[0]
 		w.changed(key("orders"), padded("10.0.0.1", size))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
@@ -70,7 +71,7 @@ func TestFuzzy_TheFirstListThenEachThatComesAndGoes(t *testing.T) {
 }
 
 func TestFuzzy_WhatIsMissedIsSentAgain(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, func(o *grpcapi.Options) { quick(o); o.Conn.AckTimeout = 30 * time.Millisecond })
 		w.changed(key("order-1"), put("10.0.0.1", 1))
 		c := w.open()
@@ -103,7 +104,7 @@ func TestFuzzy_WhoComesBackIsToldTheDifference(t *testing.T) {
 }
 
 func TestFuzzy_LimitsAreToldByTheirCodes(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, func(o *grpcapi.Options) { quick(o); o.Fuzzy.MaxPatterns, o.Fuzzy.MaxMatches = 2, 3 })
 		for i := range 5 {
 			w.changed(key(fmt.Sprintf("order-%d", i)), put("10.0.0.1", 1))

@@ -2,12 +2,13 @@ package grpcapi_test
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
 
 func TestPush_DoesNotRaceTheResponseToItsSubscription(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, nil)
 		c := w.dial()
 		c.Subscribe("orders", "")

@@ -17,6 +17,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -53,7 +54,7 @@ func TestLifecycle_TheHandshakeOfEachClient(t *testing.T) {
 
 // The first call follows the first message by 100 ms in Go and old Java, at times by less.
 func TestLifecycle_ACallThatOvertakesTheSetupWaitsForIt(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, nil)
 		c := w.open()
 		answered := make(chan string, 1)
@@ -74,7 +75,7 @@ func TestLifecycle_ACallThatOvertakesTheSetupWaitsForIt(t *testing.T) {
 }
 
 func TestLifecycle_ACallWithoutAStreamIsTold301AndLosesItsConnection(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, func(o *grpcapi.Options) { o.SetupWait = 20 * time.Millisecond })
 		c := w.open()
 		for _, kind := range []string{"BatchInstanceRequest", "InstanceRequest", "ServiceQueryRequest"} {
@@ -143,7 +144,7 @@ func TestLifecycle_ANodeThatStartsSendsClientsAway(t *testing.T) {
 }
 
 func TestLifecycle_SilentClientsAreAskedAndThenLeft(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, func(o *grpcapi.Options) {
 			o.Conn.IdleAfter, o.Conn.DetectTimeout, o.Conn.Quiet = 200*time.Millisecond, 200*time.Millisecond, 0
 		})
@@ -164,7 +165,7 @@ func TestLifecycle_SilentClientsAreAskedAndThenLeft(t *testing.T) {
 
 // Java takes what comes in the first second for its connection before.
 func TestLifecycle_NothingIsAskedInTheFirstSecond(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, func(o *grpcapi.Options) { o.Conn.IdleAfter = 10 * time.Millisecond })
 		c := w.dial()
 		begun := time.Now()
@@ -184,7 +185,7 @@ func TestLifecycle_NothingIsAskedInTheFirstSecond(t *testing.T) {
 }
 
 func TestLifecycle_WhoNeverSetsUpIsLeft(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, func(o *grpcapi.Options) { o.Conn.SetupTimeout = 100 * time.Millisecond })
 		c := w.open()
 		c.OK("ServerCheckRequest", object{})
@@ -225,7 +226,7 @@ func TestLifecycle_AnEndThatComesLateRemovesNothing(t *testing.T) {
 }
 
 func TestLifecycle_ClientsMoveAwayOneByOneWhenTheNodeStops(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, func(o *grpcapi.Options) { o.DrainRate = 100 })
 		var all []*grpcclient.Client
 		for i := range 20 {
@@ -339,7 +340,7 @@ func TestLifecycle_WhatIsNoResponseOnTheStreamHarmsNothing(t *testing.T) {
 }
 
 func TestLifecycle_TooManyConnectionsAreClosedAtOnce(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, func(o *grpcapi.Options) { o.MaxConnections = 2 })
 		first, second := w.dial(), w.dial()
 		third := w.open()

@@ -4,9 +4,9 @@ import (
 	"context"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry/report"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
@@ -24,7 +24,7 @@ func TestMove_InstancesStayWhenTheClientLeavesAsAsked(t *testing.T) {
 		"an exit later on": {2 * time.Minute, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
 				w := startVirtual(t, nil)
 				client := w.dial()
 				client.Register("orders", "10.0.0.1")
@@ -44,7 +44,7 @@ func TestMove_InstancesStayWhenTheClientLeavesAsAsked(t *testing.T) {
 }
 
 func TestShedTo_AsksTheOldestOnceAndClosesOnlyByForce(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, nil)
 		var clients []*grpcclient.Client
 		for _, setup := range []string{strings.Replace(grpcclient.GoSetup, "-Go-", "-Python-", 1), grpcclient.GoSetup, grpcclient.GoSetup} {
@@ -92,7 +92,7 @@ func TestMove_NamesAServerThatTheSDKCanUse(t *testing.T) {
 		{grpcclient.GoSetup, unknown, "next.invalid"},
 		{grpcclient.GoSetup, up, "10.0.0.2"},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		memnet.Test(t, func(t *testing.T) {
 			w := startVirtual(t, nil)
 			client := w.open()
 			client.SetUp(c.setup)
@@ -113,7 +113,7 @@ func TestMove_AsksNoClientThatCannotMove(t *testing.T) {
 		"Move":     func(w *world, id string) bool { return w.server.Move(context.Background(), id, report.Destination{}) },
 		"Redirect": func(w *world, id string) bool { return w.server.Redirect(id, "", "") },
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		memnet.Test(t, func(t *testing.T) {
 			w := startVirtual(t, nil)
 			client := w.dialAs(pythonSetup)
 			client.Register("orders", "10.0.0.1")

@@ -5,7 +5,6 @@ import (
 	"io"
 	"net"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
@@ -32,7 +32,7 @@ func TestServerCheck_WithholdsNegotiationFromPythonOnlyIfToldTo(t *testing.T) {
 }
 
 func TestServerCheck_WaitsForNoOtherClientOfTheHost(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, nil)
 		dialer := grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return w.memory.DialContext(ctx) })
 		began := time.Now()
@@ -53,7 +53,7 @@ func TestStream_ThatPythonNeverUsesEndsWithoutAnError(t *testing.T) {
 		calls, ends bool
 	}{"unused": {python, false, true}, "used": {python, true, false}, "Java": {grpcclient.JavaSetup, false, false}} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
 				w := startVirtual(t, nil)
 				client := grpcclient.Open(t, w.server.Addr().String(), nil, grpc.WithUserAgent(pythonAgent),
 					grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) { return w.memory.DialContext(ctx) }))

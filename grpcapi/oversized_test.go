@@ -6,19 +6,19 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rollcall-io/rollcall/grpcapi"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
 const pythonSetup = `{"clientVersion":"Nacos-Python-Client:v3.2.0"}`
 
 func TestOversized_ASubscriberKeepsItsListAndGetsTheNextThatFits(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		var log bytes.Buffer
 		w := startPushing(t, func(o *grpcapi.Options) { o.Logger = hclog.New(&hclog.LoggerOptions{Output: &log}) })
 		c := w.subscribers(1, grpcclient.GoSetup, "orders")[0]
@@ -44,7 +44,7 @@ func TestOversized_ASubscriberKeepsItsListAndGetsTheNextThatFits(t *testing.T) {
 func TestOversized_EachSDKGetsTheErrorThatItNotices(t *testing.T) {
 	named := regexp.MustCompile(`DEFAULT_GROUP@@orders .* 10[56]\d{4} bytes, the limit is 1048576`)
 	for setup, typed := range map[string]bool{grpcclient.JavaSetup: true, pythonSetup: true, grpcclient.GoSetup: false, `{}`: false} {
-		synctest.Test(t, func(t *testing.T) {
+		memnet.Test(t, func(t *testing.T) {
 			w := startPushing(t, func(o *grpcapi.Options) { o.MaxListBytes = 1 << 20 })
 			for i := range 64 {
 				w.changed(key("orders"), padded(fmt.Sprint("10.0.0.", i), 16_300))
@@ -76,7 +76,7 @@ func TestOversized_EachSDKGetsTheErrorThatItNotices(t *testing.T) {
 }
 
 func TestOversized_PythonAcceptsFourMiB(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startPushing(t, nil)
 		python, java := w.subscribers(1, pythonSetup, "orders")[0], w.subscribers(1, grpcclient.JavaSetup, "orders")[0]
 		w.changed(key("orders"), padded("10.0.0.1", 4<<20-400)) // the list fits, the message does not

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/notify"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
@@ -19,7 +20,7 @@ func (l *load) Busy() bool { return l.Load() }
 
 // onBusyNode runs a test in virtual time with a subscriber of orders, which has the instance 10.0.0.1.
 func onBusyNode(t *testing.T, test func(t *testing.T, w *world, c *grpcclient.Client, busy *load)) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		busy := new(load)
 		w := startPushing(t, func(o *grpcapi.Options) { o.Conn.Load = busy })
 		w.changed(key("orders"), put("10.0.0.1", 1))

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rollcall-io/rollcall/grpcapi"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
@@ -111,7 +112,7 @@ func TestPublish_TheEndOfTheConnectionIsTheEndOfWhatItPublished(t *testing.T) {
 
 // An ErrorResponse makes Go register anew for ever, a typed failure never again.
 func TestPublish_AFailureForNowIsToldLateAndMadeGoodLater(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, func(o *grpcapi.Options) { o.Publish.Hold = 200 * time.Millisecond })
 		w.set(func() { w.before = func(command.Command) error { return registry.ErrNoLeader } })
 		c := w.dial()
@@ -133,7 +134,7 @@ func TestPublish_AFailureForNowIsToldLateAndMadeGoodLater(t *testing.T) {
 }
 
 func TestPublish_ANewerWishReplacesOneThatCouldNotBeCarriedOut(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, func(o *grpcapi.Options) { o.Publish.Hold = 50 * time.Millisecond })
 		w.set(func() { w.before = func(command.Command) error { return registry.ErrNoLeader } })
 		c := w.dial()
@@ -204,7 +205,7 @@ func TestPublish_ASessionThatTheClusterClosedEndsItsConnection(t *testing.T) {
 }
 
 func TestPublish_AClosedSessionIsTold301AndLosesItsConnection(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, nil)
 		w.set(func() { w.before = func(command.Command) error { return registry.ErrSessionClosed } })
 		c := w.dial()
@@ -216,7 +217,7 @@ func TestPublish_AClosedSessionIsTold301AndLosesItsConnection(t *testing.T) {
 }
 
 func TestPublish_WhatAnOperatorDeregisteredIsForgotten(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, nil)
 		c := w.dial()
 		c.Batch("orders", "10.0.0.1", "10.0.0.2")

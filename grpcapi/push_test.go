@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"strconv"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/notify"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
@@ -17,7 +17,7 @@ import (
 )
 
 func TestPush_SubscribersAreToldOfChanges(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, nil)
 		c := w.dial()
 		list := c.Subscribe("orders", "")
@@ -57,7 +57,7 @@ func TestPush_SubscribersAreToldOfChanges(t *testing.T) {
 // Go applications end with a nil pointer on a push without a requestId, and cannot decode
 // one whose requestId is a number.
 func TestPush_EveryMessageHasATextAsRequestID(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, func(o *grpcapi.Options) {
 			o.Conn.Quiet, o.Conn.IdleAfter, o.Conn.DetectTimeout = 0, time.Second, 10*time.Second
 			o.Fuzzy.FirstDelay, o.Fuzzy.FinishDelay, o.Fuzzy.ChangeDelay = time.Millisecond, time.Millisecond, time.Millisecond
@@ -131,7 +131,7 @@ func TestPush_ListsOfClustersAreToldApart(t *testing.T) {
 }
 
 func TestPush_WithoutAnAcknowledgementItComesAgainLessAndLess(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, func(o *grpcapi.Options) {
 			o.Conn.AckTimeout, o.Conn.RetryFirst, o.Conn.RetryMost = 50*time.Millisecond, 50*time.Millisecond, 10*time.Second
 		})
@@ -158,7 +158,7 @@ func TestPush_WithoutAnAcknowledgementItComesAgainLessAndLess(t *testing.T) {
 // Java acknowledges with an error when its handler threw, Go tells success=false with a
 // result code of 200.
 func TestPush_AcknowledgementsAreJudgedByTheirResultCode(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, func(o *grpcapi.Options) { o.Conn.RetryFirst = 20 * time.Millisecond })
 		c := w.dial()
 		c.Answer(func(p *payload.Payload) object {
@@ -185,7 +185,7 @@ func TestPush_AcknowledgementsAreJudgedByTheirResultCode(t *testing.T) {
 // A push may reach the client's cache before the answer to its subscription, which would
 // then put the older list in its place.
 func TestPush_OneThatMayOvertakeTheAnswerIsRepeated(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, nil)
 		c := w.dial()
 		c.Subscribe("orders", "")
@@ -229,7 +229,7 @@ func TestPush_DisabledAreLeftOutUnhealthyAreNot(t *testing.T) {
 
 // One that does not read must hold up nobody, and does not stay.
 func TestPush_AClientThatDoesNotReadHoldsUpNobodyAndGoes(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, func(o *grpcapi.Options) {
 			o.Conn.BlockedAfter = 300 * time.Millisecond
 			o.Conn.AckTimeout = time.Minute

@@ -11,6 +11,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/report"
@@ -68,7 +69,7 @@ func startOversized(t *testing.T, services ...string) *world {
 
 // From the third failure in a round on, the SDK would send nothing more, and so no registration.
 func TestRefusals_AReconnectOfTheGoSDKMeetsOneFailure(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startOversized(t, "s00", "s20", "s21", "s59").dial()
 		same(t, "the round after the reconnect", goRound(c, gateway...), "s00")
 		backwards := slices.Clone(gateway)
@@ -81,7 +82,7 @@ func TestRefusals_AReconnectOfTheGoSDKMeetsOneFailure(t *testing.T) {
 }
 
 func TestRefusals_EachLookupOfAGoApplicationGetsItsError(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		refused := []string{"s00", "s20", "s21", "s59"}
 		c := startOversized(t, refused...).dial()
 		var failed []string
@@ -96,7 +97,7 @@ func TestRefusals_EachLookupOfAGoApplicationGetsItsError(t *testing.T) {
 }
 
 func TestRefusals_LookupsDuringASlowRoundStartNoFurtherOne(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startOversized(t, "large").dial()
 		goRound(c, gateway...)
 		same(t, "the first lookup", goRound(c, "large"), "large")
@@ -111,7 +112,7 @@ func TestRefusals_LookupsDuringASlowRoundStartNoFurtherOne(t *testing.T) {
 }
 
 func TestRefusals_AGoApplicationThatKeepsAskingStartsFewRounds(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		c := startOversized(t, "a", "b", "c").dial()
 		same(t, "the failures that only lookups follow", goRound(c, "a", "a", "b", "a", "b", "c", "c"), "a", "b")
 		var failed []string
@@ -124,7 +125,7 @@ func TestRefusals_AGoApplicationThatKeepsAskingStartsFewRounds(t *testing.T) {
 }
 
 func TestRefusals_LookupsThatGoOnKeepNoGoClientFromMoving(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		memory := inflight.New(20<<20, 1<<20)
 		w := startVirtual(t, func(o *grpcapi.Options) { o.Memory, o.MaxListBytes = memory, 1<<10 })
 		w.changed(key("large"), padded("10.0.0.1", 1<<10))
@@ -143,7 +144,7 @@ func TestRefusals_LookupsThatGoOnKeepNoGoClientFromMoving(t *testing.T) {
 }
 
 func TestRefusals_WithoutSubscriptionMemoryGoGetsItsListsAndRepeatsWhenThereIsRoom(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		memory := inflight.New(20<<20, 1<<20)
 		w := startVirtual(t, allow(memory))
 		release, c := fill(memory.Subscriptions), w.dial()
@@ -171,7 +172,7 @@ func TestRefusals_WithoutSubscriptionMemoryGoGetsItsListsAndRepeatsWhenThereIsRo
 
 func TestRefusals_JavaAndPythonGetATypedFailureAtOnce(t *testing.T) {
 	for _, setup := range []string{grpcclient.JavaSetup, pythonSetup} {
-		synctest.Test(t, func(t *testing.T) {
+		memnet.Test(t, func(t *testing.T) {
 			memory := inflight.New(20<<20, 1<<20)
 			w := startVirtual(t, allow(memory))
 			w.changed(key("s00"), hosts(0, 200))
@@ -223,7 +224,7 @@ func (p *permits) Namespace(proof account.Proof, _ string) (account.Grant, error
 }
 
 func TestRefusals_GoRepeatsWhatWasDeniedAfterTheAccountsChange(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		access := new(permits)
 		w := startVirtual(t, func(o *grpcapi.Options) { o.State, o.Access = withAccounts{o.State, access}, access })
 		c, other, services := w.dial(), w.dial(), []string{"a", "open", "b", "c"}
@@ -262,7 +263,7 @@ func TestRefusals_EachServiceListFailsForAGoClientWithNothingToRepeat(t *testing
 		"a refused registration": {register("closed"), 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
 				client := startVirtual(t, func(o *grpcapi.Options) { o.Access = new(permits) }).dial()
 				c.before(client)
 				errs := 0
@@ -281,7 +282,7 @@ func TestRefusals_EachServiceListFailsForAGoClientWithNothingToRepeat(t *testing
 }
 
 func TestRefusals_ANodeThatStopsServingCostsNoRegistration(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		var condition atomic.Uint32
 		condition.Store(uint32(roster.Serving))
 		w := startVirtual(t, func(o *grpcapi.Options) {
@@ -307,7 +308,7 @@ func TestRoom_AClientIsSentAwayOnceAndOnlyIfItFits(t *testing.T) {
 	for setup, after := range map[string]time.Duration{
 		grpcclient.GoSetup: 2 * time.Second, grpcclient.JavaSetup: 2 * time.Second, pythonSetup: 20 * time.Second,
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		memnet.Test(t, func(t *testing.T) {
 			memory := inflight.New(20<<20, 1<<20)
 			w := startVirtual(t, allow(memory))
 			defer fill(memory.Subscriptions)()

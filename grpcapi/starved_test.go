@@ -12,12 +12,13 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
 func TestPush_WithoutRoomToCompressGoesUncompressed(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		memory := inflight.New(1<<20, 1<<20)
 		w := startVirtual(t, allow(memory))
 		c := w.dialRaw()
@@ -36,7 +37,7 @@ func TestPush_WithoutRoomToCompressGoesUncompressed(t *testing.T) {
 }
 
 func TestPush_BeyondTheRequestMemoryIsReportedAsOversized(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		var log bytes.Buffer
 		memory := inflight.New(1<<20, 1<<20)
 		w := startVirtual(t, func(o *grpcapi.Options) { o.Memory, o.Logger = memory, hclog.New(&hclog.LoggerOptions{Output: &log}) })
@@ -53,7 +54,7 @@ func TestPush_BeyondTheRequestMemoryIsReportedAsOversized(t *testing.T) {
 }
 
 func TestPush_ThatWaitsForMemoryIsOneRefusal(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		memory := inflight.New(20<<20, 1<<20)
 		w := startVirtual(t, allow(memory))
 		c := w.dial()
@@ -70,7 +71,7 @@ func TestPush_ThatWaitsForMemoryIsOneRefusal(t *testing.T) {
 }
 
 func TestFuzzy_WithoutMemoryRemovalsArriveAndAdditionsFollow(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		memory := inflight.New(20<<20, 1<<20)
 		w := startVirtual(t, func(o *grpcapi.Options) { quick(o); o.Memory = memory })
 		name := func(i int) string { return fmt.Sprintf("order-%03d-%s", i, noise(i, 150)) }

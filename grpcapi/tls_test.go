@@ -14,7 +14,6 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"google.golang.org/grpc/credentials"
@@ -22,6 +21,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi"
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
@@ -90,7 +90,7 @@ func TestTLS_PlainAndSecureClientsOnOnePort(t *testing.T) {
 }
 
 func TestTLS_StrictRefusesPlainText(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		a := certify(t, t.TempDir(), "one")
 		w := startVirtual(t, func(o *grpcapi.Options) { o.TLS, o.Strict = a.files, true })
 		if w.served(w.open()) {
@@ -103,7 +103,7 @@ func TestTLS_StrictRefusesPlainText(t *testing.T) {
 }
 
 func TestTLS_ClientsShowACertificateWhenAskedTo(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
 		a := certify(t, t.TempDir(), "server")
 		clients := certify(t, t.TempDir(), "client")
 		files := a.files

@@ -17,6 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/grpcapi/transport"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -227,7 +228,7 @@ func TestWalk_EveryMessageReservesWhatItAllocates(t *testing.T) {
 		}
 		limit, _ := grpcapi.Limits(kind)
 		messages := costliest(f, limit)
-		t.Run(kind, func(t *testing.T) { synctest.Test(t, func(t *testing.T) { walk(t, kind, messages) }) })
+		t.Run(kind, func(t *testing.T) { memnet.Test(t, func(t *testing.T) { walk(t, kind, messages) }) })
 	}
 }
 

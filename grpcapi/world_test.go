@@ -60,7 +60,7 @@ func start(tb testing.TB, change func(*grpcapi.Options)) *world {
 	})
 }
 
-// startVirtual runs a Server on a network in memory, for tests inside synctest.Test.
+// startVirtual runs a Server on a network in memory, for tests inside memnet.Test.
 func startVirtual(tb testing.TB, change func(*grpcapi.Options)) *world {
 	tb.Helper()
 	return startOn(tb, bufconn.Listen(64<<10), change)

@@ -3,6 +3,7 @@ package configs
 import (
 	"fmt"
 	"slices"
+	"testing/synctest"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
@@ -40,6 +41,7 @@ func (h *history) startPod(ip string) {
 
 func (h *history) killPod(ip string) {
 	h.kill(ip)
+	synctest.Wait() // the next command may follow without a pause, and must not overtake the close
 	if h.refused[ip] {
 		h.admitPod(ip)
 	}

@@ -134,6 +134,8 @@ func TestGuesses_ThatAreSuggested(t *testing.T) {
 		"namespaces rm beta":         "namespaces delete",
 		"configs set a --beta b":     "--gray-ips",
 		"configs diff a --beta":      "--gray",
+		"services rm drain a":        "undrain",
+		"configs rm revision a 3":    "configs history",
 		"configs stop":               "",
 		"configs beta a":             "configs set NAME --gray-ips IP",
 		"configs create a":           "configs set NAME --if-revision 0",

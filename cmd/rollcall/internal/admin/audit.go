@@ -55,7 +55,7 @@ of what a node keeps, it says how far back that is.`,
 		slices.Reverse(found.records)
 		return cli.Listing[apiv1.AuditRecord]{
 			Header: []any{"TIME", "USER", "FROM", "ACTION", "TARGET", "OUTCOME", "REASON"},
-			Name:   func(r apiv1.AuditRecord) string { return r.Target },
+			Name:   func(r apiv1.AuditRecord) string { return strings.Replace(r.Target, "/", " ", 1) }, // the namespace as in spell.NameIn
 			Row: func(r apiv1.AuditRecord) []any {
 				return []any{r.Time, r.User, r.Address, actionOf(r), r.Target, r.Outcome, r.Reason}
 			},

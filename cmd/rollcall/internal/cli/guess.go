@@ -61,7 +61,7 @@ func meaning(cmd *cobra.Command, word, next string) []string {
 	if sub := child(cmd, word); sub != nil {
 		return []string{pathOf(sub)}
 	}
-	takesParts := !cmd.HasParent() || cmd.Name() == "configs" // "namespaces rm beta" names a namespace
+	takesParts := !cmd.HasParent() || among(cmd.Name(), "configs services") // "namespaces rm beta" names a namespace
 	if command := cmp.Or(removal(word, next), removal(next, word)); command != "" && takesParts {
 		return []string{command}
 	}

@@ -111,6 +111,8 @@ func removal(verb, part string) string {
 		return "configs delete NAME --gray GRAY"
 	case among(part, "history revisions") && among(verb, deletingWords):
 		return "configs trim NAME"
+	case part == "revision": // no command removes just one
+		return "configs history"
 	}
 	return ""
 }

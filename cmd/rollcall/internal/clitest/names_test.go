@@ -22,6 +22,7 @@ var namesOfLists = map[string]string{
 	"apps -A -q orders":                      "'public orders',",
 	"apps orders":                            "orders,",
 	"audit --action namespace":               "prod,",
+	"audit --action config -n prod":          "'prod DEFAULT_GROUP/c.yaml',",
 	"clients":                                `[\w.-]+,`,
 	"configs":                                "a.yaml,SHOP/b.yaml,",
 	"configs list -A":                        "'prod c.yaml','public a.yaml','public SHOP/b.yaml',",

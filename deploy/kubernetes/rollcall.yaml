@@ -71,7 +71,7 @@ kind: StatefulSet
 metadata:
   name: rollcall
   annotations:
-    rollcall.io/default-tag: "1.3.0"
+    rollcall.io/default-tag: "1.4.0"
 spec:
   serviceName: rollcall-peers
   replicas: 3
@@ -108,7 +108,7 @@ spec:
             topologyKey: kubernetes.io/hostname
       containers:
         - name: rollcall
-          image: rollcall:1.3.0
+          image: rollcall:1.4.0
           imagePullPolicy: IfNotPresent
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}

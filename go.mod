@@ -90,7 +90,7 @@ require (
 	// bcrypt for passwords.
 	golang.org/x/crypto v0.62.0
 	// Public root certificates where the system has none. Update it for each release.
-	golang.org/x/crypto/x509roots/fallback v0.0.0-20261202032733-168022f7de66
+	golang.org/x/crypto/x509roots/fallback v0.0.0-20261222204925-9fdfd382df7f
 	// The SemVer order of the versions of MCP servers and agents.
 	golang.org/x/mod v0.44.0
 	// The connection limit of DNS, and the syntax of HTTP header fields.

@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/go-kit/kit v0.13.0
-	github.com/go-kit/log v0.2.0
+	github.com/go-kit/log v0.2.1
 	github.com/rollcall-io/rollcall v0.0.0
 )
 

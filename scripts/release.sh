@@ -31,7 +31,12 @@ export LC_ALL=C ROLLCALL_VERSION=$version SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:
 work=$(mktemp -d)
 trap 'chmod -R u+w "$work"; rm -rf "$work"' EXIT
 out=$work/out root=$work/context/bin/image
-mkdir -p "$out" "$root/data" "$root/secret" "$(dirname "$dest")"
+mkdir -p "$out" "$root/data" "$root/secret" "$work/doc" "$(dirname "$dest")"
+
+# The archives, the debs and the image carry the licence files. The release workflow looks for the same ones.
+mapfile -t licences < <(find . -maxdepth 1 -type f -size +0 \( -iname 'licen[cs]e*' -o -iname 'copying*' \) -printf '%P\n' | sort)
+for licence in "${licences[@]}"; do install -m 644 "$licence" "$root"; done
+notices=("${licences[@]}" THIRD_PARTY_NOTICES)
 
 archive() { tar -c --sort=name --mtime="@$SOURCE_DATE_EPOCH" --owner=root:0 --group=root:0 --mode=u=rwX,go=rX "$@"; }
 builder() { buildah --root "$work/storage" --runroot "$work/run" --storage-driver vfs "$@" >/dev/null; }
@@ -39,7 +44,7 @@ builder() { buildah --root "$work/storage" --runroot "$work/run" --storage-drive
 # zip_for_windows passes the files through tar, which fixes their times and modes.
 zip_for_windows() { # file
   mkdir -p "$work/zip"
-  archive README.md CHANGELOG.md docs/development.md docs/guide/develop.md -C "$root" rollcall THIRD_PARTY_NOTICES | tar -x -C "$work/zip"
+  archive README.md CHANGELOG.md docs/development.md docs/guide/develop.md -C "$root" rollcall "${notices[@]}" | tar -x -C "$work/zip"
   (cd "$work/zip" && mv rollcall rollcall.exe && find . -type f | sort | TZ=UTC zip -qX "$1" -@)
 }
 
@@ -77,14 +82,15 @@ for target; do
     -output "$name.cdx.json" "$root/rollcall"
   case $os in
     linux)
-      archive README.md CHANGELOG.md deploy/systemd -C "$root" rollcall THIRD_PARTY_NOTICES | gzip -n >"$name.tar.gz"
-      ARCH=$arch BINARY=$root/rollcall NOTICES=$root/THIRD_PARTY_NOTICES \
+      archive README.md CHANGELOG.md deploy/systemd -C "$root" rollcall "${notices[@]}" | gzip -n >"$name.tar.gz"
+      (cd "$root" && cp "${notices[@]}" "$work/doc")
+      ARCH=$arch BINARY=$root/rollcall NOTICES=$work/doc \
         "$work/nfpm" package -f deploy/package/nfpm.yaml -t "$name.deb" >/dev/null
       add_image "$arch"
       has_image=true
       ;;
     windows) zip_for_windows "$name.zip" ;;
-    darwin) archive README.md CHANGELOG.md docs/development.md docs/guide/develop.md -C "$root" rollcall THIRD_PARTY_NOTICES | gzip -n >"$name.tar.gz" ;;
+    darwin) archive README.md CHANGELOG.md docs/development.md docs/guide/develop.md -C "$root" rollcall "${notices[@]}" | gzip -n >"$name.tar.gz" ;;
   esac
 done
 if $has_image; then

@@ -13,9 +13,9 @@ contents:
     expand: true
     dst: /usr/bin/rollcall
     file_info: {mode: 0755}
-  - src: ${NOTICES}
+  - src: ${NOTICES}/*
     expand: true
-    dst: /usr/share/doc/rollcall/THIRD_PARTY_NOTICES
+    dst: /usr/share/doc/rollcall/
     file_info: {mode: 0644}
   - src: deploy/systemd/rollcall.service
     dst: /usr/lib/systemd/system/rollcall.service

@@ -1,0 +1,297 @@
+# shellcheck shell=bash disable=SC2016,SC2154 # the quoted texts are the pages' commands, and tour sets the variables
+# What test/deploy/tour needs to know about each page of the guide. A function page_NAME supplies only what the page says that
+# its reader has or does, and the commands after its last line are typed too. If a command lacks anything else, correct the page.
+
+password='first-password'
+declare -A nodes # process ids by address
+
+answers() { # command
+  case $1 in
+    'rollcall accounts password') printf '%s\n' "$password" second-password ;;
+    'rollcall login'* | 'rollcall accounts create'*) echo "$password" ;;
+    'rollcall members recover'*) echo n1 ;;
+    *) echo y ;;
+  esac
+}
+
+# The machines of production.md are addresses of this one.
+
+installed() { cp "$binary" /usr/local/bin/rollcall; }
+
+# start_node does what the systemd unit does. The pages give the settings of n1 at 10.0.0.1, so it puts in the node's own number and network.
+start_node() { # address
+  local net=${1%.*} n=${1##*.} settings
+  mapfile -t settings < <(sed "s/=n1$/=n$n/; /JOIN/!s/10.0.0.1/10.0.0.$n/; s/10\.0\.0\./$net./g" /etc/rollcall/rollcall.env)
+  env ROLLCALL_DATA_DIR="$HOME/$1" ROLLCALL_CLUSTER_SECRET_FILE=/etc/rollcall/secret ROLLCALL_HTTP_ADDR="$1:8848" \
+    ROLLCALL_PEER_ADDR="$1:7848" "${settings[@]}" rollcall serve >>"$HOME/$1.log" 2>&1 &
+  nodes[$1]=$!
+}
+
+stop_node() { kill "${nodes[$1]}"; wait "${nodes[$1]}"; }
+ready() { soon curl -fsS --fail-early "$1/readyz"; } # host:port, with a range of curl
+
+start_nodes() { # the first three bytes of their addresses
+  local n
+  for n in 1 2 3; do start_node "$1.$n"; done
+  ready "$1.[1-3]:8848"
+}
+
+stop_nodes() { kill "${nodes[@]}"; wait "${nodes[@]}"; nodes=(); }
+add_settings() { cat >>/etc/rollcall/rollcall.env; }
+
+prepare_machines() {
+  installed
+  mkdir /etc/rollcall
+  rollcall secret --file /etc/rollcall/secret >/dev/null 2>&1
+  block production ROLLCALL_JOIN | add_settings
+}
+
+with_accounts() {
+  echo "$password" >/etc/rollcall/password
+  block secure ROLLCALL_AUTH= | add_settings
+  echo ROLLCALL_AUTH_ADMIN_PASSWORD_FILE=/etc/rollcall/password | add_settings
+}
+
+# as_in types a block of another page, which the reader has followed before.
+as_in() { # page, text of the block
+  local lines line
+  lines=$(block "$1" "$2")
+  while read -r line; do enter "$line" 0; done <<<"$lines"
+}
+
+# These stand in for applications.
+
+provider() { # service, address, namespace, flags...
+  rollcall register "$1" "$2" -n "$3" "${@:4}" --keep >/dev/null 2>&1 &
+  soon sh -c "rollcall instances $1 -n $3 | grep $2"
+}
+
+# listener follows orders.yaml in prod as a Nacos 1 SDK does.
+listener() { # address, access token
+  local url=10.0.0.1:8848/nacos/v1/cs/configs md5 curl=(curl -s --interface "$1" ${2:+-H "Authorization: Bearer $2"})
+  while :; do
+    md5=$("${curl[@]}" "$url?dataId=orders.yaml&group=DEFAULT_GROUP&tenant=prod" | md5sum)
+    "${curl[@]}" "$url/listener" -H 'Long-Pulling-Timeout: 30000' -d "Listening-Configs=orders.yaml%02DEFAULT_GROUP%02${md5%% *}%02prod%01"
+  done >/dev/null &
+  soon sh -c "rollcall configs listeners orders.yaml -n prod | grep -w $1"
+}
+
+spring='needs the Spring application'
+
+page_try() {
+  exits 1 '# shows n2'
+  omit 'compiles everything again, with other flags' 'go install'
+  replace 'rollcall demo' 'rollcall demo &'
+  installed
+  through 'rollcall demo'
+  ready 127.0.0.1:8848
+}
+
+page_connect() {
+  omit "$spring" 'mvn ' 'curl 127.0.0.1:8080/call'
+  provider greeter 127.0.0.1:8081 public
+  omit "$spring" 'curl 127.0.0.1:8081/motto'
+  inline '../../scripts/cluster.sh down'
+  prepare_machines
+  start_nodes 10.0.0
+  through 'rollcall login prod'
+  provider orders 10.0.1.5:8080 prod
+}
+
+page_develop() {
+  prepare_machines
+  start_nodes 10.0.0 # the team's cluster
+  echo a=1 | rollcall configs set team.properties -f - -n dev --addr 10.0.0.1 >/dev/null
+  disown -a
+  replace 'sleep 4' 'sleep 0'
+  replace 'dev=./configs' 'dev=./configs &'
+  through 'rollcall serve --dev'
+  ready 127.0.0.1:8848
+  omit "$spring" 'cd examples' '--server.port=8081'
+  provider greeter 127.0.0.1:8081 dev
+  omit "$spring" 'app --server.port=8080' 'curl '
+  omit "$spring" 'app --server.port=8082'
+  provider greeter 127.0.0.1:8082 dev-feature
+  omit "$spring" 'curl '
+  through 'kill $(jobs -p)'
+  wait
+  through 'rollcall serve --dev'
+  ready 127.0.0.1:8848
+}
+
+page_deploy() {
+  replace 'sleep 4' 'sleep 0'
+  omit "$spring" 'mvn ' '--server.port=8082'
+  provider greeter 127.0.0.1:8081 public
+  # shellcheck disable=SC2034 # the page stops this process
+  old=$!
+  provider greeter 127.0.0.1:8082 public
+  omit "$spring" 'wait $old' 'calls.log'
+  provider orders 10.0.1.5:8080 prod -m zone=a
+  provider orders 10.0.1.6:8080 prod -m zone=b
+  through '--for 15m'
+  inline 'rollcall undrain orders 10.0.1.5:8080 -n prod'
+  omit 'needs Kubernetes' 'kubectl '
+}
+
+page_production() {
+  up_to 'install rollcall'
+  cp deploy/systemd/rollcall.service .
+  omit 'needs systemd' 'systemctl '
+  block production ROLLCALL_JOIN | add_settings
+  start_nodes 10.0.0
+  through 'for i in'
+  ready '127.0.0.1:[8848-8850]'
+  inline 'rollcall doctor'
+  stop_node 10.0.0.3
+  start_node 10.0.0.3
+  ready 10.0.0.3:8848
+  inline 'rollcall health --context prod'
+  sed -i '/BOOTSTRAP/d' /etc/rollcall/rollcall.env
+  start_node 10.0.0.4
+  soon sh -c "rollcall members | grep '4 of 4'"
+  inline 'rollcall clients rebalance'
+  through 'rollcall clients'
+  inline 'rollcall backup save before.rcbak'
+}
+
+page_secure() {
+  prepare_machines
+  start_nodes 10.0.0
+  through 'rollcall tls init'
+  cp certs/ca.pem certs/10.* /etc/rollcall
+  block secure ROLLCALL_TLS_CA_FILE | add_settings
+  stop_nodes
+  start_nodes 10.0.0
+  through 'rollcall doctor'
+  inline 'rollcall tls renew certs'
+  block secure ROLLCALL_AUTH= | add_settings
+  stop_nodes
+  start_nodes 10.0.0
+  soon grep 'shown only this once' "$HOME"/10.*.log
+  password=$(sed -n 's/.*shown only this once: //p' "$HOME"/10.*.log)
+  through 'rollcall accounts password'
+  password='second-password'
+  omit "$spring" 'keytool ' 'java '
+  inline 'rollcall audit --action auth'
+}
+
+page_configs() {
+  local n token
+  prepare_machines
+  with_accounts
+  start_nodes 10.0.0
+  replace 'login prod' 'login prod --user admin'
+  next
+  as_in secure 'accounts create orders'
+  as_in secure ROLE_ADMIN
+  enter "rollcall accounts grant shop 'prod:*:config/*' r" 0
+  token=$(curl -fsS 10.0.0.1:8848/nacos/v1/auth/login -d "username=orders&password=$password" | grep -oP 'accessToken":"\K[^"]+')
+  block configs 'page-size: 20' >orders.yaml
+  up_to 'configs listeners'
+  for n in 5 6; do listener "10.0.0.$n" "$token"; done
+  sed -i s/20/50/ orders.yaml
+  exits 7 'configs diff'
+  up_to 'set -e'
+  for n in {7..14}; do listener "10.0.0.$n" "$token"; done
+  replace 'sleep 300' 'sleep 1'
+  block configs 'password:' >orders-db.yaml
+  up_to 'login --user ann'
+  sed -i s/50/80/ orders.yaml
+  for n in 412 431 450; do
+    through --draft
+    replace "$n" "$(grep -oP 'approve \K\d+' "$out")"
+  done
+  through 'configs approve'
+  inline 'rollcall login --user admin'
+  omit 'needs a Java application with labels' --gray-labels
+}
+
+page_recover() {
+  prepare_machines
+  start_nodes 10.0.0
+  as_in production 'rollcall login'
+  echo 'a: 1' | rollcall configs set orders.yaml -f - >/dev/null
+  stop_node 10.0.0.3
+  replace 'rollcall serve' 'ROLLCALL_HTTP_ADDR=10.0.0.4:8848 ROLLCALL_PEER_ADDR=10.0.0.4:7848 rollcall serve'
+  replace /etc/rollcall/secret '/etc/rollcall/secret &'
+  through 'rollcall serve'
+  nodes[10.0.0.4]=$!
+  soon sh -c "rollcall members | grep '3 of 3'"
+  inline 'rollcall doctor'
+  through age-keygen
+  replace age1... "$(age-keygen -y key.txt)"
+  up_to 'configs import'
+  enter 'rollcall configs delete orders.yaml' 0
+  through 'verify --live'
+
+  stop_node 10.0.0.2
+  stop_node 10.0.0.4
+  inline 'rollcall backup save --stale --addr 10.0.0.1 last.rcbak'
+  stop_node 10.0.0.1
+  mount --bind "$HOME/10.0.0.1" /var/lib/rollcall
+  inline 'rollcall members recover --data-dir /var/lib/rollcall --dry-run'
+  enter 'rollcall members recover --data-dir /var/lib/rollcall' 0
+  start_node 10.0.0.1
+  ready 10.0.0.1:8848
+  inline 'rollcall health --addr 10.0.0.1:8848'
+}
+
+page_sites() {
+  prepare_machines
+  with_accounts
+  block secure ROLLCALL_TLS_CA_FILE | add_settings
+  rollcall tls init certs --nodes "$(echo 10.{1,2}.0.{1,2,3} | tr ' ' ,)" >/dev/null
+  cp certs/ca.pem certs/10.* /etc/rollcall
+  tee {.,/etc/rollcall}/{east,west}-ca.pem <certs/ca.pem >/dev/null
+  rollcall secret --file /etc/rollcall/10.1.0.secret
+  rollcall secret --file /etc/rollcall/10.2.0.secret
+  echo ROLLCALL_CLUSTER_SECRET_FILE=/etc/rollcall/10.0.0.secret | add_settings
+  start_nodes 10.1.0
+  start_nodes 10.2.0
+  through '> west.token'
+  cp east.token west.token /etc/rollcall
+  block sites links: >/etc/rollcall/10.1.0.yaml
+  block sites links: | sed '/name:/!s/west/east/; s/10\.2/10.1/g' >/etc/rollcall/10.2.0.yaml
+  echo 'ROLLCALL_LINKS_FILE=/etc/rollcall/10.0.0.yaml' | add_settings
+  stop_nodes
+  start_nodes 10.1.0
+  start_nodes 10.2.0
+  up_to 'east explain'
+  ROLLCALL_CONTEXT=east provider orders 10.1.1.5:8080 public
+  ROLLCALL_CONTEXT=west provider orders 10.2.1.5:8080 public
+  mkdir configs
+  echo 'a: 1' >configs/orders.yaml
+  replace 'exit $failed' '(exit $failed)'
+}
+
+page_troubleshoot() {
+  prepare_machines
+  start_nodes 10.0.0
+  export ROLLCALL_ADDR=10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848
+  echo 'a: 1' | rollcall configs set orders.yaml -f - -n prod >/dev/null
+  provider orders 10.0.1.5:8080 prod
+  provider providers:rpc.Orders:1.0.0: 10.0.1.5:20880 prod
+  listener 10.0.1.5
+  curl -fsS -o /dev/null --interface 10.0.1.7 '10.0.0.1:8848/nacos/v1/ns/instance/list?serviceName=orders&namespaceId=prod'
+  replace 10.0.0.9:18848 10.0.0.1:8848
+  exits 7 --dial
+  omit "needs a chat's robot" 'webhooks test'
+}
+
+page_migrate() {
+  installed
+  mkdir /etc/rollcall /var/lib/rollcall
+  block production ROLLCALL_JOIN | add_settings
+  echo ROLLCALL_V1_COMPAT=2 | add_settings
+  next
+  replace 'rollcall serve' 'ROLLCALL_HTTP_ADDR=10.0.0.1:8848 ROLLCALL_PEER_ADDR=10.0.0.1:7848 rollcall serve'
+  replace '--v1-compat 2' '--v1-compat 2 &'
+  start_node 10.0.0.2
+  start_node 10.0.0.3
+  next
+  ready '10.0.0.[1-3]:8848'
+  omit 'needs a Nacos' 'rollcall import' '/nacos/v3/'
+}
+
+page_kubernetes() { omit 'needs Kubernetes' scripts/image.sh 'kubectl delete pod'; }

@@ -179,7 +179,7 @@ groups:
           summary: "a mirror of the link {{ $labels.link }} has had no update for {{ $value | humanizeDuration }}; rollcall namespaces set MIRROR --keep-for 4h keeps it beyond its ttl"
           runbook: deploy/prometheus/README.md#rollcallmirrorstale
       - alert: RollcallMirrorIncomplete
-        # A first copy, and the hold after a source was rebuilt, end sooner.
+        # A first copy, and resynchronizing after a source was rebuilt, end sooner.
         expr: max without (instance, pod, state) (rollcall_link_mirrors{state=~"connecting|holding|incomplete"}) > 0
         for: 5m
         labels: {severity: warning}

@@ -140,7 +140,7 @@ class Upgrades(unittest.TestCase):
     def test_notes(self):
         self.install()
         self.allowed("replicaCount=5,backup.s3url=a,args={--auth}", "no memory limit", "replicaCount. Use replicas.",
-                     "the value backup.s3url", "--user admin", "Its password", "were not prepared")
+                     "the value backup.s3url", "--user admin", "Its password", "Permissive mode was skipped")
         self.assertNotIn("does not know", self.allowed("global.a=1,podLabels.a=b", "port-forward", "-- /rollcall members"))
 
     def test_only_removed_members_leave(self):
@@ -278,7 +278,7 @@ class Upgrades(unittest.TestCase):
     def test_accounts_are_prepared_first(self):
         pod = self.install("auth.adminPasswordSecret=admin")[0]
         self.assertNotIn("--auth", pod["spec"]["containers"][0]["args"])
-        self.assertNotIn("were not prepared", self.allowed("auth.enabled=true", "turns accounts on", "accounts rotate-key", "- --auth\n"))
+        self.assertNotIn("Permissive mode was skipped", self.allowed("auth.enabled=true", "turns accounts on", "accounts rotate-key", "- --auth\n"))
 
     def test_a_removed_link_is_named(self):
         link = "links[0].servers={http://127.0.0.1:1},links[0].name="

@@ -15,7 +15,7 @@ import (
 
 // ErrBehind says that not every consumer is known to hold a change. The error's text names those that do not, or
 // says why some may be missing.
-var ErrBehind = errors.New("not every consumer is known to hold the change")
+var ErrBehind = errors.New("not every consumer is known to have the change")
 
 // awaitPause lies between two requests of a wait.
 const awaitPause = 20 * time.Millisecond
@@ -90,7 +90,7 @@ func (c *Client) await(ctx context.Context, w nacosapi.Wait) (last nacosapi.Roll
 		r, err := c.api.AwaitRollout(ctx, w)
 		if nacosapi.HasStatus(err, http.StatusBadRequest) && strings.Contains(err.Error(), "unknown parameter") {
 			r, err = c.api.AwaitRollout(ctx, nacosapi.Wait{Name: w.Name, Revision: w.Revision})
-			r.Warnings = append(r.Warnings, "The server runs 1.1.0, so the wait was for all changes so far and left nobody out.")
+			r.Warnings = append(r.Warnings, "The server runs 1.1.0, so the propagation check covered all changes so far and left nobody out.")
 		}
 		switch {
 		case err == nil && r.Done:
@@ -100,7 +100,7 @@ func (c *Client) await(ctx context.Context, w nacosapi.Wait) (last nacosapi.Roll
 		case err == nil:
 			last, w.Revision, responded = r, r.Revision, true
 		case nacosapi.HasStatus(err, http.StatusNotFound):
-			return last, fmt.Errorf("the server cannot tell what consumers hold: %w", err)
+			return last, fmt.Errorf("the server cannot tell which lists consumers have: %w", err)
 		case !errors.Is(err, ErrUnavailable):
 			return last, err
 		}

@@ -70,7 +70,7 @@ func TestAwaitRemoval(t *testing.T) {
 		}
 		grpcclient.Dial(t, c.Members()[2].Node.GRPC().Addr().String()).Subscribe("tax", "")
 		began := time.Now()
-		if _, err := provider.AwaitRemoval(t.Context(), keys); !errors.Is(err, client.ErrBehind) || !strings.Contains(err.Error(), "of tax is served") {
+		if _, err := provider.AwaitRemoval(t.Context(), keys); !errors.Is(err, client.ErrBehind) || !strings.Contains(err.Error(), "of tax is available") {
 			t.Errorf("while they are registered: %v", err)
 		}
 		if err := r.Stop(t.Context()); !errors.Is(err, client.ErrBehind) || !strings.Contains(err.Error(), "ignores an empty list") {

@@ -28,14 +28,14 @@ func newMetrics(counts func() (all, registered int)) *metrics {
 	}
 	return &metrics{
 		requests: counter("requests_total", "Requests by operation and HTTP status, or error.", "op", "code"),
-		beats:    counter("beats_total", "Beats by outcome: ok, unknown, error.", "outcome"),
+		beats:    counter("beats_total", "Heartbeats by outcome: ok, unknown, error.", "outcome"),
 		instances: prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "rollcall_client_instances", Help: "Instances that this client wants to be registered, or is about to deregister.",
 		}, func() float64 { all, _ := counts(); return float64(all) }),
 		pending: prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "rollcall_client_instances_pending", Help: "Those of them that no server has acknowledged.",
 		}, func() float64 { all, registered := counts(); return float64(all - registered) }),
-		lag:      gauge("beat_lag_seconds", "How late the newest beat was sent."),
+		lag:      gauge("beat_lag_seconds", "How late the newest heartbeat was sent."),
 		followed: gauge("followed_services", "Services that are followed."),
 		updates:  counter("updates_total", "Lists by what became of them: changed, same, older, protected.", "outcome"),
 		hints:    counter("hints_total", "Hints that a service changed, by stream, push or caller.", "source"),

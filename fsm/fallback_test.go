@@ -163,7 +163,7 @@ func TestFallback_ABorrowedServiceIsNobodysOwn(t *testing.T) {
 	n.refused(command.NamespaceDelete{ID: "laptop"}, registry.ErrNamespaceNotEmpty)
 	n.refused(command.ServiceDelete{Key: k, IfRevision: n.Service(k).Revision}, registry.ErrGuardFailed)
 	n.all(command.IfRevision(command.ServiceCreate{Key: k}, 0), command.ServiceDelete{Key: k})
-	if err := n.refused(command.ServiceDelete{Key: k}, registry.ErrInvalid); !strings.Contains(err.Error(), "borrowed from dev") {
+	if err := n.refused(command.ServiceDelete{Key: k}, registry.ErrInvalid); !strings.Contains(err.Error(), "falls back to dev") {
 		t.Error(err)
 	}
 	n.time += 1000 * second
@@ -184,7 +184,7 @@ func TestFallback_TellsOfSwitches(t *testing.T) {
 	for _, e := range n.Inspector().Events(timeline.Query{Namespace: "public", Kind: timeline.ServiceEdited}) {
 		got = append(got, e.Summary())
 	}
-	if want := []string{"no longer borrows from shared", "borrows from shared instead of dev", "borrows from dev, on a request by ann"}; !slices.Equal(got, want) {
+	if want := []string{"no longer falls back to shared", "falls back to shared instead of dev", "falls back to dev, on a request by ann"}; !slices.Equal(got, want) {
 		t.Errorf("%q", got)
 	}
 	n.wantAnnounced("service.switched pay; service.down pay deregistered", stopsIn("public", "own"))
@@ -206,14 +206,14 @@ func TestFallback_IsRefusedBelowItsLevelAndBeyondItsLimits(t *testing.T) {
 		}
 	}
 	refused(fallbackOf("a", strings.Fields("1 2 3 4 5 6 7 8 9")...), "at most 8 sources")
-	refused(fallbackOf("a/G", "a"), "the borrower itself")
+	refused(fallbackOf("a/G", "a"), "the namespace or group itself")
 	refused(fallbackOf("a/G", "b", "b/G"), "twice")
 	refused(fallbackOf("a", "b/G"), "one group too")
 	refused(fallbackOf("a/G@", "b"), "one valid group")
 	refused(fallbackOf("a", "b,c"), "one namespace")
 	for i := range fallback.MaxRules {
 		if i == fallback.MaxBorrowers {
-			refused(fallbackOf("a", "s0"), "64 borrowers")
+			refused(fallbackOf("a", "s0"), "source of 64 fallbacks")
 		}
 		n.Apply(n.entry(fallbackOf(fmt.Sprint("b", i), fmt.Sprint("s", i/fallback.MaxBorrowers))))
 	}

@@ -27,7 +27,7 @@ func gaugesOf(f *FSM) []measure.Gauge {
 	gauge("tombstones", "Marks of deregistered instances.", locked(func(s *state.State) int { return s.Tombs.Len() }))
 	gauge("overrides", "Overrides set by operators.", locked(func(s *state.State) int { return s.Overrides.Len() }))
 	gauge("standing_drains", "Drains by selector.", locked(func(s *state.State) int { return len(s.StandingDrains) }))
-	gauge("edits", "Instances of gRPC clients with a v1 or v2 edit.", locked(func(s *state.State) int { return s.Edits.Len() }))
+	gauge("edits", "Instances of gRPC clients that were updated through the Nacos v1 or v2 API.", locked(func(s *state.State) int { return s.Edits.Len() }))
 	gauge("timeline_bytes", "Size of the retained events, as counted towards their bound.",
 		locked(func(s *state.State) int { return s.Timeline.Bytes() }))
 	gauge("empty_services", "Services without instances that will be cleaned up.",

@@ -57,15 +57,15 @@ func TestTimeline_SaysWhatWhoAndWhy(t *testing.T) {
 80 updated: weight 1 -> 2.5
 80 drain set by alice from 10.0.0.9 (curl/8.5): disk swap
 80 edited: enabled true -> false, metadata
-80 unhealthy because its beats stopped
-80 recovered on a beat
-80 evicted after 30.2s without a beat
+80 unhealthy because its heartbeats stopped
+80 recovered on a heartbeat
+80 evicted after 30.2s without a heartbeat
 80 override cleared at its time limit: no longer drained (disk swap)
 80 registered from 10.0.0.9 (test)
 81 registered from 10.0.0.9 (test)
 81 deregistered from 10.0.0.9 (test)
 80 disconnected because the connection ended
-1 disconnected because the node that held the connection was lost
+1 disconnected because the node that had the connection was lost
 0 service created
 0 service edited: threshold 0 -> 0.5
 0 service deleted

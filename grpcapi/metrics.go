@@ -28,7 +28,7 @@ func newMetrics(reg prometheus.Registerer, s *Server) *metrics {
 	f := promauto.With(reg)
 	f.NewGaugeFunc(prometheus.GaugeOpts{Name: "rollcall_grpc_sockets", Help: "TCP connections that are open on the gRPC port."},
 		func() float64 { return listening(s, (*transport.Listener).Open) })
-	f.NewCounterFunc(prometheus.CounterOpts{Name: "rollcall_grpc_sockets_refused_total", Help: "TCP connections closed at once because all places were taken."},
+	f.NewCounterFunc(prometheus.CounterOpts{Name: "rollcall_grpc_sockets_refused_total", Help: "TCP connections closed at once because all connection slots were taken."},
 		func() float64 { return listening(s, (*transport.Listener).Refused) })
 	f.NewCounterFunc(prometheus.CounterOpts{
 		Name: "rollcall_grpc_sockets_dropped_total", Help: "TCP connections closed for sending more than their HTTP/2 window allows.",

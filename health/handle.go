@@ -27,7 +27,7 @@ func (m *Monitor) HandleBeats(ctx context.Context, b liveness.BeatBatch) (livene
 	}
 	if b.Applied > m.state.Applied() {
 		if err := m.waitApplied(ctx, b.Applied); err != nil {
-			return liveness.BeatAnswer{}, fmt.Errorf("beats of %s: wait for index %d: %w", b.Node, b.Applied, err)
+			return liveness.BeatAnswer{}, fmt.Errorf("heartbeats of %s: wait for index %d: %w", b.Node, b.Applied, err)
 		}
 	}
 	a := t.judge(b) // the known instances do not wait for the check

@@ -102,7 +102,7 @@ func (m *Monitor) ask(ctx context.Context, key registry.InstanceKey, in *registr
 	for {
 		if b.ByKey || verdict == liveness.BeatPending {
 			if !clock.Sleep(ctx, pendingPoll) {
-				return 0, fmt.Errorf("beat of %s: %w", key, registry.ErrTimeout)
+				return 0, fmt.Errorf("heartbeat of %s: %w", key, registry.ErrTimeout)
 			}
 		}
 		b = forward.Beat{Key: key, ByKey: true}
@@ -152,7 +152,7 @@ func (m *Monitor) unknown(ctx context.Context, b liveness.Beat) (liveness.BeatRe
 	// known, without effect, so that the client does not register again.
 	if err != nil && !errors.Is(err, registry.ErrTombstoned) && !errors.Is(err, registry.ErrKindMismatch) {
 		m.metrics.beatRefused.Inc()
-		return liveness.BeatReply{}, fmt.Errorf("register %s by its beat: %w", b.Key, err)
+		return liveness.BeatReply{}, fmt.Errorf("register %s by its heartbeat: %w", b.Key, err)
 	}
 	m.metrics.beatRegistered.Inc()
 	return m.reply(m.state.Instance(b.Key), b.Full), nil

@@ -56,14 +56,14 @@ func newMetrics(reg prometheus.Registerer, m *Monitor) *metrics {
 			"Time taken out of all leases because a scan came late. If it grows, the process is being paused, as by a CPU limit."),
 		flipsDown: flips.WithLabelValues("unhealthy"), flipsUp: flips.WithLabelValues("healthy"),
 		evictions: counter("evictions_total", "Instances that this leader evicted."),
-		skipped:   counter("skipped_total", "Flips and evictions that a guard in the state left out."),
+		skipped:   counter("skipped_total", "Health changes and evictions that were skipped because the state had changed meanwhile."),
 		dropped: counter("put_off_total",
 			"Rounds of flips, evictions or recoveries put off: leadership not proven, or log refused."),
 		unknown:   counter("outcome_unknown_total", "Proposals whose outcome was unknown at first."),
-		storms:    counter("storms_total", "Eviction storms."),
-		heldTotal: counter("storm_held_total", "Evictions that the storm guard put off."),
+		storms:    counter("storms_total", "Times that mass-eviction protection became active."),
+		heldTotal: counter("storm_held_total", "Evictions that mass-eviction protection delayed."),
 		groups: auto.NewGaugeVec(prometheus.GaugeOpts{
-			Name: subsystem + "storm_group_leases", Help: "Leases of the largest groups that fell silent together in a storm, on the leader.",
+			Name: subsystem + "storm_group_leases", Help: "Leases of the largest groups that fell silent together while mass-eviction protection is active, on the leader.",
 		}, []string{"by", "name"}),
 		// A million leases take a few milliseconds.
 		scan:   histogram("scan_seconds", "Duration of a scan.", prometheus.ExponentialBuckets(1e-5, 4, 8)),
@@ -88,6 +88,6 @@ func newGauges(auto promauto.Factory, m *Monitor) {
 	gauge("leases", "Leases in force, on the leader.", func(s Status) int { return s.Leases })
 	gauge("unhealthy", "Leases whose instance is unhealthy, on the leader.", func(s Status) int { return s.Unhealthy })
 	gauge("silent", "Leases whose heartbeat is late, on the leader.", func(s Status) int { return s.Silent })
-	gauge("storm_held", "Leases that the storm guard holds, on the leader.", func(s Status) int { return s.StormHeld })
+	gauge("storm_held", "Leases whose eviction is delayed by mass-eviction protection, on the leader.", func(s Status) int { return s.StormHeld })
 	gauge("kept_beats", "Heartbeats that wait for a leader.", func(s Status) int { return s.BufferedBeats })
 }

@@ -28,7 +28,7 @@ func (t *leaderTerm) recoverLoop(ctx context.Context) {
 		for chunk := range slices.Chunk(t.recoveries.Take(), batchItems) {
 			if err := t.recoverBatch(ctx, chunk); err != nil && ctx.Err() == nil {
 				t.metrics.dropped.Inc()
-				t.log.Warn("recoveries left to the next beats", "term", t.number, "err", err)
+				t.log.Warn("recoveries not stored; the next heartbeats retry", "term", t.number, "err", err)
 			}
 		}
 	}

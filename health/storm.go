@@ -116,7 +116,7 @@ func (s *scanner) guardStorm() {
 	if !isStorm(f.Doomed, leases) || len(f.Evicts) == 0 {
 		if s.storm != nil && f.Held == 0 {
 			s.storm = nil
-			s.term.log.Info("eviction storm over")
+			s.term.log.Info("mass-eviction protection is inactive again")
 		}
 		return
 	}
@@ -133,7 +133,7 @@ func (s *scanner) guardStorm() {
 	s.term.metrics.heldTotal.Add(float64(held))
 	if began {
 		s.term.metrics.storms.Inc()
-		s.term.log.Warn("eviction storm: evictions of what fell silent together wait for one more delete timeout",
+		s.term.log.Warn("mass-eviction protection is active: evictions of instances that fell silent together are delayed by one more delete timeout",
 			"due", f.Doomed, "leases", leases, "groups", groups.largest())
 	}
 }

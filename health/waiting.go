@@ -25,6 +25,6 @@ func (m *Monitor) renewWaiting(ctx context.Context, key registry.InstanceKey) {
 	ctx, cancel := context.WithTimeout(ctx, forward.Patience)
 	defer cancel()
 	if _, err := m.cluster.Propose(ctx, command.HeartbeatRenew{Key: key}); err != nil {
-		m.log.Debug("waiting claim is renewed with the next heartbeat", "instance", key.String(), "err", err)
+		m.log.Debug("standby registration is renewed with the next heartbeat", "instance", key.String(), "err", err)
 	}
 }

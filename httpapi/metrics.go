@@ -51,7 +51,7 @@ func newMetrics(reg *prometheus.Registry) (*metrics, error) {
 			Misses: prometheus.NewCounter(prometheus.CounterOpts{
 				Name: "rollcall_http_list_cache_misses_total", Help: "Instance lists that were rendered."}),
 			Bytes: prometheus.NewGauge(prometheus.GaugeOpts{
-				Name: "rollcall_http_list_cache_bytes", Help: "Bytes of rendered instance lists held."}),
+				Name: "rollcall_http_list_cache_bytes", Help: "Bytes of rendered instance lists in the cache."}),
 		},
 	}
 	m.refusals = prometheus.NewCounterVec(prometheus.CounterOpts{

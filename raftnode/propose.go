@@ -104,7 +104,7 @@ func (n *Node) SendBeats(ctx context.Context, batch liveness.BeatBatch) (livenes
 	}
 	resp, err := client.Beats(ctx, peermsg.EncodeBeats(batch))
 	if err != nil {
-		return liveness.BeatAnswer{}, fmt.Errorf("send beats to %s: %w", v.ID, err)
+		return liveness.BeatAnswer{}, fmt.Errorf("send heartbeats to %s: %w", v.ID, err)
 	}
 	if resp.NotLeader {
 		return liveness.BeatAnswer{}, registry.ErrNotLeader

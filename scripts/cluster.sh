@@ -176,7 +176,7 @@ suggest_sites() {
 
 Consoles: http://$east/ui/ (east, n1 to n3) and http://$west/ui/ (west, n4 to n6)
 
-Try next: register in west, and east borrows the instance (without beats it is unhealthy after 15 s):
+Try next: register in west, and east falls back to it (without heartbeats it is unhealthy after 15 s):
   curl -X POST 'http://$west/nacos/v1/ns/instance?serviceName=hello&ip=10.2.0.1&port=8080'
   curl 'http://$east/nacos/v1/ns/instance/list?serviceName=hello'
   for n in 4 5 6; do scripts/cluster.sh kill \$n; done

@@ -50,7 +50,7 @@ func (n *Node) loadConsumers() {
 		err = n.reach.Load(in)
 	}
 	if err != nil {
-		n.log.Info("the consumers of the last run are unknown, so waits give them time to come back", "time", n.opts.comeBack(), "cause", err)
+		n.log.Info("the consumers of the last run are unknown, so propagation checks give them time to reconnect", "time", n.opts.comeBack(), "cause", err)
 	}
 }
 

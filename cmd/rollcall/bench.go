@@ -34,7 +34,7 @@ grpc-idle    connects such clients and lets them rest for --duration, with a hea
              exact memory); then drops all connections and makes them again at once
 fleet        starts --apps applications at any server that speaks Nacos 2, --conns at a time in
              a fixed shuffled order; each opens a gRPC connection, registers one instance and
-             subscribes to ten other services; ends when all hold the full lists of those, and
+             subscribes to ten other services; ends when all have the full lists of those, and
              fails if some do not within --wait after the last start
 compare      puts registrations, lists and pushes over HTTP and gRPC on --addr and on --peer,
              any server that speaks Nacos, in --turns of --duration; reports the medians of

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
@@ -67,6 +68,26 @@ func TestCommands_TakeWhatANewcomerTypes(t *testing.T) {
 		var out strings.Builder
 		if run(t.Context(), strings.Fields(line), &out, &out); !strings.Contains(out.String(), want) {
 			t.Errorf("%s: want %q in %s", line, want, &out)
+		}
+	}
+}
+
+// jargon is the words of the source code for which the manual has common ones. Those that are also plain English or
+// the name of a flag, such as "hold" and "claim", count only in phrases that leave no doubt.
+var jargon = regexp.MustCompile(`(?i)\b(borrow\w*|loans?|lent|verdicts?|storm guard|gives? way|spare|beats|beating|last beat|` +
+	`serving instances?|the hold|(a|the) wait|(an|its|the) edit|their snapshots?|the way back)\b`)
+
+func TestHelp_HasNoJargon(t *testing.T) {
+	root := cli.NewRoot(commands()...)
+	for queue := []*cobra.Command{root}; len(queue) > 0; queue = append(queue[1:], queue[0].Commands()...) {
+		path := strings.Fields(queue[0].CommandPath())[1:]
+		var help strings.Builder
+		if code := run(t.Context(), append(path, "--help"), &help, &help); code != 0 {
+			t.Fatal(&help)
+		}
+		unwrapped := strings.Join(strings.Fields(help.String()), " ")
+		if found := jargon.FindAllString(unwrapped, -1); found != nil {
+			t.Errorf("%s --help says %q: use the terms of docs/glossary.md", queue[0].CommandPath(), found)
 		}
 	}
 }

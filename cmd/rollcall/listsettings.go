@@ -23,7 +23,7 @@ func addListSettings(f *pflag.FlagSet, o *server.Options) {
 		}
 		return names, err
 	})
-	add("links", "other clusters, with the namespaces to mirror and to lend", func(v yamldoc.Value) (names []string, err error) {
+	add("links", "other clusters, with the namespaces to mirror and to export", func(v yamldoc.Value) (names []string, err error) {
 		parsed, err := link.ParseSettings(v)
 		o.Links.Links = parsed.Links
 		for _, l := range o.Links.Links {

@@ -51,7 +51,7 @@ func followNacosImage(flags *pflag.FlagSet, opts *server.Options, dev bool) (d n
 		annotate(flags.Lookup("auth"), sourceKey, d.AuthBy)
 	}
 	if opts.AwaitConfigImport && opts.MaxFeatureLevel == levelWithoutHold && !opts.NoConfigService {
-		problem := cli.Usagef("--max-feature-level %d has no hold, so a new cluster cannot wait for an import: "+
+		problem := cli.Usagef("--max-feature-level %d has no empty-cluster protection, so a new cluster cannot wait for an import: "+
 			"remove the setting, or set --config-service=false", levelWithoutHold)
 		if node.Empty && !node.Joins {
 			err = errors.Join(err, problem)

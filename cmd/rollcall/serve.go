@@ -91,7 +91,7 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.Uint64Var(&o.SnapshotEntries, "snapshot-entries", o.SnapshotEntries, "log `entries` after which a snapshot is due")
 	f.StringVar(&o.LogStore, "log-store", o.LogStore, "`store` of the Raft log in a new data directory: wal or bolt")
 	f.Uint64Var(&o.TrailingLogs, "trailing-logs", o.TrailingLogs, "log `entries` kept behind a snapshot for slow followers; at least 16 are kept")
-	f.DurationVar(&o.HealthScanInterval, "health-scan-interval", o.HealthScanInterval, "how often the leader looks for instances that stopped beating")
+	f.DurationVar(&o.HealthScanInterval, "health-scan-interval", o.HealthScanInterval, "how often the leader looks for instances whose heartbeats have stopped")
 	f.DurationVar(&o.SessionTTL, "session-ttl", o.SessionTTL, "how long a node may fail to renew the sessions of its gRPC connections before they are closed: 10s to 10m")
 	f.DurationVar(&o.ClientPauseLimit, "client-pause-limit", o.ClientPauseLimit, "longest pause of a gRPC client, such as a garbage collection, that keeps its instances; those of a dead host leave up to 12s later: 1s to 10m")
 	f.IntVar(&o.PushBudgetMiB, "push-budget", o.PushBudgetMiB,
@@ -99,8 +99,8 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.VarPF(negated{&o.NoPythonNegotiation}, "python-negotiation", "",
 		"negotiate abilities with the Python SDK, which needs that for MCP servers and agents; turning it off does not keep clients registered").NoOptDefVal = "true"
 	f.VarPF(negated{&o.NoJavaShortConnections}, "java-short-connections", "",
-		"have Java 1.x open a connection for each request, so that a dead node does not hold up its heartbeats; false relieves connection tracking").NoOptDefVal = "true"
-	f.BoolVar(&o.PushAtOnce, "push-at-once", o.PushAtOnce, "do not keep new instances from gRPC subscribers for 5 to 10s while the node is busy; a large fleet then starts more slowly")
+		"have Java 1.x open a connection for each request, so that a dead node does not delay its heartbeats; false relieves connection tracking").NoOptDefVal = "true"
+	f.BoolVar(&o.PushAtOnce, "push-at-once", o.PushAtOnce, "push new instances to gRPC subscribers without delay, instead of 5 to 10s later while the node is busy; a large fleet then starts more slowly")
 	f.IntVar(&o.GRPCMaxListMiB, "grpc-max-list-size", o.GRPCMaxListMiB,
 		"`MiB` beyond which an instance list is not sent over gRPC; Python clients get at most 4")
 	f.DurationVar(&o.StaleRestartWindow, "stale-restart-window", o.StaleRestartWindow,
@@ -108,7 +108,7 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.DurationVar(&o.DeadMemberTimeout, "dead-member-timeout", o.DeadMemberTimeout,
 		"drop a member that is silent for this long, if three voters remain; 0 never does")
 	f.Uint32Var(&o.MaxFeatureLevel, "max-feature-level", o.MaxFeatureLevel,
-		"hold the cluster at this feature level, so that an upgrade can be undone; 0 does not")
+		"keep the cluster at this feature level, so that a downgrade stays possible; 0 sets no limit")
 	f.StringVar(&o.StateBudget, "state-budget", o.StateBudget,
 		"memory that the registry's state may take: a `size` such as 512MiB, off, or auto for about a third of the memory limit")
 	f.StringVar(&o.RequestMemory, "request-memory", o.RequestMemory,
@@ -118,7 +118,7 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.DurationVar(&o.EmptyServiceTTL, "empty-service-ttl", o.EmptyServiceTTL, "how long a service made by a registration stays without instances; 0 keeps it")
 	f.BoolVar(&o.Auth, "auth", o.Auth, "ask every client for an account; the first start prints the password of the account admin")
 	f.StringVar(&o.AuthAdminPasswordFile, "auth-admin-password-file", o.AuthAdminPasswordFile,
-		"`file` with the first password of admin; without --auth, accounts are set up and Nacos clients get tokens, but nobody is refused yet")
+		"`file` with the first password of admin; without --auth, this is permissive mode: accounts exist and Nacos clients get tokens, but nobody is refused")
 	f.BoolVar(&o.AuthStrictPasswordChange, "auth-strict-password-change", o.AuthStrictPasswordChange,
 		"ask for the present password when users change their own through the Nacos routes")
 	f.IntVar(&o.AuthMinPasswordLength, "auth-min-password-length", o.AuthMinPasswordLength, "`characters` that a new password needs at least; present ones keep working")
@@ -171,9 +171,9 @@ func readBackupRecipients(f *pflag.FlagSet, o *server.Options) (err error) {
 
 func addConfigServiceFlag(f *pflag.FlagSet, o *server.Options) {
 	f.VarPF(negated{&o.NoConfigService}, "config-service", "",
-		"serve configurations; with false, clients of this node keep to their snapshots").NoOptDefVal = "true"
+		"serve configurations; with false, clients of this node use their local copies").NoOptDefVal = "true"
 	f.BoolVar(&o.AwaitConfigImport, "await-import", o.AwaitConfigImport,
-		"in a cluster that has never had a configuration, keep clients to their snapshots until an import; Nacos' database variables turn it on")
+		"in a cluster that has never had a configuration, have clients use their local copies until an import; Nacos' database variables turn it on")
 }
 
 // negated is a boolean flag for an option that says the opposite.

@@ -23,7 +23,7 @@ func addLDAPFlags(f *pflag.FlagSet, o *server.Options) {
 	f.StringVar(&s.BindDN, "ldap-bind-dn", s.BindDN, "`DN` of the account that searches the directory; anonymous when empty")
 	f.StringVar(&s.BindPasswordFile, "ldap-bind-password-file", s.BindPasswordFile, "`file` with its password")
 	f.StringVar(&s.UserBase, "ldap-user-base", s.UserBase, "`DN` below which people are searched")
-	f.StringVar(&s.UserAttribute, "ldap-user-attribute", s.UserAttribute, "`attribute` that holds the login name; sAMAccountName for Active Directory")
+	f.StringVar(&s.UserAttribute, "ldap-user-attribute", s.UserAttribute, "`attribute` with the login name; sAMAccountName for Active Directory")
 	f.StringVar(&s.UserFilter, "ldap-user-filter", s.UserFilter, "`filter` that a person's entry must also meet, such as (objectClass=person)")
 	f.StringVar(&s.GroupBase, "ldap-group-base", s.GroupBase, "`DN` below which groups are searched, and may be named without their DN")
 	f.StringVar(&s.GroupFilter, "ldap-group-filter", s.GroupFilter, "`filter` that finds a person's groups, such as (member={dn}); memberOf is read when empty")

@@ -30,8 +30,8 @@ func deleteBorrower(t *txn.Tx, svc *registry.Service, cleanup bool) command.Resu
 	case cleanup:
 		return t.Refuse(registry.ErrGuardFailed)
 	case !svc.Manual:
-		return t.Refuse(registry.ErrInvalid.Because("service is borrowed from " + fallback.From(svc) +
-			" by a fallback of namespace " + svc.Key.Namespace + ", and has nothing of its own to delete"))
+		return t.Refuse(registry.ErrInvalid.Because("service falls back to " + fallback.From(svc) +
+			" by a rule of namespace " + svc.Key.Namespace + ", and has nothing of its own to delete"))
 	}
 	e := t.Services.Edit(svc.Key)
 	e.Draft.SetSpec(registry.ServiceSpec{Selector: registry.Selector{Type: registry.SelectorNone}})
@@ -48,7 +48,7 @@ func unlessFallback(t *txn.Tx, namespace string) error {
 	for _, r := range t.State.Fallbacks.All() {
 		if r.Namespace == namespace {
 			return registry.ErrNamespaceNotEmpty.Because(r.String() + " has a fallback: remove it first, with rollcall namespaces set " +
-				strings.Replace(r.String(), "/", " -g ", 1) + " --fallback none, and let its borrowed services be cleaned up")
+				strings.Replace(r.String(), "/", " -g ", 1) + " --fallback none, and let the services that used it be cleaned up")
 		}
 	}
 	return nil

@@ -13,7 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
-var errTooManyLinked = registry.ErrInvalid.Because(fmt.Sprintf("a cluster mirrors at most %d namespaces, and lends as many", mirror.MaxRecords))
+var errTooManyLinked = registry.ErrInvalid.Because(fmt.Sprintf("a cluster mirrors at most %d namespaces, and exports as many", mirror.MaxRecords))
 
 // mirrorUpdate counts the instances that no service could hold as skipped, so that they block no other change.
 func mirrorUpdate(t *txn.Tx, c mirror.Update) command.Result {

@@ -172,7 +172,7 @@ func (b *builder) globals(g codec.Globals, text string) error {
 		return fmt.Errorf("values %+v contradict the header %+v", g, h)
 	}
 	if g.ConfigHold != 0 && g.Level < command.LevelLiveClients {
-		return fmt.Errorf("a hold on configurations at feature level %d", g.Level)
+		return fmt.Errorf("empty-cluster protection at feature level %d", g.Level)
 	}
 	if g.LastDraft != 0 && g.Level < command.LevelDrafts {
 		return fmt.Errorf("an id of a draft at feature level %d", g.Level)

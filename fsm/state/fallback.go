@@ -54,7 +54,7 @@ func (b *builder) linkBorrowers() error {
 		}
 		linked := s.Reg.Link(s.Reg.Service(read.Key))
 		if !linked || !slices.Contains(slices.Collect(s.Fallbacks.Sources(read.Key)), source) {
-			return fmt.Errorf("service %s borrows from %s, which does not exist or is not among its sources", read.Key, source)
+			return fmt.Errorf("service %s falls back to %s, which does not exist or is not among its sources", read.Key, source)
 		}
 	}
 	return nil

@@ -52,7 +52,7 @@ func (c *Collector) flush(ctx context.Context) bool {
 	}
 	if err != nil {
 		c.opts.Metrics.Failed.Inc()
-		c.opts.Logger.Debug("beats not delivered", "beats", len(c.out.leases)+len(c.out.keys), "err", err)
+		c.opts.Logger.Debug("heartbeats not delivered", "beats", len(c.out.leases)+len(c.out.keys), "err", err)
 		c.failed()
 		return false
 	}
@@ -88,7 +88,7 @@ func (c *Collector) drain() {
 
 func (c *Collector) validate(a liveness.BeatAnswer) error {
 	if len(a.Leases) != len(c.out.leases) || len(a.Keys) != len(c.out.keys) {
-		return fmt.Errorf("answer holds %d and %d verdicts for %d and %d beats",
+		return fmt.Errorf("answer holds %d and %d results for %d and %d heartbeats",
 			len(a.Leases), len(a.Keys), len(c.out.leases), len(c.out.keys))
 	}
 	return nil

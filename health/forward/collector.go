@@ -172,7 +172,7 @@ func (c *Collector) Submit(ctx context.Context, b Beat) (liveness.Verdict, error
 		return verdict, err
 	case <-ctx.Done():
 		// The waiter is left to the collector: it may be in flight.
-		return 0, fmt.Errorf("beat of %s: %w", b.Key, registry.ErrTimeout)
+		return 0, fmt.Errorf("heartbeat of %s: %w", b.Key, registry.ErrTimeout)
 	}
 }
 

@@ -92,7 +92,7 @@ func (p *Prober) send(ctx context.Context, group *sync.WaitGroup) {
 	group.Go(func() {
 		if err := p.propose(ctx, items); err != nil {
 			if ctx.Err() == nil {
-				p.log.Warn("verdicts left to the next probes", "count", n, "err", err)
+				p.log.Warn("probe results not stored; the next probes retry", "count", n, "err", err)
 			}
 		} else {
 			p.metrics.changes.Add(float64(n))

@@ -172,7 +172,7 @@ func (t *term) closeExcepted(ctx context.Context, key start, ids []string, at ti
 	n, err := t.propose(ctx, items, false)
 	t.metrics.excepted.Add(float64(n))
 	if n > 0 {
-		t.log.Info("sessions that their node holds no more are closed", "node", key.node, "sessions", n)
+		t.log.Info("closing sessions that their node no longer has", "node", key.node, "sessions", n)
 	}
 	return err
 }

@@ -30,7 +30,7 @@ type lent struct {
 // listBorrowed shows no more than a consumer gets, because the caller need not have a permission for the source.
 func (h instances) listBorrowed(c *rest.Call, q *instanceQuery) (apiv1.Page[apiv1.Instance], error) {
 	if q.Client != "" {
-		return apiv1.Page[apiv1.Instance]{}, registry.Invalid("client", q.Client, "cannot be given together with borrowed: ask the source")
+		return apiv1.Page[apiv1.Instance]{}, registry.Invalid("client", q.Client, "cannot be given together with the parameter borrowed: ask the source")
 	}
 	key := func(b []byte, l lent) []byte { return appendInstanceKey(b, l.In(l.list.Key)) }
 	return rest.Paginate(q.Paging, h.borrowedIn(c, &q.InstanceFilter), key, func(l lent) apiv1.Instance {
@@ -99,7 +99,7 @@ func (h standingDrains) borrowedMatches(c *rest.Call, s *standing.Selector, f *p
 	if total > len(named) {
 		named = append(named, fmt.Sprintf("%d not shown", total-len(named)))
 	}
-	return "borrowed instances match and go on serving: " + strings.Join(named, ", ") + apiv1.BorrowedEscapes
+	return "instances of a fallback match and stay available: " + strings.Join(named, ", ") + apiv1.BorrowedEscapes
 }
 
 func hostPort(a registry.Address) string {

@@ -30,7 +30,7 @@ func addClaims(out *apiv1.Explanation, service *registry.Service, in *registry.I
 		}
 	}
 	if len(out.Shared) > 0 {
-		out.Summary += fmt.Sprintf(" %d hosts claim %s, so it cannot lead to all of them.", out.Shared[0].Total, out.Shared[0].Address)
+		out.Summary += fmt.Sprintf(" %d hosts register %s, so it cannot lead to all of them.", out.Shared[0].Total, out.Shared[0].Address)
 	}
 	if in != nil {
 		addOrigins(out, in, claims)
@@ -56,7 +56,7 @@ func addOrigins(out *apiv1.Explanation, in *registry.Instance, claims []mistakes
 		out.Claims = append(out.Claims, claim)
 		detail += fmt.Sprintf(" (%s), for %v", c.Agent, c.Age.Round(time.Second))
 		if !claim.Shown {
-			detail += "; it waits behind a newer claim"
+			detail += "; a newer registration takes precedence"
 		}
 		if len(claims) > 1 || claim.Via != "" {
 			out.Facts = append(out.Facts, apiv1.Fact{Check: "claim", OK: len(out.Shared) == 0, Detail: detail})

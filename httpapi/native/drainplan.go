@@ -20,7 +20,7 @@ type planQuery struct {
 	Enabled string `query:"enabled" enum:"false,true,own" doc:"own plans the end of a drain. Without this and weight, the plan is that of a drain."`
 	Weight  string `query:"weight" example:"0.1" doc:"A new weight, or own for the client's."`
 	Host    bool   `query:"host" doc:"With enabled=own, separate drains stay."`
-	Edit    bool   `query:"edit" doc:"The edit ends too."`
+	Edit    bool   `query:"edit" doc:"Also undo the updates through the Nacos API."`
 }
 
 func (h drains) plan(c *rest.Call, q *planQuery) (apiv1.DrainPlan, error) {

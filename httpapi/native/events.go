@@ -62,7 +62,7 @@ type question struct {
 	HealthyOnly bool     `query:"healthyOnly" doc:"The consumer asks for healthy instances only."`
 	Protocol    string   `query:"protocol" enum:"v1,v2" default:"v1" doc:"v2 also stands for gRPC, v3 and DNS."`
 	User        string   `query:"user" doc:"The consumer's account. Only administrators may name another's."`
-	Consumer    string   `query:"consumer" doc:"The IP, IP:PORT or connection id of a consumer, to say what it holds."`
+	Consumer    string   `query:"consumer" doc:"The IP, IP:PORT or connection id of a consumer, to say what it has cached."`
 }
 
 func (h events) explain(c *rest.Call, q *question) (apiv1.Explanation, error) {

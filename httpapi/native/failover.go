@@ -72,7 +72,7 @@ func (h troubles) checkFailover(c *rest.Call, _ *struct{}) (apiv1.FailoverFindin
 	if len(ids) > 0 {
 		out.Findings = append(out.Findings, apiv1.FailoverFinding{
 			Problem: "namespaces with consumers but no mirror do not fail over to another site: " + firstOf(ids),
-			Advice:  "if their services run in both sites, add them to mirror and lend in both, and give them a fallback; see docs/sites.md",
+			Advice:  "if their services run in both sites, add them to the settings mirror and lend in both, and give them a fallback; see docs/sites.md",
 		})
 	}
 	return out, nil
@@ -91,7 +91,8 @@ func lossFinding(sites planner.Sites, alike []apiv1.Problem) apiv1.FailoverFindi
 	p := alike[0]
 	names := rest.Map(alike, func(p apiv1.Problem) string { return topology.Label(keyOf(p.ServiceKey)) })
 	f := apiv1.FailoverFinding{Problem: fmt.Sprintf("%s in %s: %s", firstOf(names), p.Namespace, p.Summary), Mirror: p.Failover.Mirror}
-	const otherwise = "unless the site is to be isolated, which a standing drain of the mirror with --reason says, "
+	// The repair comes last, because doctor appends its commands.
+	const otherwise = "to isolate this site on purpose, set a standing drain with --reason on the mirror. Otherwise "
 	switch p.Failover.Cause {
 	case apiv1.FailoverIsolated:
 	case apiv1.FailoverDrained:
@@ -132,7 +133,7 @@ func unmirrored(sites planner.Sites, clients *topology.Report) (ids []string) {
 
 // misnamedInLinks finds the namespaces in this node's links that are probably no ids.
 func (h troubles) misnamedInLinks(c *rest.Call) []apiv1.FailoverFinding {
-	const advice = "links take the id of a namespace, which rollcall namespaces shows: correct mirror and lend in both sites"
+	const advice = "links take the id of a namespace, which rollcall namespaces shows: correct the settings mirror and lend in both sites"
 	findings := []apiv1.FailoverFinding{}
 	if h.Links == nil {
 		return findings
@@ -160,9 +161,9 @@ func (h troubles) misnamedInLinks(c *rest.Call) []apiv1.FailoverFinding {
 		for _, lent := range h.Links.End(name, func(string) bool { return true }).Lends {
 			_, created := form.NamespaceRecord(h.State.Namespaces(), lent)
 			if id := idOfName(lent); id != "" {
-				add("link %s lends %s, which is the name of the namespace with the id %s", name, lent, id)
+				add("link %s exports %s, which is the name of the namespace with the id %s", name, lent, id)
 			} else if !created && lent != registry.DefaultNamespace && len(h.State.Services(lent))+configs[lent] == 0 {
-				add("link %s lends namespace %s, which does not exist", name, lent)
+				add("link %s exports namespace %s, which does not exist", name, lent)
 			}
 		}
 	}

@@ -20,7 +20,7 @@ type fallbacks struct{ *API }
 func (h fallbacks) endpoints() []rest.Endpoint {
 	read, write := request.AdminReads, request.AdminWrite
 	return rest.Tagged("namespaces",
-		rest.JSON(rest.Put("/fallback", "putFallback", "Name where a namespace or group borrows the services that it lacks", write), h.put),
+		rest.JSON(rest.Put("/fallback", "putFallback", "Set the sources to which a namespace or group falls back", write), h.put),
 		rest.JSON(rest.Delete("/fallback", "deleteFallback", "Remove a fallback", write), h.delete),
 		rest.JSON(rest.Get("/fallback/plan", "planFallback", "Say what setting or removing a fallback would do", read), h.plan),
 		rest.JSON(rest.Get("/fallback/wait", "waitForFallback", "Wait until all consumers have the lists that follow from a fallback, or from its removal", read), h.wait),
@@ -42,7 +42,7 @@ type putFallback struct {
 type fallbackWaitQuery struct {
 	apiv1.SourcesQuery
 	apiv1.WaitQuery
-	Since uint64 `query:"since" doc:"The index of the change. Services that stopped borrowing before it are left out."`
+	Since uint64 `query:"since" doc:"The index of the change. Services that stopped using the fallback before it are left out."`
 }
 
 // ruleFrom parses the rule of a request.

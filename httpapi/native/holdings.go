@@ -34,7 +34,7 @@ func (a *API) holding(c consumers.Consumer, q explain.Question) apiv1.Holding {
 	h := apiv1.Holding{Consumer: view.Consumer(c, service, current), Has: apiv1.HasUnknown}
 	q.Query.Clusters, q.V2 = registry.SplitClusters(c.Clusters), q.V2 || c.Protocol == consumers.GRPC
 	now := a.Inspector.Explain(q)
-	subject, list := "an instance", "it holds the current list"
+	subject, list := "an instance", "it has the current list"
 	switch {
 	case current:
 		h.Has = yesOrNo(now.Returned)
@@ -42,7 +42,7 @@ func (a *API) holding(c consumers.Consumer, q explain.Question) apiv1.Holding {
 			list += ", which is empty; some SDKs then keep the last one that was not"
 		}
 	case c.Holds.List == consumers.List{}:
-		list = "it has not been sent a list here (" + reasonText(c.Why) + "), and may hold an earlier one"
+		list = "it has not been sent a list here (" + reasonText(c.Why) + "), and may have an earlier one"
 	default:
 		list = fmt.Sprintf("it has been behind for %v (%s)", time.Since(h.Consumer.Since).Round(time.Second), reasonText(c.Why))
 		held, known := history.Held(&c)

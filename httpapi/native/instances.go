@@ -29,7 +29,7 @@ func (h instances) endpoints() []rest.Endpoint {
 type instanceQuery struct {
 	InstanceFilter
 	rest.Paging
-	Borrowed bool `query:"borrowed" doc:"List the instances that the services borrow by a fallback, in place of their own."`
+	Borrowed bool `query:"borrowed" doc:"List the instances that the services fall back to, instead of their own."`
 }
 
 func (h instances) list(c *rest.Call, q *instanceQuery) (apiv1.Page[apiv1.Instance], error) {

@@ -11,7 +11,7 @@ import (
 )
 
 type linkWaitInput struct {
-	LoanExpired bool `header:"X-Rollcall-Loan-Expired" doc:"The source has sent nothing for longer than a mirror lasts, so an empty mirror is judged as it is."`
+	LoanExpired bool `header:"X-Rollcall-Loan-Expired" doc:"The export lease has expired: the source has sent nothing for longer than a mirror lasts, so an empty mirror is judged as it is."`
 	Body        apiv1.LinkWait
 }
 

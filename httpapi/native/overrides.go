@@ -115,12 +115,12 @@ func endOf(spec apiv1.OverrideSpec, now time.Time) (int64, error) {
 
 type deleteOverride struct {
 	InstanceChange
-	Edit bool `query:"edit" doc:"Also end the edit that requests on Nacos' routes have made. Needs feature level 14."`
+	Edit bool `query:"edit" doc:"Also undo the updates through the Nacos API. Needs feature level 14."`
 }
 
 func (h overrides) delete(c *rest.Call, in *deleteOverride) (apiv1.Result, error) {
 	if in.Edit && !h.separatesDrains() {
-		return apiv1.Result{}, registry.ErrUnsupported.Because("ending an edit needs feature level 14")
+		return apiv1.Result{}, registry.ErrUnsupported.Because("undoing updates through the Nacos API needs feature level 14")
 	}
 	if err := respell(c, &in.InstanceRef, h.overrideIP); err != nil {
 		return apiv1.Result{}, err

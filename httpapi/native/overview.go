@@ -22,7 +22,7 @@ func (h overview) endpoints() []rest.Endpoint {
 	read := request.Shared
 	return rest.Tagged("cluster",
 		rest.JSON(rest.Get("/cluster", "getCluster", "Get totals and the status of all nodes", read), h.cluster),
-		rest.JSON(rest.Get("/leases", "getLeases", "Get the leader's leases and storm guard", read), h.leases),
+		rest.JSON(rest.Get("/leases", "getLeases", "Get the leader's leases and the state of mass-eviction protection", read), h.leases),
 		rest.JSON(rest.Get("/switches", "listSwitches", "List the replicated settings", read), h.switches),
 		rest.JSON(rest.Put("/switch", "putSwitch", "Change a replicated setting", request.AdminWrite), h.putSwitch),
 	)
@@ -121,13 +121,13 @@ func (h overview) leases(c *rest.Call, _ *struct{}) (apiv1.Leases, error) {
 
 var switchDescriptions = map[string]string{
 	"check":                    "Mark silent instances unhealthy, evict them, and probe persistent ones.",
-	"clientBeatInterval":       "Milliseconds between beats of instances that set no interval. From 15000 on, they leave the lists between beats.",
+	"clientBeatInterval":       "Milliseconds between heartbeats of instances that set no interval. From 15000 on, they leave the lists between heartbeats.",
 	"defaultCacheMillis":       "Milliseconds for which a client may use a list.",
 	"defaultInstanceEphemeral": "A Nacos registration that names no kind is ephemeral.",
 	"defaultPushCacheMillis":   "Milliseconds for which a client that gets pushes may use a list.",
 	"expireInstance":           "Evict instances after their delete timeout.",
 	"healthCheckTimes":         "Equal probe results in a row that change an instance's health.",
-	"lightBeatEnabled":         "Let clients send beats without a copy of the instance.",
+	"lightBeatEnabled":         "Let clients send heartbeats without a copy of the instance.",
 	"pushEnabled":              "Push changes to subscribers, by UDP and gRPC. Without it, gRPC consumers get no new lists.",
 }
 

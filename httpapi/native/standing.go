@@ -19,7 +19,7 @@ type standingDrains struct{ *API }
 func (h standingDrains) endpoints() []rest.Endpoint {
 	read, write := request.Shared, request.UserWrite
 	return rest.Tagged("overrides",
-		rest.JSON(rest.Get("/standing-drains", "listStandingDrains", "List drains by selector, and count the instances that they hold", read), h.list),
+		rest.JSON(rest.Get("/standing-drains", "listStandingDrains", "List drains by selector, and count the instances that they exclude", read), h.list),
 		rest.JSON(rest.Put("/standing-drain", "putStandingDrain", "Keep the present and future instances of a selector out of traffic", write), h.put),
 		rest.JSON(rest.Delete("/standing-drain", "endStandingDrain", "End the standing drain of a selector", write), h.end),
 		rest.JSON(rest.Get("/standing-drain/plan", "planStandingDrain", "Say what a standing drain, or its end, would do", read), h.plan),

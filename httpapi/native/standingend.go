@@ -38,7 +38,7 @@ func (h standingDrains) awaitDeregistrations(c *rest.Call, s *standing.Selector)
 		select {
 		case <-time.After(verdictPoll):
 		case <-ctx.Done():
-			return registry.ErrNotReady.Because("the standing drain stays, since an instance that it holds is still being deregistered: try again")
+			return registry.ErrNotReady.Because("the standing drain stays, since an instance that it excludes is still being deregistered: try again")
 		}
 	}
 	return nil

@@ -34,7 +34,7 @@ type subscribers struct{ *API }
 func (h subscribers) endpoints() []rest.Endpoint {
 	return rest.Tagged("clients",
 		rest.JSON(rest.Get("/subscribers", "listSubscribers", "List consumers, and whether their lists are current", request.Shared), h.list),
-		rest.JSON(rest.Get("/subscribers/wait", "waitForSubscribers", "Wait until nobody can call an instance, or all consumers hold a service's list", request.Shared), h.wait),
+		rest.JSON(rest.Get("/subscribers/wait", "waitForSubscribers", "Wait until nobody can call an instance, or all consumers have a service's list", request.Shared), h.wait),
 	)
 }
 

@@ -28,7 +28,7 @@ type waitQuery struct {
 	Namespace string   `query:"namespace" default:"public"`
 	Group     string   `query:"group" default:"DEFAULT_GROUP"`
 	Services  []string `query:"service,explode" required:"true" minItems:"1" maxItems:"256" example:"orders" doc:"NAME or GROUP@@NAME. Repeat it for several."`
-	Instances []string `query:"instance,explode" maxItems:"64" doc:"IP:PORT, or an IP for all its ports: wait until nobody can call it. Without it, the wait is for all changes so far."`
+	Instances []string `query:"instance,explode" maxItems:"64" doc:"IP:PORT, or an IP for all its ports: wait until nobody can call it. Without it, the check covers all changes so far."`
 	Cluster   string   `query:"cluster" doc:"That of the instances; any by default."`
 	apiv1.WaitQuery
 	// The authorizer reads an SDK's signature.
@@ -65,7 +65,7 @@ func (q *waitQuery) change() (*waiting.Services, error) {
 // newWait is a wait without its timeout.
 func (a *API) newWait(c *rest.Call, ignore []string, limit int) (*waiting.Wait, error) {
 	if a.Waits == nil {
-		return nil, registry.ErrUnsupported.Because("this node does not know what consumers hold")
+		return nil, registry.ErrUnsupported.Because("this node does not know which lists consumers have")
 	}
 	rules, err := waits.ParseIgnore(ignore)
 	if err != nil {

@@ -80,7 +80,7 @@ func (l *Link) mismatch(other *apiv1.LinkEnd, ownCluster string) string {
 	case ownCluster != "" && other.Cluster == ownCluster:
 		return Itself
 	case !other.Ready:
-		return "its cluster has a member without links, or holds its feature level: finish the upgrade there"
+		return "its cluster has a member without links, or limits its feature level with --max-feature-level: finish the upgrade there"
 	case !other.Configured:
 		return "it has no link called " + l.Name + ": add the link there too, under the same name"
 	case other.Hidden > 0:
@@ -88,7 +88,7 @@ func (l *Link) mismatch(other *apiv1.LinkEnd, ownCluster string) string {
 	}
 	for _, m := range l.Mirror {
 		if !slices.Contains(other.Lends, m.From) {
-			return fmt.Sprintf("it does not lend namespace %s, but %q: correct mirror here, or lend there", m.From, other.Lends)
+			return fmt.Sprintf("it does not export namespace %s, but %q: correct the setting mirror here, or lend there", m.From, other.Lends)
 		}
 	}
 	return ""
@@ -98,16 +98,16 @@ func (l *Link) mismatch(other *apiv1.LinkEnd, ownCluster string) string {
 func (l *Link) unreadable(other *apiv1.LinkEnd) string {
 	for _, m := range l.Mirror {
 		if !slices.Contains(other.Lends, m.From) {
-			return "it lends no namespace " + m.From + " that the token may read: check the spelling in mirror here and in lend there, and that the token has r for it"
+			return "it exports no namespace " + m.From + " that the token may read: check the spelling in the setting mirror here and in lend there, and that the token has r for it"
 		}
 	}
 	for _, id := range l.Lend {
 		if !slices.Contains(other.Mirrors, id) {
-			return "it has no mirror of namespace " + id + " that the token may read: check the spelling in lend here and in mirror there, " +
+			return "it has no mirror of namespace " + id + " that the token may read: check the spelling in the setting lend here and in mirror there, " +
 				"and that the token has r for the namespace under to there"
 		}
 	}
-	return fmt.Sprintf("the token may not read %d of the namespaces in its mirror and lend, which the settings here lack: "+
+	return fmt.Sprintf("the token may not read %d of the namespaces that it mirrors or exports, which the settings here lack: "+
 		"rollcall doctor in that cluster names them", other.Hidden)
 }
 
@@ -115,12 +115,12 @@ func (l *Link) unreadable(other *apiv1.LinkEnd) string {
 func (l *Link) lendingMismatch(other *apiv1.LinkEnd) string {
 	for _, id := range l.Lend {
 		if !slices.Contains(other.Mirrors, id) {
-			return fmt.Sprintf("it does not mirror namespace %s, but %q: correct lend here, or mirror there", id, other.Mirrors)
+			return fmt.Sprintf("it does not mirror namespace %s, but %q: correct the setting lend here, or mirror there", id, other.Mirrors)
 		}
 	}
 	for _, id := range other.Mirrors {
 		if !slices.Contains(l.Lend, id) {
-			return "it mirrors namespace " + id + ", which is not lent here: add it to lend, or correct mirror there"
+			return "it mirrors namespace " + id + ", which is not exported here: add it to the setting lend, or correct mirror there"
 		}
 	}
 	return ""

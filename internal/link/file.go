@@ -110,7 +110,7 @@ func (l *Link) otherChange(next Link) string {
 	}
 	for _, id := range l.Lend {
 		if !slices.Contains(next.Lend, id) {
-			return "no longer lends " + id
+			return "no longer exports " + id
 		}
 	}
 	switch {

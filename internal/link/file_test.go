@@ -53,7 +53,7 @@ func TestReload_TakesOnlyAddedNamespacesAndANewTTL(t *testing.T) {
 		{content: but("4h", "15m"), changed: true},
 		{content: but("- public\n", "- public\n      - lab\n"), changed: true},
 		{content: but("mirror:\n", "mirror:\n      - {from: lab, to: west-lab}\n"), changed: true},
-		{content: but("- prod", "- lab"), problem: "no longer lends prod, which needs a restart"},
+		{content: but("- prod", "- lab"), problem: "no longer exports prod, which needs a restart"},
 		{content: but("to: west}", "to: w}"), problem: "no longer mirrors public to west"},
 		{content: but("10.2.0.2", "10.2.0.3"), problem: "other servers"},
 		{content: but("west.token", "new.token"), problem: "other files"},

@@ -147,7 +147,7 @@ func validPort(text string) bool {
 
 func (l *Link) validateNamespaces(earlier []Link) error {
 	if len(l.Mirror)+len(l.Lend) == 0 {
-		return &FieldError{Key: "mirror", Problem: "a link needs a namespace to mirror or to lend"}
+		return &FieldError{Key: "mirror", Problem: "a link needs a namespace to mirror or to export: set mirror or lend"}
 	}
 	var sources, mirrors, otherMirrors []string
 	lent := slices.Clone(l.Lend)
@@ -168,7 +168,7 @@ func (l *Link) validateNamespaces(earlier []Link) error {
 		case id == registry.DefaultNamespace:
 			return &FieldError{Key: "mirror", Problem: "public cannot be a mirror, because clients register there: mirror to a new namespace, and let public fall back to it"}
 		case slices.Contains(lent, id):
-			return &FieldError{Key: "lend", Problem: "namespace " + id + " is a mirror, and only a cluster's own instances can be lent"}
+			return &FieldError{Key: "lend", Problem: "namespace " + id + " is a mirror, and only a cluster's own instances can be exported"}
 		case i < len(mirrors) && slices.Contains(otherMirrors, id):
 			return &FieldError{Key: "mirror", Problem: "another link mirrors to namespace " + id}
 		}

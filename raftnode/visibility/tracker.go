@@ -77,7 +77,7 @@ func New(opts Options) *Tracker {
 		Name: "rollcall_visible_out_of_contact", Help: "Members for which write responses do not wait, on the leader.",
 	}, func() float64 { return float64(t.OutOfContact()) })
 	f.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "rollcall_visible_wait_seconds", Help: "How long the leader holds a write for a member; it follows the round trip.",
+		Name: "rollcall_visible_wait_seconds", Help: "How long the leader delays a write's response for a member; it follows the round trip.",
 	}, func() float64 { return t.Wait().Seconds() })
 	t.timer = time.AfterFunc(time.Hour, t.expire)
 	t.timer.Stop()

@@ -10,8 +10,8 @@ import (
 
 // borrowed answers for a service whose consumers get the instances of a source. own is the answer as if it borrowed nothing.
 func borrowed(own Answer, v View, q Question, source registry.ServiceKey) Answer {
-	fact := Fact{Check: "fallback", OK: true, Detail: fmt.Sprintf("no own instance serves, so the list is borrowed from %s", source)}
-	note := fmt.Sprintf(" The list is borrowed from %s.", source)
+	fact := Fact{Check: "fallback", OK: true, Detail: fmt.Sprintf("no own instance is available, so the service falls back to %s", source)}
+	note := fmt.Sprintf(" The service falls back to %s.", source)
 	lent := atSource(v, q, source)
 	switch {
 	case q.IP == "":
@@ -59,7 +59,7 @@ func atSource(v View, q Question, source registry.ServiceKey) Answer {
 func unusedFallback(v View) Fact {
 	sources, serves := strings.Join(v.Sources, ", "), func(in *registry.Instance) bool { return in.Healthy && in.Enabled && in.Weight > 0 }
 	if v.Service != nil && slices.ContainsFunc(v.Service.Instances(), serves) {
-		return Fact{Check: "fallback", OK: true, Detail: "an own instance serves, which hides those of " + sources}
+		return Fact{Check: "fallback", OK: true, Detail: "an own instance is available, which hides those of " + sources}
 	}
-	return Fact{Check: "fallback", Detail: "no instance serves in " + sources}
+	return Fact{Check: "fallback", Detail: "no instance is available in " + sources}
 }

@@ -37,9 +37,9 @@ func TestExplain_Sentences(t *testing.T) {
 	for port, want := range []string{
 		0: drained, // of several, the one that is missing
 		1: "[::1]:1 is returned: it is healthy and enabled, with weight 1.",
-		2: "[::1]:2 is returned, but most clients skip it: it is unhealthy after 15.3s without a beat, 10s ago.",
+		2: "[::1]:2 is returned, but most clients skip it: it is unhealthy after 15.3s without a heartbeat, 10s ago.",
 		3: drained,
-		4: "[::1]:4 is gone: evicted after 30.2s without a beat, 20s ago; " +
+		4: "[::1]:4 is gone: evicted after 30.2s without a heartbeat, 20s ago; " +
 			"there is [::1]:1 in cluster DEFAULT of public/DEFAULT_GROUP@@orders (other port).",
 	} {
 		got := Explain(viewOf(orders, orders), Question{Service: orders, IP: "::1", Port: uint16(port), Now: 60_000})

@@ -64,11 +64,11 @@ func (n *inquiry) judge(list registry.Selection) (Verdict, string) {
 	case !n.q.Query.Wants(in):
 		return OtherCluster, "is not returned: it is in cluster " + in.Cluster + ", the caller asks for " + n.clusters()
 	case n.heldBy(in) != "":
-		return StandingDrain, "is not returned: it is held by the standing drain " + n.heldBy(in)
+		return StandingDrain, "is not returned: it is excluded by the standing drain " + n.heldBy(in)
 	case !in.Enabled && o != nil && o.Enabled != nil:
 		return Overridden, "is not returned: an override sets " + n.override()
 	case !in.Enabled && e != nil && e.Enabled != nil:
-		return Disabled, "is not returned: an edit sets " + n.edit(e)
+		return Disabled, "is not returned: an update through the Nacos API sets " + n.edit(e)
 	case !in.Enabled && n.link != "":
 		return Disabled, "is not returned: it is drained or disabled in the other cluster"
 	case !in.Enabled:
@@ -86,7 +86,7 @@ func (n *inquiry) judge(list registry.Selection) (Verdict, string) {
 	case o != nil:
 		return Returned, "is returned, and an override sets " + n.override()
 	case e != nil:
-		return Returned, "is returned, and an edit sets " + n.edit(e)
+		return Returned, "is returned, and an update through the Nacos API sets " + n.edit(e)
 	default:
 		return Returned, fmt.Sprintf("is returned: it is healthy and enabled, with weight %g", in.Weight)
 	}
@@ -98,7 +98,7 @@ func (n *inquiry) whyWeightless() string {
 	case o != nil && o.Weight != nil:
 		return "an override sets " + n.override()
 	case e != nil && e.Weight != nil:
-		return "an edit sets " + n.edit(e)
+		return "an update through the Nacos API sets " + n.edit(e)
 	}
 	return "its weight is 0"
 }
@@ -121,7 +121,7 @@ func (n *inquiry) service(list registry.Selection) {
 	n.fact("enabled", disabled == 0, "%d disabled", disabled)
 	delete(held, "")
 	for _, rules := range slices.Sorted(maps.Keys(held)) {
-		n.fact(string(StandingDrain), false, "%d held by %s", held[rules], rules)
+		n.fact(string(StandingDrain), false, "%d excluded by %s", held[rules], rules)
 	}
 	n.fact("healthy", unhealthy == 0, "%d unhealthy", unhealthy)
 	n.threshold(list)
@@ -166,7 +166,7 @@ func (n *inquiry) registration() string {
 	if in.Session != "" {
 		text = "kept by a gRPC connection"
 	} else if in.Ephemeral {
-		text = "kept by beats"
+		text = "ephemeral, with HTTP heartbeats"
 	}
 	if in.Since != 0 {
 		text += fmt.Sprintf(", registered %s ago%s", span(n.q.Now-in.Since), timeline.By(in.Origin))
@@ -225,7 +225,7 @@ func beside[T comparable](shown, edited, own T) string {
 	case own:
 		return fmt.Sprint(shown)
 	case edited:
-		return fmt.Sprintf("%v by edit; the client registered %v", shown, own)
+		return fmt.Sprintf("%v by an update through the Nacos API; the client registered %v", shown, own)
 	}
 	return fmt.Sprintf("%v by override; the client registered %v", shown, own)
 }

@@ -9,11 +9,11 @@ import (
 )
 
 var causePhrases = [CauseEnd]string{
-	ByBeat:           " on a beat",
-	BySilence:        " because its beats stopped",
+	ByBeat:           " on a heartbeat",
+	BySilence:        " because its heartbeats stopped",
 	ByProbe:          " according to its probes",
 	ByConnection:     " because the connection ended",
-	ByNodeLost:       " because the node that held the connection was lost",
+	ByNodeLost:       " because the node that had the connection was lost",
 	ByExpiry:         " at its time limit",
 	ByDeregistration: " on deregistration",
 }
@@ -29,7 +29,7 @@ func (e *Event) Summary() string {
 		return standingPhrases[e.Kind] + causePhrases[e.Cause] + By(e.Origin) + ": " + e.Detail
 	}
 	if e.IsSwitch() {
-		return e.Detail + around(", on a request", By(e.Origin), "")
+		return e.switchText() + around(", on a request", By(e.Origin), "")
 	}
 	if drained, others, reason := overrideParts(e.Detail); e.Kind == OverrideSet && drained {
 		return "drain set" + By(e.Origin) + around(", with ", others, "") + around(": ", reason, "")
@@ -37,7 +37,7 @@ func (e *Event) Summary() string {
 	switch {
 	case e.SilentMs > 0:
 		silent := time.Duration(e.SilentMs) * time.Millisecond
-		text += " after " + silent.Round(100*time.Millisecond).String() + " without a beat"
+		text += " after " + silent.Round(100*time.Millisecond).String() + " without a heartbeat"
 	case e.Kind == CleanedUp:
 		text += " because it stayed empty"
 	default:
@@ -50,6 +50,15 @@ func (e *Event) Summary() string {
 		return text + around(": ", ended(e.Detail), "")
 	}
 	return text + around(": ", e.Detail, "")
+}
+
+// switchText words a switch for users. Its Detail is stored, and so cannot be reworded.
+func (e *Event) switchText() string {
+	from, to := e.Sources()
+	if to == "" {
+		return "no longer falls back to " + from
+	}
+	return "falls back to " + to + around(insteadOf, from, "")
 }
 
 // ended words the OverrideDetail of an override that is gone. As stored, "enabled false" would read as the new state.

@@ -53,7 +53,7 @@ func TestEdit_KeepsTheOwnerAndWhatItDoesNotNameThroughAReconnect(t *testing.T) {
 	for service, e := range edits {
 		registerWith(provider, service, ownedIP, grpcclient.Object{"v": "1"})
 		if why := call(t, stays, curl, http.MethodGet, "/api/v1/explain?ip="+ownedIP+"&service="+service); !strings.Contains(why,
-			"is not returned: an edit sets weight 5, enabled false, metadata") || !strings.Contains(why, `"owner":"session"`) ||
+			"is not returned: an update through the Nacos API sets weight 5, enabled false, metadata") || !strings.Contains(why, `"owner":"session"`) ||
 			!strings.Contains(why, `"edited":["weight","enabled","metadata"]`) {
 			t.Errorf("%s: %s", service, why)
 		}

@@ -129,13 +129,13 @@ func (rs *Registrations) syncBeat(ctx context.Context, e *registration, work reg
 		}
 		rs.table.schedule(e, min(retryAfter(err, e.failures), max(backoff.Jitter(e.interval, beatJitter), retryLeast)))
 		if e.failures == 1 {
-			rs.opts.Logger.Warn("beat failed", "instance", e.key, "error", err)
+			rs.opts.Logger.Warn("heartbeat failed", "instance", e.key, "error", err)
 		}
 		return
 	}
 	rs.opts.Beat("ok")
 	if e.failures > 0 {
-		rs.opts.Logger.Info("beats get through again", "instance", e.key, "failures", e.failures)
+		rs.opts.Logger.Info("heartbeats get through again", "instance", e.key, "failures", e.failures)
 	}
 	e.failures, e.alive, e.light = 0, time.Now(), answer.LightBeatEnabled
 	if answer.ClientBeatInterval > 0 {

@@ -35,7 +35,7 @@ func (f *Fallback) aim(w *Wait) string {
 	w.selected = true
 	w.Request.Services = w.switched(f.Rule.Scope, f.Since)
 	w.Request.Switched = true
-	return "No service borrows here, or is known to have done so."
+	return "No service uses a fallback here, or is known to have done so."
 }
 
 // across is nil, because a link carries only a namespace's own instances.

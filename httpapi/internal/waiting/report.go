@@ -66,7 +66,7 @@ func (r report) failure() string {
 	case len(r.Served) > 0:
 		return r.served(r.Served[0])
 	case r.Failed() && slices.ContainsFunc(r.Consumers, needsServing):
-		return fmt.Sprintf("the list is empty for %d of the consumers, or nothing in it serves, and their SDK (such as Rust) by default ignores such a list "+
+		return fmt.Sprintf("the list is empty for %d of the consumers, or has no available instance, and their SDK (such as Rust) by default ignores such a list "+
 			"and keeps calling the old instances: start another instance first, or leave them out", r.Stuck)
 	case r.Failed():
 		return fmt.Sprintf("the list is empty for %d of the consumers, whose SDK (Go, Python or Node.js) by default ignores an empty list "+

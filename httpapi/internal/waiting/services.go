@@ -82,10 +82,10 @@ func (s *Services) stayedAway(w *Wait) waits.Part {
 			return waits.Refuted(w.served(present[i].In(key)))
 		}
 		if slices.ContainsFunc(history.Changes, returned) {
-			part = waits.Pending("an instance was served again during the wait")
+			part = waits.Pending("an instance was available again during the propagation check")
 		}
 		if slices.ContainsFunc(history.Changes, func(c consumers.Change) bool { return c.Skipped && c.At.After(w.began) }) {
-			part = waits.Pending("this node has skipped some changes during the wait")
+			part = waits.Pending("this node has skipped some changes during the propagation check")
 		}
 	}
 	return part
@@ -93,12 +93,12 @@ func (s *Services) stayedAway(w *Wait) waits.Part {
 
 // served says what has brought an instance back, with its events from the end of its drain or from its removal on.
 func (w *Wait) served(k registry.InstanceKey) string {
-	text := fmt.Sprintf("%s of %s is served", hostPort(k.Address()), topology.Label(k.Service))
+	text := fmt.Sprintf("%s of %s is available", hostPort(k.Address()), topology.Label(k.Service))
 	if !w.Call.MayRead(k.Service) {
 		return text + ": it is registered and enabled"
 	}
 	if source := fallback.From(w.State.Service(k.Service)); source != "" && !consumers.Listed(w.State.Instance(k)) {
-		return text + ": it is borrowed from " + source + ", so drain it there"
+		return text + ": it comes from a fallback to " + source + ", so drain it there"
 	}
 	var story []string
 	events := w.Events(timeline.Query{Namespace: k.Service.Namespace, Grouped: k.Service.Grouped, Cluster: k.Cluster, IP: k.IP, Port: k.Port})

@@ -101,7 +101,7 @@ func (d *StandingDrain) undoneBy(rule *standing.Rule) string {
 	case rule == nil:
 		return name + " is not in force: it was ended, has expired or was never set"
 	case rule.Index != d.first.Index:
-		return name + " was ended and set again during the wait"
+		return name + " was ended and set again during the propagation check"
 	}
 	return ""
 }

@@ -25,7 +25,7 @@ const (
 	// serviceBytes is the memory that a wait takes for each service.
 	serviceBytes = 800
 
-	noMajority  = "this node cannot reach a majority, so it cannot tell what consumers hold"
+	noMajority  = "this node cannot reach a majority, so it cannot tell which lists consumers have"
 	emptyMirror = "The mirror there is empty, because that cluster has stopped reading this one: run rollcall doctor there, and repair the link. " +
 		"Its consumers were judged by their present lists, and one that ignores an empty list may still call the instances that it had."
 )

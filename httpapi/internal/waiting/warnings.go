@@ -15,9 +15,9 @@ import (
 
 const (
 	// keepsOldList is the warning for a list that has become empty, and mayKeepOldList the one where the wait has allowed for the SDKs' defaults.
-	keepsOldList = "The list is empty for some consumers, or nothing in it serves. The Go, Python, Node.js and Rust SDKs, and Java with " +
+	keepsOldList = "The list is empty for some consumers, or has no available instance. The Go, Python, Node.js and Rust SDKs, and Java with " +
 		"namingPushEmptyProtection, may acknowledge such a list but keep calling the instances that they had."
-	mayKeepOldList = "Nothing serves in the service, or in one of its clusters. Java with namingPushEmptyProtection and " +
+	mayKeepOldList = "No instance is available in the service, or in one of its clusters. Java with namingPushEmptyProtection and " +
 		"rollcall's client with ProtectEmpty then keep calling the instances that they had, which a node cannot see."
 	wasEmpty = "A service that the standing drain covers has no instance. Consumers that ignore an empty list, as the Go, Python, Node.js " +
 		"and Rust SDKs do, may still call the instances that it had, and were not waited for."
@@ -34,8 +34,8 @@ func (r report) aboutServices(consumers int) (warnings []string) {
 		case r.crossed && service == nil:
 			continue
 		case !r.crossed && service != nil && slices.Contains(r.Unknown, key):
-			warning = "No such instance is known, so the wait was for all changes so far: check its address and cluster. " +
-				"No provider has lately served at " + targetsText(r.Request.Instances) + " under this name, group and namespace."
+			warning = "No such instance is known, so the propagation check covered all changes so far: check its address and cluster. " +
+				"No provider has recently been available at " + targetsText(r.Request.Instances) + " under this name, group and namespace."
 		case service == nil && len(r.Request.Services) > 1:
 			warning = "This service does not exist: check its name, group and namespace."
 		case service == nil && consumers == 0:

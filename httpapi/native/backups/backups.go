@@ -42,7 +42,7 @@ func Endpoints(s Service) []rest.Endpoint {
 	h := handlers{s, make(chan struct{}, maxTransfers)}
 	read := request.Access{State: request.NeedConsistent, Right: request.RightAdmin}
 	save := rest.Get("/backup", "saveBackup", "Download a backup", read)
-	manifest := rest.Get("/backup/manifest", "getBackupManifest", "Describe what a backup would hold now", read)
+	manifest := rest.Get("/backup/manifest", "getBackupManifest", "Describe what a backup would contain now", read)
 	restore := rest.Post("/backup/restore", "restoreBackup", "Restore a backup", request.AdminWrite)
 	save.Produces, restore.Consumes = mediaType, mediaType
 	return rest.Tagged("backup", rest.Stream(save, h.save), rest.JSON(manifest, h.manifest), rest.JSON(restore, h.restore))

@@ -64,7 +64,7 @@ func EncodeBeatAnswer(a liveness.BeatAnswer) *peerpb.BeatsResponse {
 func DecodeBeatAnswer(m *peerpb.BeatsResponse, leases, keys int) (liveness.BeatAnswer, error) {
 	a := liveness.BeatAnswer{HasSilent: m.HasSilent, Term: m.Term}
 	if len(m.Leases) != leases || len(m.Keys) != keys {
-		return a, fmt.Errorf("answer holds %d and %d verdicts for %d and %d beats",
+		return a, fmt.Errorf("answer holds %d and %d results for %d and %d heartbeats",
 			len(m.Leases), len(m.Keys), leases, keys)
 	}
 	var err error

@@ -195,7 +195,7 @@ var lossPhrases = map[string]string{
 
 func lossText(gray string, verdict *apiv1.ConfigCanaries) string {
 	if verdict.Lost == 0 {
-		return fmt.Sprintf("no listener holds the gray content %s, so nothing shows that it works", gray)
+		return fmt.Sprintf("no listener has the gray content %s, so nothing shows that it works", gray)
 	}
 	var parts []string
 	for _, loss := range verdict.Losses {

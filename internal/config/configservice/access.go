@@ -58,7 +58,7 @@ func (d *Denied) Unwrap() error { return d.Cause }
 // The causes of a Denied for what only administrators may.
 var (
 	ErrPurge = errors.New("only an administrator may erase the history of a configuration")
-	ErrHold  = errors.New("only an administrator may see or release the hold on configurations")
+	ErrHold  = errors.New("only an administrator may see or turn off empty-cluster protection")
 )
 
 // ask is the one place where the permission for a key is checked.

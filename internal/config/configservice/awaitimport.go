@@ -48,7 +48,7 @@ func (s *Service) holdForImport(ctx context.Context) error {
 		return err
 	}
 	if _, err := s.replica.Propose(ctx, config.HoldChange{}); err != nil {
-		return notNow("the hold on absent configurations could not be set: " + err.Error())
+		return notNow("empty-cluster protection could not be turned on: " + err.Error())
 	}
 	return nil
 }

@@ -66,12 +66,12 @@ func (s *Service) tendHold(ctx context.Context) {
 		holds := s.holds(view)
 		s.mu.Unlock()
 		if s.awaits(view) && !logged {
-			s.log.Warn("clients keep to their snapshots", "reason", errAwaitsImport)
+			s.log.Warn("clients use their local copies", "reason", errAwaitsImport)
 		} else if holds && !logged {
-			s.log.Warn("listeners hold configurations that this cluster has never had, so it may have lost its data: " +
+			s.log.Warn("listeners have cached configurations that this cluster has never had, so it may have lost its data: " +
 				"they are not told that these are gone. Restore a backup, or see `rollcall configs hold`")
 		} else if logged && !holds {
-			s.log.Info("the hold on absent configurations has ended")
+			s.log.Info("empty-cluster protection is off")
 		}
 		if logged = holds; holds && view.Hold == config.HoldUnset {
 			s.setHold(ctx)
@@ -93,7 +93,7 @@ func (s *Service) setHold(ctx context.Context) {
 		err = s.holdForImport(attempt)
 	}
 	if err != nil {
-		s.log.Debug("the hold on absent configurations is set later", "err", err)
+		s.log.Debug("empty-cluster protection could not be turned on yet", "err", err)
 		clock.Sleep(ctx, holdRetry)
 		s.holdChanged()
 	}

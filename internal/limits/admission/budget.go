@@ -60,7 +60,7 @@ func (b *Budget) judge(v usage.View, d *usage.Demand, p pending) *refusal {
 	reason := fmt.Sprintf("state budget exceeded: the registry holds %s of %s (--state-budget of node %s)",
 		size(used), size(b.Bytes), b.Node)
 	if returns {
-		return &refusal{limitBudget, reason + ", until the claims of earlier connections have ended", registry.ErrOverloaded}
+		return &refusal{limitBudget, reason + ", until the registrations of earlier connections have ended", registry.ErrOverloaded}
 	}
 	if used+d.Bytes() <= b.Bytes {
 		reason += ", and the rest is kept for smaller clients"

@@ -56,7 +56,7 @@ func (g *Gate) judgeWrite(v usage.View, d *usage.Demand, p pending) (refused *re
 		return refused, false
 	}
 	if summary.Hold == config.HoldSet {
-		refused.reason += "; deleted configurations do not give way while the hold is set (rollcall configs hold)"
+		refused.reason += "; deleted configurations are not pruned while empty-cluster protection is on (rollcall configs hold)"
 		return refused, false
 	}
 	return nil, true

@@ -262,7 +262,7 @@ func TestDeletedKeys_StayWhileTheHoldIsSet(t *testing.T) {
 	l := newLeader(t)
 	l.must(config.HoldChange{}, command.QuotaSet{Quota: registry.Quota{Namespace: "dev", ConfigBytes: 10_000}},
 		publishIn("dev", "a", 0, 6000), deleteIn("dev", "a", config.Gray{}))
-	l.refuses(publishIn("dev", "b", 0, 6000), "while the hold is set")
+	l.refuses(publishIn("dev", "b", 0, 6000), "while empty-cluster protection is on")
 	l.must(config.HoldChange{Release: true}, publishIn("dev", "b", 0, 6000))
 }
 

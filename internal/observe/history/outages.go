@@ -74,7 +74,7 @@ var outageCauses = map[string]string{
 	outbox.ByHealth:         ": its last instance became unhealthy",
 	outbox.ByDisabling:      ": its last instance was drained or disabled",
 	outbox.ByRestore:        ": a restore removed its instances",
-	fallback.BorrowingEnded: ": it lost its borrowed list",
+	fallback.BorrowingEnded: ": it lost the list of its fallback",
 }
 
 func outageSummary(o *apiv1.Outage) string {

@@ -115,7 +115,7 @@ func (f *finder) findLostFailovers() {
 
 // failoverSummary does not name the service, so that those with one cause have one text.
 func failoverSummary(f *apiv1.Failover) string {
-	text := fmt.Sprintf("it would fail over to %s, with %d serving instance", f.Source, f.Serving)
+	text := fmt.Sprintf("it would fail over to %s, with %d available instance", f.Source, f.Serving)
 	if f.Serving != 1 {
 		text += "s"
 	}
@@ -146,18 +146,18 @@ func obstacle(f *apiv1.Failover) string {
 	case apiv1.FailoverGroupRule:
 		return "the fallback of its group names " + sources + ", but not the mirror " + f.Mirror
 	case apiv1.FailoverDrained:
-		return drain + " holds its instances in the mirror " + f.Mirror
+		return drain + " excludes its instances in the mirror " + f.Mirror
 	case apiv1.FailoverIsolated:
 		return "the mirror " + f.Mirror + " is isolated on purpose, by " + drain
 	case apiv1.FailoverNoSource:
-		return "no instance serves in " + sources
+		return "no instance is available in " + sources
 	case apiv1.FailoverSameAddresses:
 		return f.Source + " has only the addresses of its own instances"
 	case apiv1.FailoverOtherClusters:
-		return f.Source + " has no serving instance in the clusters that the consumer asks for"
+		return f.Source + " has no available instance in the clusters that the consumer asks for"
 	}
 	if f.Mirror == "" {
 		return "it has no fallback"
 	}
-	return "it has no fallback, although it serves in the mirror " + f.Mirror
+	return "it has no fallback, although it is available in the mirror " + f.Mirror
 }

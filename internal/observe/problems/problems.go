@@ -275,7 +275,7 @@ func (p *problem) finish() {
 		p.Summary += "; it does not fail over: " + obstacle(p.Failover)
 	}
 	if p.BorrowedFrom != "" {
-		p.Summary += "; its list is borrowed from " + p.BorrowedFrom
+		p.Summary += "; it falls back to " + p.BorrowedFrom
 	}
 }
 

@@ -26,7 +26,7 @@ func (s *Set) AddShared(view *topology.View, all []topology.SharedAddress, now t
 			Since: apiv1.Time(now.Add(-shared[0].Age).UnixMilli()), Serving: topology.Serving(view.Service(k)),
 			Shared: &first, Summary: first.Summary, Applications: []apiv1.ApplicationRef{}}}
 		if len(shared) > 1 {
-			p.Summary += fmt.Sprintf("; %d of its addresses are claimed like that", len(shared))
+			p.Summary += fmt.Sprintf("; %d of its addresses are registered like that", len(shared))
 		}
 		s.all = append(s.all, p)
 	}

@@ -19,9 +19,9 @@ var outageTexts = map[string]string{
 	outbox.ByHealth:         "its last instance is unhealthy",
 	outbox.ByDisabling:      "its last instance was drained or disabled",
 	outbox.ByRestore:        "a restore removed its instances",
-	fallback.BorrowingEnded: "it has no serving instance, and no longer borrows any",
-	causeSourceDown:         "it has no serving instance, and the source of its fallback has lost its last one",
-	causeMirrorEmpty:        "no instance serves here or in the mirror of the other cluster",
+	fallback.BorrowingEnded: "it has no available instance, and no longer uses a fallback",
+	causeSourceDown:         "it has no available instance, and the source of its fallback has lost its last one",
+	causeMirrorEmpty:        "no instance is available here or in the mirror of the other cluster",
 }
 
 // summary says what is wrong, without the service, the time and the consumers.
@@ -34,7 +34,7 @@ func summary(p *apiv1.Problem) string {
 	case p.Kind == apiv1.ProblemDown:
 		return outageText(p)
 	case p.Cause == causeMinimum:
-		return fmt.Sprintf("it needs %d serving instances and has %d", p.Lost+p.Serving, p.Serving)
+		return fmt.Sprintf("it needs %d available instances and has %d", p.Lost+p.Serving, p.Serving)
 	case p.Kind == apiv1.ProblemDegraded:
 		return fmt.Sprintf("%d of %d instances have failed and have no replacement", p.Lost, p.Lost+p.Serving)
 	case p.Kind == apiv1.ProblemBehind:
@@ -50,12 +50,12 @@ func summary(p *apiv1.Problem) string {
 }
 
 func outageText(p *apiv1.Problem) string {
-	text := cmp.Or(outageTexts[p.Cause], "no instance serves")
+	text := cmp.Or(outageTexts[p.Cause], "no instance is available")
 	if p.Gaps > 0 {
 		text = fmt.Sprintf("it keeps failing, with %d gaps of %v in all; most recently %s", p.Gaps, time.Duration(p.GapSeconds)*time.Second, text)
 	}
 	if p.StandingDrain != "" {
-		text += "; instances are held by the standing drain " + p.StandingDrain
+		text += "; instances are excluded by the standing drain " + p.StandingDrain
 	}
 	if p.MinInstances != nil {
 		text += fmt.Sprintf("; its minimum is %d", *p.MinInstances)

@@ -47,7 +47,7 @@ func (a SharedAddress) Describe(s *registry.Service) apiv1.SharedAddress {
 	if out.Dubbo {
 		setting = "DUBBO_IP_TO_REGISTRY"
 	}
-	out.Summary = fmt.Sprintf("%d hosts claim %s (%s); set %s to an address that consumers reach on each, or the metadata %s=true",
+	out.Summary = fmt.Sprintf("%d hosts register %s (%s); set %s to an address that consumers reach on each, or the metadata %s=true",
 		out.Total, out.Address, strings.Join(out.Hosts, ", "), setting, keyShared)
 	return out
 }

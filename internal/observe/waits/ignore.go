@@ -23,7 +23,7 @@ type Ignore struct {
 // ParseIgnore reads rules such as silent, app=batch-*, agent=curl, network=10.8.0.0/16, links and link=west. The error is a registry.ErrInvalid.
 func ParseIgnore(rules []string) (ig Ignore, err error) {
 	if len(rules) > maxRules {
-		return ig, registry.Invalid("ignore", rules[maxRules], "a wait takes at most 32 rules")
+		return ig, registry.Invalid("ignore", rules[maxRules], "a propagation check takes at most 32 rules")
 	}
 	for _, rule := range rules {
 		if len(rule) > maxRuleBytes {

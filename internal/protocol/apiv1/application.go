@@ -12,7 +12,7 @@ type ApplicationRef struct {
 type ServiceUse struct {
 	ServiceKey
 	Count   int    `json:"count" doc:"The application's instances of it, or its clients that subscribe to it."`
-	Serving int    `json:"serving" doc:"All serving instances of the service."`
+	Serving int    `json:"serving" doc:"All available instances of the service."`
 	Problem string `json:"problem,omitempty" doc:"The kind of the most severe problem of the service, or of this subscription."`
 }
 
@@ -74,7 +74,7 @@ type GraphNode struct {
 	Name    string      `json:"name,omitempty"`
 	Service *ServiceKey `json:"service,omitempty"`
 	Depth   int         `json:"depth" doc:"0 for the chosen service, -1 for what it subscribes to, and else as a dependent's."`
-	Count   int         `json:"count" doc:"A service's serving instances, an application's clients, or the number that were left out."`
+	Count   int         `json:"count" doc:"A service's available instances, an application's clients, or the number that were left out."`
 	Problem string      `json:"problem,omitempty"`
 }
 

@@ -37,7 +37,7 @@ type RestoreResult struct {
 
 	DroppedDrafts int `json:"droppedDrafts,omitempty" doc:"Drafts of configurations that the cluster had. Backups hold none."`
 
-	LeftOut      int          `json:"leftOut,omitempty" doc:"Ephemeral instances of the backup that were left out, because the fallback of their service serves."`
+	LeftOut      int          `json:"leftOut,omitempty" doc:"Ephemeral instances of the backup that were left out, because the fallback of their service has available instances."`
 	LeftOutAmong []ServiceKey `json:"leftOutAmong,omitempty" doc:"Their services."`
 }
 

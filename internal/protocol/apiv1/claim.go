@@ -6,7 +6,7 @@ type Claim struct {
 	Via        string `json:"via,omitempty" doc:"The address of the connection, if it differs."`
 	Agent      string `json:"agent,omitempty"`
 	Connection string `json:"connection"`
-	Shown      bool   `json:"shown" doc:"Consumers get its values. The others wait behind it."`
+	Shown      bool   `json:"shown" doc:"Consumers get the values of this registration. It takes precedence over the others."`
 }
 
 // SharedAddress is an instance that several hosts have claimed for a minute.

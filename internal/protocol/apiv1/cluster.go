@@ -54,8 +54,8 @@ type Status struct {
 	GRPC      *GRPCPort      `json:"grpc,omitempty" doc:"Absent when the gRPC port is off."`
 
 	FeatureLevel  uint32   `json:"featureLevel,omitempty"`
-	LevelWaitsFor []string `json:"levelWaitsFor,omitempty" doc:"Members that are older, hold the level or are down."`
-	AwaitsImport  bool     `json:"awaitsImport,omitempty" doc:"Until the hold ends, Nacos' clients cannot publish, and absent configurations are unavailable."`
+	LevelWaitsFor []string `json:"levelWaitsFor,omitempty" doc:"Members that are older, are limited by --max-feature-level or are down."`
+	AwaitsImport  bool     `json:"awaitsImport,omitempty" doc:"Until empty-cluster protection is turned off, Nacos' clients cannot publish, and absent configurations are unavailable."`
 
 	Questions []Question `json:"questions,omitempty" doc:"What the variables of Nacos' image leave open on this node."`
 }

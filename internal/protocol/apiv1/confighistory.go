@@ -17,7 +17,7 @@ type ConfigList struct {
 type ConfigUsage struct {
 	Contents int64 `json:"contentBytes" doc:"The present contents."`
 	History  int64 `json:"historyBytes" doc:"All other versions."`
-	Spare    int64 `json:"spareBytes" doc:"The part of the history that trimming can free: all but the previous and the deleted contents."`
+	Spare    int64 `json:"spareBytes" doc:"The size of the old versions that can be pruned: all but the previous and the deleted contents."`
 }
 
 // Total is the memory of contents and history.

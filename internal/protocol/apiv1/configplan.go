@@ -29,7 +29,7 @@ const (
 
 // ConfigWarning is something that the author of a change should know.
 type ConfigWarning struct {
-	Code     string `json:"code" enum:"later-change,similar-namespace,no-listener,lost-canary,untried,leftover-beta,absent-address,refused-client,syntax,type,note" doc:"later-change: a promotion or a wider beta undoes a formal change that is newer than the gray content. similar-namespace: the namespace is new and differs from an existing one only in case. no-listener: a gray rule reaches no listener. lost-canary: no listener holds the gray text that would reach more clients, or some are lost; see canaries. untried: a beta would skip the narrowest step of a gray release, with a changed text or one that was called off. leftover-beta: the gray content beta keeps a formal change from listeners. absent-address: an address that joins beta does not listen. refused-client: clients want to listen, and are refused. syntax: applications may fail to load the content. type: the type contradicts the dataId's extension. note: for information, also with strict."`
+	Code     string `json:"code" enum:"later-change,similar-namespace,no-listener,lost-canary,untried,leftover-beta,absent-address,refused-client,syntax,type,note" doc:"later-change: a promotion or a wider beta undoes a formal change that is newer than the gray content. similar-namespace: the namespace is new and differs from an existing one only in case. no-listener: a gray rule reaches no listener. lost-canary: no listener has the gray text that would reach more clients, or some are lost; see canaries. untried: a beta would skip the narrowest step of a gray release, with a changed text or one that was called off. leftover-beta: the gray content beta keeps a formal change from listeners. absent-address: an address that joins beta does not listen. refused-client: clients want to listen, and are refused. syntax: applications may fail to load the content. type: the type contradicts the dataId's extension. note: for information, also with strict."`
 	Message  string `json:"message"`
 	Line     int    `json:"line,omitempty"`
 	Column   int    `json:"column,omitempty"`
@@ -64,13 +64,13 @@ const (
 // ConfigLoss is a canary that does not show that a gray text works.
 type ConfigLoss struct {
 	Address string `json:"address"`
-	Cause   string `json:"cause" enum:"absent,unseen,restarted,undated,behind,instance" doc:"absent: it does not listen. unseen: the same, while a member does not respond. restarted: its process has started since it got the text. undated: it may have, but the text's date is in the future. behind: it holds another text. instance: an instance of its application has left or become unhealthy."`
+	Cause   string `json:"cause" enum:"absent,unseen,restarted,undated,behind,instance" doc:"absent: it does not listen. unseen: the same, while a member does not respond. restarted: its process has started since it got the text. undated: it may have, but the text's date is in the future. behind: it has another text. instance: an instance of its application has left or become unhealthy."`
 	Service string `json:"service,omitempty" doc:"That of the instance."`
 }
 
 // ConfigCanaries says how the clients of a gray content have fared with its text.
 type ConfigCanaries struct {
-	Holders int          `json:"holders" doc:"The listeners that hold the text."`
+	Holders int          `json:"holders" doc:"The listeners that have the text."`
 	Lost    int          `json:"lost" doc:"The addresses that count as lost."`
 	Losses  []ConfigLoss `json:"losses,omitempty" doc:"The first ten of those."`
 }

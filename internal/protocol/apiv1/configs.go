@@ -172,11 +172,11 @@ type ConfigListener struct {
 	Tag     string            `json:"tag,omitempty"`
 	Labels  map[string]string `json:"labels,omitempty"`
 
-	MD5          string      `json:"md5,omitempty" doc:"Of the content that it holds; absent if it holds none."`
+	MD5          string      `json:"md5,omitempty" doc:"Of the content that it has cached; absent if it has none."`
 	Holds        uint64      `json:"holds,omitempty" doc:"The revision with that content; absent if the history has none."`
 	Gets         uint64      `json:"gets,omitempty" doc:"The revision that it is served now; absent if there is none."`
 	Gray         *ConfigGray `json:"gray,omitempty" doc:"The rule by which it is served a gray content."`
-	Current      bool        `json:"current" doc:"It holds what it is served."`
+	Current      bool        `json:"current" doc:"It has cached the content that it is served."`
 	Returned     bool        `json:"betweenPolls,omitempty" doc:"Its long poll has returned and the next has not arrived."`
 	Disconnected bool        `json:"disconnected,omitempty" doc:"Its connection ended before it took the new content, and it has not returned."`
 }
@@ -208,7 +208,7 @@ const MaxConfigCopies = 1000
 // ConfigHold says whether listeners are left their copies of configurations that the cluster has never had.
 type ConfigHold struct {
 	Set          bool         `json:"set"`
-	AwaitsImport bool         `json:"awaitsImport,omitempty" doc:"Until the hold ends, Nacos' clients cannot publish, and absent configurations are unavailable."`
+	AwaitsImport bool         `json:"awaitsImport,omitempty" doc:"Until empty-cluster protection is turned off, Nacos' clients cannot publish, and absent configurations are unavailable."`
 	Copies       []ConfigCopy `json:"copies" doc:"Of the clients that listen now, up to 1,000 keys from each node."`
 	Unanswered   []string     `json:"unanswered,omitempty" doc:"Members whose listeners are missing."`
 }

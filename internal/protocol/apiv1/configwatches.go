@@ -5,7 +5,7 @@ type ConfigWatch struct {
 	ConfigKey
 	App     string `json:"app,omitempty" doc:"The application's name, if the client gives one."`
 	Node    string `json:"node"`
-	Current bool   `json:"current" doc:"It holds what it is served."`
+	Current bool   `json:"current" doc:"It has cached the content that it is served."`
 	Missing bool   `json:"missing,omitempty" doc:"The configuration does not exist."`
 }
 

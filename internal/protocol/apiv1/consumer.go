@@ -23,7 +23,7 @@ type Subscriber struct {
 	App      string `json:"app,omitempty"`
 	Client   string `json:"client,omitempty" doc:"Id of the gRPC connection."`
 	Node     string `json:"node,omitempty" doc:"The member that served it last."`
-	Link     string `json:"link,omitempty" doc:"In a wait, for a consumer of another cluster."`
+	Link     string `json:"link,omitempty" doc:"In a propagation check, for a consumer of another cluster."`
 
 	State    string    `json:"state,omitempty" enum:"current,behind,unknown" doc:"unknown on a member of 1.0.0 or earlier."`
 	Since    time.Time `json:"since,omitzero" doc:"When it got its list if it is current, and when the service changed if it is behind."`
@@ -36,9 +36,9 @@ type Subscriber struct {
 	Application string `json:"application,omitempty" doc:"As /applications names it."`
 
 	Overdue   bool     `json:"overdue,omitempty" doc:"It is unusual for such a consumer to be behind for so long, or for this reason."`
-	Stale     []string `json:"stale,omitempty" doc:"Up to ten instances that serve in its list, but no longer in fact."`
-	Missing   []string `json:"missing,omitempty" doc:"Up to ten instances that serve, but not in its list."`
-	LeftOutAs string   `json:"leftOutAs,omitempty" enum:"exited,single_read,closed,replaced,not_resubscribed,never_served,vanished,silent,app,agent,network" doc:"Why a wait has left it out."`
+	Stale     []string `json:"stale,omitempty" doc:"Up to ten instances that are available in its list, but no longer in the registry."`
+	Missing   []string `json:"missing,omitempty" doc:"Up to ten instances that are available, but not in its list."`
+	LeftOutAs string   `json:"leftOutAs,omitempty" enum:"exited,single_read,closed,replaced,not_resubscribed,never_served,vanished,silent,app,agent,network" doc:"Why a propagation check has left it out."`
 }
 
 // Subscribers is a page of consumers.

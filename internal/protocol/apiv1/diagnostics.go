@@ -62,7 +62,7 @@ type NodeDiagnostics struct {
 	SignIn string `json:"signIn,omitempty" doc:"A digest of the settings of LDAP and OpenID Connect, if either is on."`
 
 	ConfigServiceOff bool     `json:"configServiceOff,omitempty"`
-	AwaitsImport     bool     `json:"awaitsImport,omitempty" doc:"Until the hold ends, Nacos' clients cannot publish, and absent configurations are unavailable."`
+	AwaitsImport     bool     `json:"awaitsImport,omitempty" doc:"Until empty-cluster protection is turned off, Nacos' clients cannot publish, and absent configurations are unavailable."`
 	ConfigHold       bool     `json:"configHold,omitempty" doc:"Listeners are not told that configurations without history are gone."`
 	WideRoles        []string `json:"wideRoles,omitempty" doc:"Roles with a permission that covers configurations without naming them."`
 

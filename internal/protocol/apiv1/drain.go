@@ -52,8 +52,8 @@ type DrainPlan struct {
 type ServicePlan struct {
 	ServiceKey
 	Serving   int             `json:"serving"`
-	Remaining int             `json:"remaining" doc:"The serving instances afterwards."`
-	Consumers int             `json:"consumers" doc:"Including those who borrow it."`
+	Remaining int             `json:"remaining" doc:"The available instances afterwards."`
+	Consumers int             `json:"consumers" doc:"Including those of services that fall back to it."`
 	Instances []InstanceShare `json:"instances" doc:"The selected ones, then up to 100 others."`
 
 	FallsBackTo string `json:"fallsBackTo,omitempty" doc:"The source whose instances its consumers get afterwards."`

@@ -18,12 +18,12 @@ type Failover struct {
 	Verdict string `json:"verdict" enum:"failover,below_minimum,stale_failover,outage" doc:"As in a plan that removes them."`
 	Cause   string `json:"cause,omitempty" doc:"no_fallback, namespace_fallback, group_fallback, mirror_drained, isolated, no_source, same_addresses or other_clusters."`
 	Source  string `json:"source,omitempty" doc:"Where the list would come from."`
-	Serving int    `json:"serving" doc:"The serving instances of that list."`
+	Serving int    `json:"serving" doc:"The available instances of that list."`
 	Summary string `json:"summary"`
 
 	Sources       []string `json:"sources,omitempty" doc:"Those of the fallback that applies."`
-	Mirror        string   `json:"mirror,omitempty" doc:"A live mirror in which the service serves, or would without this site's drains."`
-	StandingDrain string   `json:"standingDrain,omitempty" doc:"The names and reasons of those that hold it there."`
+	Mirror        string   `json:"mirror,omitempty" doc:"A live mirror in which the service is available, or would be without this site's drains."`
+	StandingDrain string   `json:"standingDrain,omitempty" doc:"The names and reasons of the standing drains that exclude it there."`
 	DrainedIP     string   `json:"drainedIP,omitempty" doc:"An address that this site has drained there."`
 }
 

@@ -9,23 +9,23 @@ type FallbackSpec struct {
 type Fallback struct {
 	Group string `json:"group,omitempty" doc:"Absent for the fallback of all groups that have none of their own."`
 	FallbackSpec
-	Borrowing int `json:"borrowing" doc:"The services that borrow by it now, and that the caller may read."`
+	Borrowing int `json:"borrowing" doc:"The services that use it now, and that the caller may read."`
 }
 
 // Borrowed says where the list of a service comes from.
 type Borrowed struct {
 	From    string     `json:"from" doc:"The source, as the fallback names it."`
 	Source  ServiceKey `json:"source" doc:"The service there."`
-	Serving int        `json:"serving" doc:"Its serving instances."`
+	Serving int        `json:"serving" doc:"Its available instances."`
 }
 
 // ListSwitch is a service whose consumers would get their list from elsewhere after a change.
 type ListSwitch struct {
 	ServiceKey
-	From      string `json:"from,omitempty" doc:"Its source now; absent if it borrows nothing."`
-	To        string `json:"to,omitempty" doc:"Its source afterwards; absent if it borrows nothing then."`
+	From      string `json:"from,omitempty" doc:"Its source now; absent if it uses no fallback."`
+	To        string `json:"to,omitempty" doc:"Its source afterwards; absent if it uses no fallback then."`
 	Stale     bool   `json:"stale,omitempty" doc:"That source is a stale mirror, whose instances may be gone."`
-	Serving   int    `json:"serving" doc:"The serving instances that its consumers get afterwards."`
+	Serving   int    `json:"serving" doc:"The available instances that its consumers get afterwards."`
 	Consumers int    `json:"consumers" doc:"Without those whose cluster filter leaves them none of these instances."`
 }
 

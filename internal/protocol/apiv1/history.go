@@ -13,7 +13,7 @@ type Event struct {
 	Port    uint16   `json:"port,omitempty"`
 	Kind    string   `json:"kind" example:"evicted"`
 	Cause   string   `json:"cause" example:"silence"`
-	Silent  Duration `json:"silent,omitempty" doc:"Age of the last beat."`
+	Silent  Duration `json:"silent,omitempty" doc:"Age of the last heartbeat."`
 	Origin  *Origin  `json:"origin,omitempty"`
 	Detail  string   `json:"detail,omitempty"`
 	Summary string   `json:"summary"`
@@ -48,7 +48,7 @@ type Explanation struct {
 	Incomplete []string   `json:"incomplete,omitempty" doc:"Why consumers may be missing."`
 
 	Refused []Mistake       `json:"refused,omitempty" doc:"Up to 10 clients that were lately refused the service or its configurations. Each has a fact, in the same order."`
-	Claims  []Claim         `json:"claims,omitempty" doc:"Up to 20 on the instance. Each has a fact, unless it is the only one and has no via."`
+	Claims  []Claim         `json:"claims,omitempty" doc:"Up to 20 registrations of the instance. Each has a fact, unless it is the only one and has no via."`
 	Shared  []SharedAddress `json:"shared,omitempty" doc:"Up to 10, each with a fact."`
 	Awaited []Awaited       `json:"awaited,omitempty" doc:"Up to 10, each with a fact."`
 }

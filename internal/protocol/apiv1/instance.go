@@ -12,7 +12,7 @@ type InstanceKey struct {
 
 // InstanceSpec is the body of a registration.
 type InstanceSpec struct {
-	Ephemeral *bool             `json:"ephemeral,omitempty" doc:"True by default: the instance must beat."`
+	Ephemeral *bool             `json:"ephemeral,omitempty" doc:"True by default: the instance must send heartbeats."`
 	Weight    *float64          `json:"weight,omitempty" minimum:"0" maximum:"10000" doc:"1 by default."`
 	Enabled   *bool             `json:"enabled,omitempty" doc:"True by default."`
 	Healthy   *bool             `json:"healthy,omitempty" doc:"True by default."`
@@ -39,7 +39,7 @@ type Instance struct {
 	InstanceKey
 	Values
 	Healthy      bool      `json:"healthy"`
-	Share        float64   `json:"share,omitempty" doc:"Its share of the weights of the service's serving instances, from 0 to 1."`
+	Share        float64   `json:"share,omitempty" doc:"Its share of the weights of the service's available instances, from 0 to 1."`
 	Ephemeral    bool      `json:"ephemeral"`
 	App          string    `json:"app,omitempty"`
 	Owner        string    `json:"owner" enum:"lease,session,persistent" doc:"What keeps it registered."`
@@ -49,14 +49,14 @@ type Instance struct {
 	Age          Duration  `json:"age,omitempty"`
 	Lease        *Lease    `json:"lease,omitempty"`
 	Probe        *Probe    `json:"probe,omitempty" doc:"Of a persistent instance; absent when it is not probed or the leader cannot be asked."`
-	Edited       []string  `json:"edited,omitempty" doc:"Fields that requests on Nacos' routes have edited."`
+	Edited       []string  `json:"edited,omitempty" doc:"Fields that were updated through the Nacos API."`
 	Override     *Override `json:"override,omitempty"`
-	Registered   *Values   `json:"registered,omitempty" doc:"The values without the override and standing drains; present with either. They include the edit of an ephemeral instance. A persistent instance has them with an edit too, which they leave out."`
+	Registered   *Values   `json:"registered,omitempty" doc:"The values without the override and standing drains; present with either. For an ephemeral instance they include updates through the Nacos API. For a persistent instance they exclude such updates, and are also present after one."`
 	Revision     uint64    `json:"revision" doc:"For If-Match."`
 
 	Application  string          `json:"application,omitempty" doc:"As /applications names it."`
 	HeldBy       []StandingDrain `json:"heldBy,omitempty" doc:"The standing drains that keep it out of traffic."`
-	BorrowedFrom string          `json:"borrowedFrom,omitempty" doc:"The source of a borrowed instance, which has only what consumers get."`
+	BorrowedFrom string          `json:"borrowedFrom,omitempty" doc:"The source of an instance that comes from a fallback. Such an instance has only what consumers get."`
 	Link         string          `json:"link,omitempty" doc:"The link that copies it from another cluster, which decides its health."`
 
 	IgnoresWeight bool `json:"ignoresWeight,omitempty" doc:"Dubbo has registered it, so its weight and share say nothing about its calls."`
@@ -88,7 +88,7 @@ type Origin struct {
 
 // Beat is the answer to a beat.
 type Beat struct {
-	Interval Duration `json:"interval" doc:"When to beat again."`
+	Interval Duration `json:"interval" doc:"When to send the next heartbeat."`
 }
 
 // OverrideValues are the values that an operator puts in place of the client's.

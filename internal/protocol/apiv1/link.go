@@ -23,7 +23,7 @@ type Mirror struct {
 	Namespace string    `json:"namespace"`
 	Link      string    `json:"link"`
 	Source    string    `json:"source" doc:"The namespace in the other cluster."`
-	State     string    `json:"state" enum:"live,connecting,holding,incomplete,stale,expired"`
+	State     string    `json:"state" enum:"live,connecting,holding,incomplete,stale,expired" doc:"holding: it is resynchronizing with a source that has lost its data."`
 	Instances int64     `json:"instances"`
 	Contact   time.Time `json:"contact,omitzero" doc:"When it was last recorded as equal to its source. An idle link records that about every 15 s."`
 	AgeMs     int64     `json:"ageMs" doc:"The time since contact; 0 without one."`
@@ -55,7 +55,7 @@ type KeptMirror struct {
 type Loan struct {
 	Namespace string `json:"namespace"`
 	Link      string `json:"link"`
-	Expired   bool   `json:"expired" doc:"The other cluster has not read it for so long that waits leave it out if it is silent."`
+	Expired   bool   `json:"expired" doc:"The other cluster has not read it for so long that its export lease has expired: propagation checks skip it if it does not respond."`
 }
 
 // LinkFindings is what the members have found wrong with their links.
@@ -89,7 +89,7 @@ type LinkEnd struct {
 	Cluster    string   `json:"cluster"`
 	Ready      bool     `json:"ready" doc:"Its feature level has links."`
 	Configured bool     `json:"configured" doc:"The node's settings have the link."`
-	Lends      []string `json:"lends" doc:"Those of the lent namespaces that the caller may read."`
+	Lends      []string `json:"lends" doc:"The exported namespaces that the caller may read."`
 	Mirrors    []string `json:"mirrors" doc:"The sources of those mirrors that the caller may read."`
 	Hidden     int      `json:"hidden" doc:"How many of the link's namespaces the caller may not read."`
 

@@ -27,7 +27,7 @@ type PlannedChange struct {
 type PlannedOverride struct {
 	InstanceKey
 	OverrideValues
-	EndsEdit bool `json:"endsEdit,omitempty" doc:"The instance's edit ends too."`
+	EndsEdit bool `json:"endsEdit,omitempty" doc:"The instance's updates through the Nacos API are undone too."`
 }
 
 // PlannedInstance is a registration.
@@ -60,8 +60,8 @@ const (
 
 // Judgement is what a plan does to consumers. A node of 1.2.0 or earlier sends none.
 type Judgement struct {
-	Verdicts []ServiceVerdict `json:"verdicts,omitzero" doc:"For each affected service and borrower that the caller may read, each followed by its known cluster filters."`
-	Unjudged []string         `json:"unjudged,omitempty" doc:"Why the verdict is unknown for further services, or for all."`
+	Verdicts []ServiceVerdict `json:"verdicts,omitzero" doc:"The result for each affected service that the caller may read, including those that fall back to one. Each is followed by its known cluster filters."`
+	Unjudged []string         `json:"unjudged,omitempty" doc:"Why the result is unknown for further services, or for all."`
 }
 
 // ServiceVerdict is the verdict for the consumers of a service, or for those among them who ask for some clusters.
@@ -70,13 +70,13 @@ type ServiceVerdict struct {
 	Clusters string `json:"clusters,omitempty" doc:"Comma-separated; absent for the whole service."`
 	Verdict  string `json:"verdict" enum:"serves,failover,below_minimum,stale_failover,outage" doc:"With worse, the worst that any step causes. Otherwise the same as after."`
 	Worse    bool   `json:"worse,omitempty" doc:"Some step leaves the consumers worse off than they are now."`
-	Step     int    `json:"step,omitempty" doc:"With worse, the index of the change that causes the verdict, from 0."`
+	Step     int    `json:"step,omitempty" doc:"With worse, the index of the change that causes the result, from 0."`
 	Before   string `json:"before" enum:"serves,failover,below_minimum,stale_failover,outage"`
 	After    string `json:"after" enum:"serves,failover,below_minimum,stale_failover,outage" doc:"After the last change."`
 
-	Serving      int    `json:"serving" doc:"The serving instances in the service's list at the verdict; 0 for an outage."`
+	Serving      int    `json:"serving" doc:"The available instances in the service's list for this result; 0 for an outage."`
 	MinInstances int    `json:"minInstances,omitempty"`
-	Source       string `json:"source,omitempty" doc:"Where the list comes from at the verdict. For a whole service's outage, that source has only addresses which the plan takes out."`
-	LosesLast    bool   `json:"losesLast,omitempty" doc:"A step takes the last serving instance of the service's own."`
-	Consumers    int    `json:"consumers" doc:"The known ones, without those who borrow the service."`
+	Source       string `json:"source,omitempty" doc:"Where the list comes from for this result. For a whole service's outage, that source has only addresses which the plan takes out."`
+	LosesLast    bool   `json:"losesLast,omitempty" doc:"A step takes the last available instance of the service's own."`
+	Consumers    int    `json:"consumers" doc:"The known ones, without those of services that fall back to this one."`
 }

@@ -64,7 +64,7 @@ type NodeMemory struct {
 	StateBytes        int64         `json:"stateBytes" doc:"Estimated memory of the state."`
 	FullestQuota      string        `json:"fullestQuota,omitempty" doc:"The namespace that is closest to a limit of its quota."`
 	FullestQuotaRatio float64       `json:"fullestQuotaRatio,omitempty" doc:"The used share of that limit."`
-	Pools             []MemoryPool  `json:"pools,omitempty" doc:"What clients may make this member hold beside the state."`
+	Pools             []MemoryPool  `json:"pools,omitempty" doc:"The memory that clients may use on this member, beside the state."`
 	Configs           *ConfigMemory `json:"configs,omitempty" doc:"Absent without configurations."`
 }
 

@@ -61,7 +61,7 @@ type Service struct {
 
 // ServiceMinimum is how many instances a service needs.
 type ServiceMinimum struct {
-	MinInstances int `json:"minInstances" minimum:"0" maximum:"20000" doc:"With fewer serving instances the service is a problem. 0 says that it may be empty."`
+	MinInstances int `json:"minInstances" minimum:"0" maximum:"20000" doc:"With fewer available instances the service is a problem. 0 says that it may be empty."`
 }
 
 // ServiceCluster is a cluster of instances inside a service.

@@ -31,7 +31,7 @@ type StandingDrainResult struct {
 	CountedDrain
 	Outcome  string          `json:"outcome" enum:"drained,ended,not_drained" doc:"not_drained: there was no rule with this selector."`
 	Disabled int             `json:"stillDisabled,omitempty" doc:"After an end: the matching instances that something else keeps out of traffic."`
-	HeldBy   []StandingDrain `json:"heldBy,omitempty" doc:"The other standing drains that hold some of those."`
+	HeldBy   []StandingDrain `json:"heldBy,omitempty" doc:"The other standing drains that exclude some of those."`
 }
 
 // StandingDrainPlan is what setting or ending a standing drain would do. It lists the shares of at most 1,000 instances.
@@ -60,5 +60,5 @@ type SelectorQuery struct {
 	Namespace string   `query:"namespace" default:"public"`
 	Group     string   `query:"group" doc:"All by default, or DEFAULT_GROUP with a service."`
 	Service   string   `query:"service" doc:"NAME or GROUP@@NAME; all by default."`
-	Select    []string `query:"select,explode" required:"true" minItems:"1" maxItems:"16" example:"metadata.zone=a" doc:"network=CIDR, cluster=NAME or metadata.KEY=VALUE, each also with !=; or all. Repeat it: all terms must hold, but values of one field are alternatives."`
+	Select    []string `query:"select,explode" required:"true" minItems:"1" maxItems:"16" example:"metadata.zone=a" doc:"network=CIDR, cluster=NAME or metadata.KEY=VALUE, each also with !=; or all. Repeat it: all terms must match, but values of one field are alternatives."`
 }

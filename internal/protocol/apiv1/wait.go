@@ -26,7 +26,7 @@ type WaitQuery struct {
 // Rollout is the result of a wait. Of several services it names the first, and counts a consumer once for each.
 type Rollout struct {
 	ServiceKey
-	Done         bool         `json:"done" doc:"Every consumer that counts holds a list with the change, or without the named instances, and none can be missing."`
+	Done         bool         `json:"done" doc:"Every consumer that counts has a list with the change, or without the named instances, and none can be missing."`
 	Failure      string       `json:"failure,omitempty" doc:"Why waiting longer is of no use."`
 	Revision     uint64       `json:"revision" doc:"The revision that was awaited; pass it to go on waiting. 0 if the service does not exist."`
 	Total        int          `json:"total" doc:"Without those that were left out."`
@@ -36,7 +36,7 @@ type Rollout struct {
 	LeftOut      []Subscriber `json:"leftOut,omitempty" doc:"Up to the limit for each value of leftOutAs; none for a caller who may not read the service."`
 	Incomplete   []string     `json:"incomplete,omitempty" doc:"Why consumers may be missing."`
 	Lost         []string     `json:"lost,omitempty" doc:"Members that have been silent for so long that they were left out."`
-	Warnings     []string     `json:"warnings,omitempty" doc:"What the wait cannot see."`
+	Warnings     []string     `json:"warnings,omitempty" doc:"What the propagation check cannot see."`
 	Links        []string     `json:"links,omitempty" doc:"The links whose other cluster has not confirmed the change."`
 
 	RemembersVanished bool `json:"remembersVanished,omitempty" doc:"Within the last hour a consumer has vanished, or a node has lost track of its consumers. A consumer is among those left out only if it may lack the change."`

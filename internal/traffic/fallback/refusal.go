@@ -18,6 +18,6 @@ func UnlessBorrowed(s *registry.Service, a registry.Address) error {
 	if in := s.Served().Instance(a); in == nil || !in.Enabled {
 		return nil
 	}
-	return registry.ErrInvalid.Because(fmt.Sprintf("%s is borrowed from namespace %s, group %s: change it there",
+	return registry.ErrInvalid.Because(fmt.Sprintf("%s comes from a fallback to namespace %s, group %s: change it there",
 		net.JoinHostPort(registry.BareIP(a.IP), strconv.Itoa(int(a.Port))), source.Namespace, source.Group()))
 }

@@ -64,7 +64,7 @@ func (s Scope) checked(field string) (Scope, error) {
 	case key.Group() != group || strings.ContainsAny(group, ",*") || registry.ValidateServiceKey(key) != nil:
 		return s, registry.Invalid("group", s.Group, "must name one valid group, or none")
 	case reserved(group):
-		return s, registry.Invalid("group", s.Group, "is a group of the AI registry, whose addresses are never borrowed")
+		return s, registry.Invalid("group", s.Group, "is a group of the AI registry, which cannot use a fallback or be its source")
 	}
 	return Scope{strings.Clone(s.Namespace), strings.Clone(s.Group)}, nil
 }
@@ -117,7 +117,7 @@ func NewRule(given Rule) (*Rule, error) {
 		case r.Group == "" && source.Group != "":
 			return nil, registry.Invalid("source", typed.String(), "names a group, so the fallback must be for one group too: name the group that consumers ask for, such as "+registry.DefaultGroup)
 		case source == Scope{Namespace: r.Namespace}:
-			return nil, registry.Invalid("source", typed.String(), "is the borrower itself, whose own instances always come first")
+			return nil, registry.Invalid("source", typed.String(), "is the namespace or group itself, whose own instances always come first")
 		case slices.Contains(r.Sources, source):
 			return nil, registry.Invalid("source", typed.String(), "is named twice")
 		}

@@ -93,7 +93,7 @@ func (rs Rules) With(r *Rule) (Rules, error) {
 	for _, source := range r.Sources {
 		borrowers := slices.CompactFunc(slices.Clone(next.byLender[source.Namespace]), func(a, b edge) bool { return a.rule == b.rule })
 		if len(borrowers) > MaxBorrowers {
-			return rs, registry.Invalid("source", source.Namespace, fmt.Sprintf("has %d borrowers, which is the limit: remove the fallbacks that are unused", MaxBorrowers))
+			return rs, registry.Invalid("source", source.Namespace, fmt.Sprintf("is the source of %d fallbacks, which is the limit: remove the fallbacks that are unused", MaxBorrowers))
 		}
 	}
 	return next, nil

@@ -95,7 +95,7 @@ func sentence(e *outbox.Event) string {
 	if e.Kind == outbox.ServiceSwitched {
 		text = switchSentence(e)
 	} else if e.To != "" {
-		text += " of its own, and borrows from " + plain(e.To, maxName)
+		text += " of its own, and falls back to " + plain(e.To, maxName)
 	}
 	if who := cmp.Or(e.User, e.Addr); who != "" {
 		text += " by " + plain(who, maxName)
@@ -125,9 +125,9 @@ func switchSentence(e *outbox.Event) string {
 	case e.Name == "":
 		return "The " + subject(e) + " was set to " + plain(e.To, maxName)
 	case e.To == "":
-		return "Service " + subject(e) + " no longer borrows from " + plain(e.From, maxName)
+		return "Service " + subject(e) + " no longer falls back to " + plain(e.From, maxName)
 	}
-	return "Service " + subject(e) + " borrows from " + plain(e.To, maxName)
+	return "Service " + subject(e) + " falls back to " + plain(e.To, maxName)
 }
 
 // Subject names what an event is about. It holds users' text as it is.

@@ -97,11 +97,11 @@ func TestChat_UsersTextIsInertAndFits(t *testing.T) {
 
 func TestSwitch_NamesTheSource(t *testing.T) {
 	for text, e := range map[string]outbox.Event{
-		"Service lab/G/pay borrows from dev":                   {Kind: outbox.ServiceSwitched, Name: "pay", To: "dev"},
-		"Service lab/G/pay no longer borrows from dev":         {Kind: outbox.ServiceSwitched, Name: "pay", From: "dev"},
-		"no healthy instance of its own, and borrows from dev": {Kind: outbox.ServiceDown, Name: "pay", To: "dev"},
-		"The fallback of lab/G was set to dev":                 {Kind: outbox.ServiceSwitched, To: "dev"},
-		"The fallback of lab/G was removed":                    {Kind: outbox.ServiceSwitched, From: "dev"},
+		"Service lab/G/pay falls back to dev":                   {Kind: outbox.ServiceSwitched, Name: "pay", To: "dev"},
+		"Service lab/G/pay no longer falls back to dev":         {Kind: outbox.ServiceSwitched, Name: "pay", From: "dev"},
+		"no healthy instance of its own, and falls back to dev": {Kind: outbox.ServiceDown, Name: "pay", To: "dev"},
+		"The fallback of lab/G was set to dev":                  {Kind: outbox.ServiceSwitched, To: "dev"},
+		"The fallback of lab/G was removed":                     {Kind: outbox.ServiceSwitched, From: "dev"},
 	} {
 		e.Namespace, e.Group = "lab", "G"
 		chat, message := Source{}.Chat(outbox.Backlog{Events: []*outbox.Event{&e}}).Body, Source{}.Event(&e).Body

@@ -43,7 +43,7 @@ func (l *Linker) Cross(ctx context.Context, w apiv1.LinkWait) (last apiv1.Rollou
 	defer l.crossings.Add(-1)
 	if running := l.crossings.Add(1); running > maxCrossings {
 		clock.Sleep(ctx, retryPause) // callers ask again at once
-		return apiv1.Rollout{Incomplete: []string{fmt.Sprintf("this node carries %d waits across links already", maxCrossings)}}, false
+		return apiv1.Rollout{Incomplete: []string{fmt.Sprintf("this node carries %d propagation checks across links already", maxCrossings)}}, false
 	}
 	w.Cluster, w.Index = l.opts.State.ClusterID(), l.opts.Events.LastChangeIn(w.Namespace)
 	w.Revision = min(cmp.Or(w.Revision, w.Index), w.Index)
@@ -85,7 +85,7 @@ func (l *Linker) ask(ctx context.Context, w apiv1.LinkWait, deadline time.Time) 
 	if w.Selector != nil && len(w.Services) > maxServices {
 		w.Services = w.Services[:maxServices]
 		if loan.Expired {
-			warnings = []string{fmt.Sprintf("Of the services that the mirror there has forgotten, the wait covers at most %d.", maxServices)}
+			warnings = []string{fmt.Sprintf("Of the services that the mirror there has forgotten, the propagation check covers at most %d.", maxServices)}
 		}
 	}
 	var problem string

@@ -49,7 +49,7 @@ func (k *keeper) shed(ctx context.Context, evenNeeded bool) error {
 	if b.changes == 0 {
 		return nil
 	}
-	k.log.Warn("mirrored instances give way to local clients: raise --state-budget", "instances", b.changes)
+	k.log.Warn("mirrored instances are pruned to make room for local clients: raise --state-budget", "instances", b.changes)
 	k.record.Problem = cmp.Or(k.record.Problem, "there is no room under "+b.room.Limit)
 	return b.commit(ctx)
 }

@@ -54,7 +54,7 @@ func (l *Linker) leadEdition(ctx context.Context, term uint64) {
 		for _, c := range l.loanUpkeep() {
 			_, err := l.opts.Node.ProposeAsLeader(ctx, term, c) // the next round repeats what has failed
 			if loan := c.Loans[0]; err == nil && loan.Expired && !c.Forget {
-				l.opts.Log.Warn("the other cluster no longer reads, so waits leave it out if it is silent", "link", loan.Link, "namespace", loan.Namespace)
+				l.opts.Log.Warn("the other cluster no longer reads, so --wait skips it if it does not respond", "link", loan.Link, "namespace", loan.Namespace)
 			}
 		}
 		if !clock.Sleep(ctx, time.Second) {

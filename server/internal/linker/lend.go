@@ -49,7 +49,7 @@ func (l *Linker) Lend(ctx context.Context, name, namespace, caller string, since
 	}
 	p, state := l.peer(name), l.opts.State
 	if !slices.Contains(p.Lend, namespace) || l.opts.Records.Mirrors().Has(namespace) {
-		return nil, registry.Invalid("namespace", namespace, "is not lent to link "+name+": add it to lend in the settings of that cluster")
+		return nil, registry.Invalid("namespace", namespace, "is not exported to link "+name+": add it to the setting lend in that cluster")
 	}
 	if err := l.renew(ctx, p, namespace, caller); err != nil {
 		return nil, err

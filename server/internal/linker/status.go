@@ -77,7 +77,7 @@ func (l *Linker) describe(m mirror.Mirror) apiv1.Mirror {
 	case m.Missing+m.Outdated > 0:
 		out.State, out.Problem = apiv1.MirrorIncomplete, fmt.Sprintf("instances that are missing or outdated: %d; %s", m.Missing+m.Outdated, cmp.Or(m.Problem, "they found no room"))
 	case m.Held > 0:
-		out.State, out.Problem = apiv1.MirrorHolding, fmt.Sprintf("the source is a new cluster; instances that stay until its clients have returned: %d", m.Held)
+		out.State, out.Problem = apiv1.MirrorHolding, fmt.Sprintf("resynchronizing, because the source is a new cluster; instances that stay until its clients have returned: %d", m.Held)
 	default:
 		out.State = apiv1.MirrorLive
 	}
@@ -86,7 +86,7 @@ func (l *Linker) describe(m mirror.Mirror) apiv1.Mirror {
 
 var (
 	ageDesc     = prometheus.NewDesc("rollcall_link_age_seconds", "Time since the oldest mirror of a link was last recorded as equal to its source. Up to 20 is normal.", []string{"link"}, nil)
-	mirrorsDesc = prometheus.NewDesc("rollcall_link_mirrors", "Mirrors of a link by state: live, connecting, holding, incomplete, stale or expired.", []string{"link", "state"}, nil)
+	mirrorsDesc = prometheus.NewDesc("rollcall_link_mirrors", "Mirrors of a link by state: live, connecting, holding (resynchronizing), incomplete, stale or expired.", []string{"link", "state"}, nil)
 )
 
 // Describe implements prometheus.Collector.

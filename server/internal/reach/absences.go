@@ -179,7 +179,7 @@ func doubts(responses map[string]response, members []report.Member, records rost
 			doubt("%s has left the cluster, and its consumers may need another %v to come back", id, seconds(comeBack-ago))
 		case record.Level < command.LevelLastingEdits && ago < lookInterval*2:
 			c.Outdated = true
-			doubt("%s runs %s, which cannot tell what its consumers hold; upgrade it", id, cmp.Or(record.Version, "an older release"))
+			doubt("%s runs %s, which cannot tell which lists its consumers have; upgrade it", id, cmp.Or(record.Version, "an older release"))
 		default:
 			doubt("%s does not respond, and its consumers may need another %v to come back", id, seconds(comeBack-ago))
 		}

@@ -22,7 +22,7 @@ func TestDoubts(t *testing.T) {
 	}{
 		{silent("n3", time.Hour), silent("n3", time.Hour), 12, "[] [n3]"},
 		{silent("n3", time.Hour), silent("n3", 0), fsm.Level, "[n3 does not respond"},
-		{silent("n3", 0), silent("n3", 0), 12, "[n3 runs 1.0.0, which cannot tell what its consumers hold; upgrade it]"},
+		{silent("n3", 0), silent("n3", 0), 12, "[n3 runs 1.0.0, which cannot tell which lists its consumers have; upgrade it]"},
 		{silent("n4", time.Second), response{}, fsm.Level, "n4 has left the cluster, and its consumers may need another 59s"},
 		{response{Full: true}, response{}, fsm.Level, "[n1 has had more consumers than it can remember"},
 		{response{}, response{Cut: true}, fsm.Level, "[n2 has more of these consumers than it can list"},

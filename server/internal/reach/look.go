@@ -149,7 +149,7 @@ func (r *response) lags(bars []waits.Bar) string {
 	case r.Serves != nil:
 		lists = []consumers.List{*r.Serves}
 	case lists == nil && len(bars) > 1:
-		return "runs 1.1.0, which cannot take part in a wait for several services; upgrade it, or wait for each"
+		return "runs 1.1.0, which cannot take part in a propagation check of several services; upgrade it, or wait for each"
 	}
 	for i := range min(len(lists), len(bars)) {
 		if !lists[i].Has(bars[i].Want) {

@@ -34,7 +34,7 @@ func (w *waiters) enter(caller string) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.total == maxWaits || w.callers[caller] == maxCallerWaits {
-		return registry.ErrOverloaded.Because(fmt.Sprintf("a node takes %d waits for consumers at a time, and %d of one caller", maxWaits, maxCallerWaits))
+		return registry.ErrOverloaded.Because(fmt.Sprintf("a node takes %d propagation checks at a time, and %d of one caller", maxWaits, maxCallerWaits))
 	}
 	if w.callers == nil {
 		w.callers = map[string]int{}
@@ -74,7 +74,7 @@ func (r *Reach) Await(ctx context.Context, request waits.Request) (waits.Result,
 		case errors.Is(r.opts.Node.Ready(), registry.ErrShuttingDown):
 			return result, registry.ErrShuttingDown
 		case !clock.Sleep(ctx, min(max(pause, 2*time.Since(began)), longestPause, left)):
-			return result, registry.ErrTimeout.Because("the wait was cancelled")
+			return result, registry.ErrTimeout.Because("the propagation check was cancelled")
 		}
 	}
 }

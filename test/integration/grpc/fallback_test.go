@@ -40,7 +40,7 @@ func TestFallback_AWaitAtTheSourceCoversThoseWhoBorrow(t *testing.T) {
 		s.wait("2s", toggled, "waiting 1/2 poll_due")
 		s.poll("poller", 2, "")
 		s.wait("2s", toggled, "done 2/2")
-		if r := s.wait("0s", "&instance=10.0.1.1:80", "failed 0/2 instance_served instance_served"); !strings.Contains(r.Failure, "borrowed from dev") {
+		if r := s.wait("0s", "&instance=10.0.1.1:80", "failed 0/2 instance_served instance_served"); !strings.Contains(r.Failure, "comes from a fallback to dev") {
 			t.Error(r.Failure)
 		}
 
@@ -62,7 +62,7 @@ func TestFallback_AWaitFailsForAnOwnInstanceThatIsOnlyHidden(t *testing.T) {
 	inShop(t, 1, func(t *testing.T, s *shop) {
 		s.fallBack()
 		s.change("PUT /override?service=shop&ip=10.0.0.1&port=80", `{"weight":0}`)
-		if r := s.wait("0s", toggled, "failed 0/0"); strings.Contains(r.Failure, "borrowed") {
+		if r := s.wait("0s", toggled, "failed 0/0"); strings.Contains(r.Failure, "fallback") {
 			t.Error(r.Failure)
 		}
 	})

@@ -187,7 +187,7 @@ func TestMirror_OutlastsALeaderWithAWrongSource(t *testing.T) {
 		west.holds(5*time.Second, "10.0.0.1 10.0.0.2")
 		west.Members()[2].Start()
 		west.holds(10*time.Second, "")
-		west.mirrorIs(apiv1.MirrorConnecting, "is not lent")
+		west.mirrorIs(apiv1.MirrorConnecting, "is not exported")
 		east.toggle()
 		east.wait("1s", toggled, "waiting 0/0")
 	})

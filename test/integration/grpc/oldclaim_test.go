@@ -26,7 +26,7 @@ func TestSessions_AnExitDoesNotShowTheClaimOnALostNode(t *testing.T) {
 		for i := range 300 {
 			time.Sleep(10 * time.Millisecond)
 			if s.via.Healthy("pay") > 0 {
-				t.Fatalf("the instance is served again after %d ms", 10*i)
+				t.Fatalf("the instance is available again after %d ms", 10*i)
 			}
 		}
 		if got := s.via.Detail("pay", "10.0.0.9", 80); strings.Contains(got, "weight") {

@@ -25,7 +25,7 @@ func TestStandingDrain_ItsEndDoesNotShowADeregisteredInstance(t *testing.T) {
 		dial(t, s.via).OK("InstanceRequest", grpcclient.InstanceBody("pay", "deregisterInstance", "10.0.0.9", 80))
 		rule(http.MethodDelete)
 		if s.via.Healthy("pay") > 0 {
-			t.Error("the instance is served again")
+			t.Error("the instance is available again")
 		}
 	})
 }

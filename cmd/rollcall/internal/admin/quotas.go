@@ -22,7 +22,7 @@ func newQuotas() *cobra.Command {
 	cmd := cli.List(&cobra.Command{
 		Use:     "quotas",
 		GroupID: cli.GroupChange,
-		Short:   "Show what namespaces hold, and limit their growth",
+		Short:   "Show what namespaces use, and limit their growth",
 		Example: "  rollcall quotas\n  rollcall quotas set staging --instances 5000 --bytes 64MiB",
 	})
 	cmd.AddCommand(newQuotaSet(), newQuotaDelete(), newBudget(), newQuotaConfigs())
@@ -92,8 +92,8 @@ func noteLargestConfigs(ctx context.Context, s *cli.Session, namespace string) e
 func newQuotaConfigs() *cobra.Command {
 	cmd := cli.List(&cobra.Command{
 		Use:     "configs [NAMESPACE]",
-		Short:   "List the configurations that hold the most memory",
-		Long:    "SPARE is the part of the history that gives way to a publish, and that rollcall configs trim can free.",
+		Short:   "List the configurations that use the most memory",
+		Long:    "PRUNABLE is the size of the old versions. They are pruned when a publish needs room, or by rollcall configs trim.",
 		Example: "  rollcall quotas configs\n  rollcall quotas configs staging --limit 5",
 	})
 	limit := cmd.Flags().Uint16("limit", 20, "at most this `number`; 0 for all")
@@ -107,7 +107,7 @@ func newQuotaConfigs() *cobra.Command {
 			defer s.NoteCut(len(largest), "configurations")
 		}
 		return cli.Listing[apiv1.ConfigHolder]{
-			Header: []any{"NAMESPACE", "GROUP", "DATA ID", "CONTENTS", "HISTORY", "SPARE", "VERSIONS"},
+			Header: []any{"NAMESPACE", "GROUP", "DATA ID", "CONTENTS", "HISTORY", "PRUNABLE", "VERSIONS"},
 			Name:   func(c apiv1.ConfigHolder) string { return spell.ConfigIn(namespace, c.ConfigKey) },
 			Row: func(c apiv1.ConfigHolder) []any {
 				contents := size(c.Contents)

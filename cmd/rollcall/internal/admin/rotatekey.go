@@ -23,7 +23,7 @@ func newRotateKey() *cobra.Command {
 	cmd := cli.AddReason(&cobra.Command{
 		Use:   "rotate-key",
 		Short: "Replace the key that signs logins",
-		Long: `Replace the key that signs login tokens. Every backup and data directory holds that key.
+		Long: `Replace the key that signs login tokens. Every backup and data directory contains that key.
 
 The old key is accepted for the longest token lifetime among the members, so no client notices.
 After a leak use --now, which ends all earlier keys at once. Most SDKs that log in with a password

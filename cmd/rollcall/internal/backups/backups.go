@@ -59,11 +59,11 @@ func (d described) summary() string {
 func saveCommand() *cobra.Command {
 	cmd := cli.Remote(&cobra.Command{
 		Use: "save FILE", Short: "Save a backup of the running cluster",
-		Long: `Save a backup of the running cluster, from any node. It holds every write that was
-acknowledged before; with --stale it holds what the node has, and needs no leader.
+		Long: `Save a backup of the running cluster, from any node. It contains every write that was
+acknowledged before; with --stale it contains what the node has, and needs no leader.
 If FILE exists the command asks, and replaces it only by a complete, verified backup.
 FILE may be - for the standard output, as in all backup commands for the standard input.
-It holds the accounts and the configurations: keep it secret, or encrypt it with --recipient.`,
+It contains the accounts and the configurations: keep it secret, or encrypt it with --recipient.`,
 		Example: "  rollcall backup save monday.rcbak\n  rollcall backup save --stale --addr survivor last.rcbak\n  rollcall backup save monday.rcbak.age --recipients-file recipients.txt",
 	}, func(ctx context.Context, s *cli.Session, args []string) error {
 		recipients, err := recipientsOf(s)

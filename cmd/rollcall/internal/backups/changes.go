@@ -61,9 +61,9 @@ func warnOfEndedFailovers(s *cli.Session, c outline.Changes) {
 		}
 	}
 	warn(c.Failovers.Displaced, "the backup's ephemeral instances, whose providers may be gone, would replace the working failover of these services until they time out")
-	warn(c.Failovers.Emptied, "these services borrow now, and would have no serving instance afterwards, because the backup lacks or changes their fallback or its source")
-	warn(c.Failovers.Expiring, "these services borrow now, and would lose their fallback or its source. The backup's ephemeral instances would count as "+
-		"this cluster's own, also in a linked one, until they time out. Unless providers register here, no instance would then serve")
+	warn(c.Failovers.Emptied, "these services use a fallback now, and would have no available instance afterwards, because the backup lacks or changes their fallback or its source")
+	warn(c.Failovers.Expiring, "these services use a fallback now, and would lose their fallback or its source. The backup's ephemeral instances would count as "+
+		"this cluster's own, also in a linked one, until they time out. Unless providers register here, no instance would then be available")
 	stranded := slices.Concat(c.Failovers.Emptied, c.Failovers.Expiring)
 	for _, f := range c.Fallbacks {
 		if slices.ContainsFunc(stranded, f.Scope.Covers) {
@@ -127,7 +127,7 @@ func listChanges(c outline.Changes) string {
 			t.Row("not restore", what)
 		}
 		for _, k := range c.FailedOver {
-			t.Row("not restore", "the ephemeral instances of "+k.String()+": its fallback serves")
+			t.Row("not restore", "the ephemeral instances of "+k.String()+": its fallback has available instances")
 		}
 		rules("not restore", c.Standing.Skipped)
 		configs("not restore", c.SkippedMappings)

@@ -133,7 +133,7 @@ type inspection struct {
 func inspectCommand() *cobra.Command {
 	var services bool
 	cmd := cli.Local(&cobra.Command{
-		Use: "inspect FILE", Short: "Show what a backup holds, without a cluster",
+		Use: "inspect FILE", Short: "Show what a backup contains, without a cluster",
 		Example: "  rollcall backup inspect monday.rcbak\n  rollcall backup inspect monday.rcbak --services -o json",
 	}, withFile(func(_ context.Context, s *cli.Session, b loaded, file *io.SectionReader) error {
 		saved, err := outline.Read(io.NewSectionReader(file, 0, file.Size()))
@@ -175,7 +175,7 @@ func (i inspection) render(t *output.Text) {
 		t.Row("mirror", id+" by link "+i.Mirrors[id]+", which a restore leaves out")
 	}
 	if i.OnlyBorrowed > 0 {
-		t.Row("only borrowed", output.Count(i.OnlyBorrowed, "service")+", not counted below")
+		t.Row("fallback only", output.Count(i.OnlyBorrowed, "service")+", not counted below")
 	}
 	t.Line("")
 	t.Row("NAMESPACE", "SERVICES", "INSTANCES", "HEALTHY", "PERSISTENT")

@@ -41,9 +41,9 @@ func restoreCommand() *cobra.Command {
 		Long: `Replace configurations, persistent instances, overrides, settings and accounts by those of a backup.
 The cluster keeps its id and members, the ephemeral instances of running clients with their overrides,
 and Dubbo's mappings. The backup's ephemeral instances go only to services without a healthy instance
-whose fallback does not serve.
+whose fallback has no available instance.
 From feature level 17 on, no drain ends and no ended one comes back, except that a deleted persistent
-instance returns with its edit, also one that disables it.
+instance returns with its updates through the Nacos API, also one that disables it.
 --exact replaces all of these too, as every restore does below feature level 9: it ends the drains
 that the backup lacks, and brings back those that have ended since.
 
@@ -161,7 +161,7 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 		s.Note("the cluster kept the instances of running clients and Dubbo's mappings")
 	}
 	if result.LeftOut > 0 {
-		s.Note("left out %s of services whose fallback serves: %s", output.Count(result.LeftOut, "ephemeral instance"), someServices(result.LeftOutAmong))
+		s.Note("left out %s of services whose fallback has available instances: %s", output.Count(result.LeftOut, "ephemeral instance"), someServices(result.LeftOutAmong))
 	}
 	if result.DroppedDrafts > 0 {
 		s.Note("dropped %s of configurations, since backups hold none: their authors must make them again", output.Count(result.DroppedDrafts, "draft"))
@@ -229,11 +229,11 @@ func (r *restorer) warn(s *cli.Session, now archive.Manifest, b loaded, changes 
 		s.Note("this exact restore ends %s and brings back %d, as listed above", output.Count(len(changes.EndedDrains), "drain"), len(changes.RevivedDrains))
 	}
 	if changes.EndsHold {
-		s.Note("listeners hold configurations that this cluster has never had: they take the backup's contents, even if theirs " +
+		s.Note("listeners have cached configurations that this cluster has never had: they take the backup's contents, even if theirs " +
 			"are newer, and they delete those that the backup lacks. No undo brings these back; `rollcall configs hold` names them")
 	}
 	if changes.KeepsHold && len(changes.Deleted) > 0 {
-		s.Note("the backup has no configurations, so the hold stays: listeners keep the deleted ones until `rollcall configs hold --release`")
+		s.Note("the backup has no configurations, so empty-cluster protection stays on: listeners keep the deleted ones until `rollcall configs hold --release`")
 	}
 	if now.Level < command.LevelRestore {
 		s.Note("below feature level %d a restore must be repeated if the leader fails during it; finish an upgrade first if you can", command.LevelRestore)

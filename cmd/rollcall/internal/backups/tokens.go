@@ -27,7 +27,7 @@ func warnOfLostTokens(ctx context.Context, s *cli.Session, lost []string) {
 		text += "; known to be in use: " + cli.SomeOf(used, len(used), ", ")
 	}
 	if links := linkNames(ctx, s); len(links) > 0 {
-		text += ". If the other cluster of link " + strings.Join(links, " or ") + " has such a token, its waits fail and its mirror is emptied after the ttl"
+		text += ". If the other cluster of link " + strings.Join(links, " or ") + " has such a token, --wait fails there and its mirror is emptied after the ttl"
 	}
 	s.Note("%s. --keep-accounts keeps all tokens", text)
 }

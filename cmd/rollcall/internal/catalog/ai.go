@@ -22,7 +22,7 @@ func newAI() *cobra.Command {
 		GroupID: cli.GroupInspect,
 		Short:   "List MCP servers and agents, or show the versions, tools and endpoints of one",
 		Long: `LIVE counts the endpoints of the latest version that are healthy and enabled, without those
-of weight 0 while another serves. A stdio server and an agent that is registered by URL need none.`,
+of weight 0 while another is available. A stdio server and an agent that is registered by URL need none.`,
 		Example: "  rollcall ai\n  rollcall ai weather -n prod\n  rollcall ai weather --version 1.0.0 -o json",
 		ValidArgsFunction: cli.Positional(cli.Complete(func(ctx context.Context, s *cli.Session, _ []string, typed string) ([]string, error) {
 			return cli.Names(ctx, s, "ai", api.Query("namespace", namespaceOf(s), "q", typed), func(e apiv1.AIEntry) string { return e.Name })

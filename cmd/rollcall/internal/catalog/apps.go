@@ -119,7 +119,7 @@ func renderApp(t *output.Text, a apiv1.ApplicationDetail) {
 func renderUses(t *output.Text, title, count string, uses []apiv1.ServiceUse) {
 	if len(uses) > 0 {
 		t.Line("")
-		t.Row(title, count, "SERVING", "PROBLEM")
+		t.Row(title, count, "AVAILABLE", "PROBLEM")
 	}
 	for _, use := range uses {
 		t.Row(spell.Service(use.ServiceKey), use.Count, use.Serving, use.Problem)

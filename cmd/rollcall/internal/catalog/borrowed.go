@@ -15,14 +15,14 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-const borrowedHeader = "BORROWED FROM"
+const borrowedHeader = "FALLBACK"
 
 // sourceOf is "" for a service that borrows nothing.
 func sourceOf(v apiv1.Service) string {
 	if v.Borrowed == nil {
 		return ""
 	}
-	return fmt.Sprintf("%s (%d serving)", v.Borrowed.From, v.Borrowed.Serving)
+	return fmt.Sprintf("%s (%d available)", v.Borrowed.From, v.Borrowed.Serving)
 }
 
 // serviceAt is the service of a source that lends to a borrower.
@@ -77,9 +77,9 @@ func unlessBorrowed(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) 
 	there := serviceAt(in.BorrowedFrom, in.ServiceKey)
 	mirrors, _ := mirrorsAmong(ctx, s, there.Namespace) // only for the advice
 	if m := mirrors[there.Namespace]; m != nil {
-		return cli.Exitf(cli.ExitFailure, "%s is borrowed from the mirror %s: change it in the other cluster of link %s, as %s -n %s; a drain with -n %[2]s stops only this site's calls",
+		return cli.Exitf(cli.ExitFailure, "%s comes from a fallback to the mirror %s: change it in the other cluster of link %s, as %s -n %s; a drain with -n %[2]s stops only this site's calls",
 			output.Escape(instanceName(in.InstanceKey)), m.Namespace, m.Link, output.Escape(spell.Service(there)), m.Source)
 	}
-	return cli.Exitf(cli.ExitFailure, "%s is borrowed from %s: change it there, as %s -n %s",
+	return cli.Exitf(cli.ExitFailure, "%s comes from a fallback to %s: change it there, as %s -n %s",
 		output.Escape(instanceName(in.InstanceKey)), in.BorrowedFrom, output.Escape(spell.Service(there)), there.Namespace)
 }

@@ -208,7 +208,7 @@ func followThroughNodeLoss(s *clitest.Shell, c *cluster.Cluster) {
 
 func keepRegistered(s *clitest.Shell) {
 	job := s.Start("register kept 10.0.0.3:80 --keep -m preserved.heart.beat.interval=200" + lasting)
-	job.Await("Sending beats")
+	job.Await("Sending heartbeats")
 	s.Until("instances kept -o json", func(r clitest.Result) bool {
 		var list []apiv1.Instance
 		return json.Unmarshal([]byte(r.Stdout), &list) == nil && len(list) == 1 &&

@@ -27,12 +27,12 @@ clean shutdown, so a normal restart ends the drain; a crash or a reconnect does 
 
 With an address alone, or --ip, drain that address in all services of the namespace that
 you may read, or with -A of all namespaces. That drain and its undo leave alone what somebody
-drained separately. Draining the last serving instance of a service needs confirmation. In a
+drained separately. Draining the last available instance of a service needs confirmation. In a
 script, --yes --require-serving allows a failover but no outage.
 
 A selector in place of an address sets a standing drain: -m, --inside, --outside, --cluster,
---not-cluster or --all. It holds present and future instances, also across their restarts, until
---for has passed or the same selector is given with --undo. All its terms must hold, but several
+--not-cluster or --all. It excludes present and future instances, also across their restarts, until
+--for has passed or the same selector is given with --undo. All its terms must match, but several
 values of one field are alternatives. SERVICE or --group narrows it, and -A sets it in each
 namespace that exists now. A value that no instance has needs confirmation.`,
 		Example: `  rollcall drain orders 10.0.0.1:8080 --for 30m --reason "heap dump" --wait

@@ -193,7 +193,7 @@ func (d addressDrain) markDisabled(ctx context.Context, results []drainResult) {
 			r.Disabled, r.err = true, unlessHeld(disabled[at])
 			r.Error, r.text = r.err.Error(), r.text+"; "+disabledBy(disabled[at])
 		default:
-			r.Disabled, r.text = true, r.text+"; still disabled by its registration or an edit"
+			r.Disabled, r.text = true, r.text+"; still disabled by its registration or an update through the Nacos API"
 		}
 	}
 }

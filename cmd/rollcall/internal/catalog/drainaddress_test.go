@@ -25,7 +25,7 @@ func drainingAnAddress(s *clitest.Shell) {
 		}
 	}
 	s.Must("set web 10.9.0.1 -n hosts --weight 5")
-	expect("drain --ip 10.9.0.1 -n hosts", cli.ExitFailure, 0, "RPC@@cart in namespace hosts will have no serving instance", "not confirmed")
+	expect("drain --ip 10.9.0.1 -n hosts", cli.ExitFailure, 0, "RPC@@cart in namespace hosts will have no available instance", "not confirmed")
 	expect("drain --ip 10.9.0.1 --port 80 -n hosts", 0, 1, "web", "clean shutdown")
 	expect("drain --ip 10.9.0.1 -n hosts --yes", 0, 3, "10.9.0.1:20880", "10.9.0.1:20881", "already drained")
 	expect("drain --ip 10.9.0.1 -A --yes --for 1h", 0, 4, "hosts2", "after 1h", "already drained")

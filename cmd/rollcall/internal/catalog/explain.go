@@ -24,7 +24,7 @@ func newExplain() *cobra.Command {
 		Long: `Say in one sentence why a consumer gets an instance or does not, then list the checks, similar
 names and recent events. The flags describe the consumer. The exit code is 0 for either
 answer; scripts read "returned" from -o json. With --consumer, also say whether the list that a
-running consumer holds has the instance; the exit code is 3 if no such consumer is known.
+running consumer has cached includes the instance; the exit code is 3 if no such consumer is known.
 With --dial, also connect from this machine to the instance, or to all enabled ones; the exit
 code is 7 if one cannot be reached.`,
 		Example: "  rollcall explain orders 10.0.0.1:8080\n" +
@@ -37,7 +37,7 @@ code is 7 if one cannot be reached.`,
 	f.String("protocol", "v1", "the consumer's `protocol`: v1, or v2 for gRPC and the v2 HTTP API")
 	healthyOnly := f.Bool("healthy-only", false, "the consumer asks for healthy instances only")
 	user := f.String("as", "", "the consumer logs in as this `user` (administrators only)")
-	consumer := f.String("consumer", "", "say what the running consumer at this `address`, or with this connection id, holds")
+	consumer := f.String("consumer", "", "say what the running consumer at this `address`, or with this connection id, has cached")
 	dials := f.Bool("dial", false, "open a TCP connection from this machine to the instance, or to each of the service")
 	cli.CompleteFlag(cmd, "protocol", cli.Words("v1", "v2"))
 	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {

@@ -48,7 +48,7 @@ func TestFallback_ViewsNameTheSource(t *testing.T) {
 		s.Run("services -A", "service pay", "instances", "instances tax -o json", "instances -A", "subscribers", "problems tax", "apps",
 			"services delete tax", "services set tax -m a=b", "services delete tax")
 		watch := s.Start("watch pay")
-		watch.Await("borrowed from dev")
+		watch.Await("falls back to dev")
 		s.Must("register pay 10.0.0.3:80" + lasting)
 		watch.Await("no longer")
 		s.Record("watch pay", watch.Interrupt())
@@ -61,7 +61,7 @@ func TestFallback_Drains(t *testing.T) {
 		s := lenders(t)
 		s.Must("namespaces set public --fallback dev,shared -y --wait")
 		for _, line := range []string{"drain pay 10.0.0.1", "drain --ip 10.0.0.1", "undrain pay 10.0.0.1", "set pay 10.0.0.1 --weight 2", "deregister pay 10.0.0.1:80"} {
-			s.Fails(line, cli.ExitFailure, "is borrowed from dev: change it there, as pay -n dev")
+			s.Fails(line, cli.ExitFailure, "comes from a fallback to dev: change it there, as pay -n dev")
 		}
 		s.Run("drain --ip 10.0.0.1 -n dev", "drain -m zone=a -y --wait", "drain -m zone=a -A -y --wait", "drain pay 10.0.0.2 -n shared")
 		s.Must("undrain -m zone=a -A")

@@ -24,10 +24,11 @@ func newInstances() *cobra.Command {
 		GroupID: cli.GroupInspect,
 		Short:   "List instances with their health, last heartbeat, client and override",
 		Long: `List instances as consumers see them. LEFT is the time until a silent instance is evicted.
-LAST BEAT is empty after an election, until the new leader gets a heartbeat.
+LAST HEARTBEAT is empty after an election, until the new leader gets a heartbeat.
 OWNER is what keeps it registered: a lease (heartbeats), a session (a gRPC connection) or nothing
 (persistent). OVERRIDE shows an operator's values beside the client's own. SHARE is the instance's
-part of the weights of all that serve. BORROWED FROM marks those of a fallback; -A lists them
+part of the weights of all available ones. FALLBACK names the source of instances that a service
+falls back to; -A lists them
 only at their source.`,
 		Example: `  rollcall instances orders
   rollcall instances -A --ip 10.0.0.7
@@ -63,7 +64,7 @@ func listInstances(ctx context.Context, s *cli.Session, filter url.Values) ([]ap
 
 func instanceListing(scope apiv1.ServiceKey, all []apiv1.Instance, metadata bool, veil *veil) cli.Listing[apiv1.Instance] {
 	l := cli.Listing[apiv1.Instance]{
-		Header: []any{"ADDRESS", "CLUSTER", "STATE", "WEIGHT", "SHARE", "AGE", "LAST BEAT", "LEFT", "OWNER", "APP", "VERSION",
+		Header: []any{"ADDRESS", "CLUSTER", "STATE", "WEIGHT", "SHARE", "AGE", "LAST HEARTBEAT", "LEFT", "OWNER", "APP", "VERSION",
 			"OVERRIDE"},
 		Name:  func(in apiv1.Instance) string { return address(in.IP, in.Port) },
 		Row:   func(in apiv1.Instance) []any { return instanceRow(in, veil) },
@@ -93,7 +94,7 @@ func instanceRow(in apiv1.Instance, veil *veil) []any {
 	if in.Override != nil {
 		override = append(override, veil.overridden(in.Override.OverrideValues, in.Registered)+remaining(in.Override.Until))
 	} else if len(in.Edited) > 0 {
-		override = append(override, "edit of "+strings.Join(in.Edited, ", "))
+		override = append(override, "Nacos API update of "+strings.Join(in.Edited, ", "))
 	}
 	if len(in.HeldBy) > 0 {
 		override = append(override, "standing drain "+ruleLabels(in.HeldBy...))

@@ -43,8 +43,8 @@ func keepMirror(ctx context.Context, s *cli.Session, id string) error {
 		return s.Done(kept, "Mirror %s is not kept beyond its ttl", id)
 	}
 	err = s.Done(kept, "Keeping mirror %s until %s, even if its source cannot be read", id, output.Cell(kept.KeptUntil))
-	s.Note("Its instances may go away meanwhile. Once its loan has expired, the other cluster does not wait for the consumers here " +
-		"while it cannot reach this one, so ask its operators to stop no providers.")
+	s.Note("Its instances may go away meanwhile. If the link stays down, the other site's drains stop waiting for consumers here, " +
+		"so ask its operators not to stop any providers.")
 	noteUnkept(s, mirrors, id)
 	return err
 }

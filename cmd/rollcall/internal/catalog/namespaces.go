@@ -54,7 +54,7 @@ func newNamespaces() *cobra.Command {
 func fallbacksOf(n apiv1.Namespace) string {
 	rules := make([]string, len(n.Fallbacks))
 	for i, f := range n.Fallbacks {
-		rules[i] = fmt.Sprintf("%s (%d borrowed)", strings.Join(f.Sources, ","), f.Borrowing)
+		rules[i] = fmt.Sprintf("%s (%d using it)", strings.Join(f.Sources, ","), f.Borrowing)
 		if f.Group != "" {
 			rules[i] = "group " + f.Group + ": " + rules[i]
 		}
@@ -72,7 +72,7 @@ func newNamespaceSet() *cobra.Command {
 		Short:   "Create a namespace, or change its name, description or fallback",
 		Long: `Create a namespace or change it; what you do not name stays.
 
-With --fallback, the consumers of a service that has no serving instance here get those of the
+With --fallback, the consumers of a service that has no available instance here get those of the
 first source that has some. A source is NAMESPACE or, with --group, also NAMESPACE/GROUP. This
 discloses the source's addresses and sends traffic there, so the command shows its plan and asks.
 
@@ -88,7 +88,7 @@ cluster is down but its providers run. It cannot bring back a mirror that has be
 	f := cmd.Flags()
 	f.String("name", "", "display `name`; default: the id")
 	f.String("description", "", "free `text`")
-	f.StringArray("fallback", nil, "borrow services from these `sources`, in this order: with commas or repeated; none removes the fallback")
+	f.StringArray("fallback", nil, "fall back to these `sources`, in this order: with commas or repeated; none removes the fallback")
 	group := f.StringP("group", "g", "", "the fallback is for the group with this `name`, in place of the namespace's")
 	f.Duration(keepFlag, 0, "keep this mirror's instances for so long, even if its source cannot be read: 1m to 7d; 0 ends that")
 	f.Bool("dry-run", false, "change nothing; show what --fallback would do")

@@ -45,7 +45,7 @@ drops a weight's fraction, so use whole numbers for its consumers.`,
 	weight := f.Float64("weight", 0, weightHelp)
 	enabled := f.Bool("enabled", false, "show the instance to consumers; --enabled=false hides it")
 	f.StringArrayVarP(&e.metadata, "metadata", "m", nil, "`KEY=VALUE` overrides a key, KEY- ends that; repeatable")
-	reset := f.Bool("clear", false, "remove the whole override, and the edit of a persistent instance")
+	reset := f.Bool("clear", false, "remove the whole override and, for a persistent instance, the updates through the Nacos API")
 	return scoped(cmd, awaiting(func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		if f.Changed("weight") {
 			e.weight = weight
@@ -198,7 +198,7 @@ func serves(in apiv1.Instance) bool { return in.Healthy && in.Enabled && in.Weig
 // confirm asks before the edit changes the end of other values, or leaves a service without a serving instance.
 func (e *edit) confirm(s *cli.Session, plan *plans.Plan, in apiv1.Instance, old apiv1.Override) error {
 	if drained(old) && old.Drain != nil && old.Drain.Host && endsBefore(e.limit, old) {
-		s.Note("Its host is drained%s; this instance will serve again earlier, after %s.", termsOf(&old), e.limit)
+		s.Note("Its host is drained%s; this instance's drain ends earlier, after %s.", termsOf(&old), e.limit)
 	}
 	if e.removes() {
 		noteCopies(s, in)
@@ -254,7 +254,7 @@ func (e *edit) undo(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, 
 		}
 		s.Note("It still takes no traffic: %s.", disabledBy(disabled[0]))
 	} else if whole && len(instances) == 1 && instances[0].Ephemeral && len(instances[0].Edited) > 0 {
-		s.Note("Its edit of %s from a Nacos route stays; the client's own values on such a route end it.", strings.Join(instances[0].Edited, ", "))
+		s.Note("The update of its %s through the Nacos API stays. To undo it, send the client's own values through that API.", strings.Join(instances[0].Edited, ", "))
 	}
 	return await(ctx, s, plan, undrain{}, old.InstanceKey)
 }
@@ -263,13 +263,13 @@ func (e *edit) undo(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, 
 func disabledBy(in apiv1.Instance) string {
 	switch {
 	case len(in.HeldBy) > 0:
-		return "it is held by the standing drain " + ruleLabels(in.HeldBy...)
+		return "it is excluded by the standing drain " + ruleLabels(in.HeldBy...)
 	case !slices.Contains(in.Edited, "enabled"):
 		return "its client has registered it as disabled"
 	case in.Ephemeral:
-		return "an edit on a Nacos route has disabled it, and enabled=true on such a route ends that"
+		return "an update through the Nacos API has disabled it; send enabled=true through that API to undo that"
 	}
-	return "an edit on a Nacos route has disabled it, and rollcall set --clear ends that"
+	return "an update through the Nacos API has disabled it; rollcall set --clear undoes that"
 }
 
 // findOverride completes a key to its one override, which is empty for an instance without one.
@@ -292,7 +292,7 @@ func clearOverride(ctx context.Context, s *cli.Session, old apiv1.Override, with
 	r, what := replacement(old, apiv1.OverrideSpec{}), "override"
 	if withEdit {
 		r.Query.Set("edit", "true")
-		what = "override and the edit"
+		what = "override and the Nacos API updates"
 	}
 	return s.Remove(ctx, r, "Cleared the %s of %s", "Nothing to clear for %[2]s", what, instanceName(old.InstanceKey))
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/dubbo"
 )
 
-const dryRunHelp = "change nothing; show what would serve afterwards, the shares and the number of consumers"
+const dryRunHelp = "change nothing; show which instances would be available afterwards, the shares and the number of consumers"
 
 // print does what --dry-run asks for.
 func (c instanceChanges) print(ctx context.Context, s *cli.Session) error {
@@ -36,7 +36,7 @@ func printDryRun(s *cli.Session, plan *plans.Plan, result any, render func(*outp
 }
 
 func renderPlan(t *output.Text, plan *plans.Plan) {
-	t.Row("NAMESPACE", "SERVICE", "SERVING", "REMAINING", "CONSUMERS")
+	t.Row("NAMESPACE", "SERVICE", "AVAILABLE", "REMAINING", "CONSUMERS")
 	for _, p := range plan.Services {
 		t.Row(p.Namespace, spell.Service(p.ServiceKey), p.Serving, p.Remaining, p.Consumers)
 	}

@@ -21,7 +21,7 @@ func newProblems() *cobra.Command {
 	cmd := cli.List(&cobra.Command{
 		Use:     "problems [SERVICE]",
 		GroupID: cli.GroupInspect,
-		Short:   "List the services whose consumers are not served; exits 7 if there are any",
+		Short:   "List the services that are down or have other problems; exits 7 if there are any",
 		Long: `List the services that are down, misdirected, degraded or behind, with the applications that
 wait for them, those that would not fail over to a linked site, and the mirrors that are not live.
 It also lists listeners that give a namespace's name as an id. Clients that were lately refused

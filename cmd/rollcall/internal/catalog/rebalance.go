@@ -29,7 +29,7 @@ func newRebalance() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rebalance",
 		Short: "Spread the gRPC connections evenly over the nodes",
-		Long: `Ask clients of the fullest nodes to reconnect until all nodes hold about equal shares,
+		Long: `Ask clients of the fullest nodes to reconnect until all nodes have about equal shares,
 for example after a restart. Their instances stay listed meanwhile. Ctrl-C stops it. The
 exit code is 1 if the shares stop improving before they are equal.
 

@@ -54,7 +54,7 @@ func (r *registration) run(ctx context.Context, s *cli.Session, key apiv1.Instan
 	case key.Port == 0:
 		return cli.Usagef("address %q: needs a port, as in %s", key.IP, address(key.IP, 8080))
 	case r.keep && r.persistent:
-		return cli.Usagef("--keep does not go with --persistent: a persistent instance needs no beats")
+		return cli.Usagef("--keep does not go with --persistent: a persistent instance needs no heartbeats")
 	}
 	put := write(http.MethodPut, "instance", key, apiv1.InstanceSpec{
 		Ephemeral: new(!r.persistent), Enabled: new(!r.disabled), Weight: &r.weight, App: r.app, Metadata: metadata,
@@ -66,14 +66,14 @@ func (r *registration) run(ctx context.Context, s *cli.Session, key apiv1.Instan
 		return keep(ctx, s, key, put)
 	}
 	if !r.persistent {
-		s.Note("The instance is evicted unless something sends its beats: see --keep and --persistent.")
+		s.Note("The instance is evicted unless something sends its heartbeats: see --keep and --persistent.")
 	}
 	return nil
 }
 
 // keep sends beats until ctx ends, and then deregisters.
 func keep(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, put api.Request) error {
-	s.Note("Sending beats; Ctrl-C deregisters.")
+	s.Note("Sending heartbeats; Ctrl-C deregisters.")
 	beat := api.Request{Method: http.MethodPost, Path: api.Path("instance", "beat"), Query: put.Query, Repeatable: true}
 	err := s.Follow(ctx, func() (time.Duration, error) {
 		var answer apiv1.Beat

@@ -157,12 +157,12 @@ func (d description) render(t *output.Text) {
 	t.Row("Namespace:", v.Namespace)
 	counted := "Instances:"
 	if v.Borrowed != nil {
-		t.Row("Borrowed from:", sourceOf(v))
+		t.Row("Falls back to:", sourceOf(v))
 		counted = "Own instances:"
 	}
 	t.Row(counted, fmt.Sprintf("%d healthy, %d unhealthy, %d disabled", v.Healthy, v.Unhealthy, v.Disabled))
 	if v.MinInstances != nil {
-		t.Row("Minimum:", output.Count(*v.MinInstances, "serving instance"))
+		t.Row("Minimum:", output.Count(*v.MinInstances, "available instance"))
 	}
 	renderProblem(t, d.Graph)
 	t.Row("Protect threshold:", v.ProtectThreshold)
@@ -194,7 +194,7 @@ func newServiceSet() *cobra.Command {
 	threshold := f.Float64("threshold", 0,
 		"healthy `share`, 0 to 1, at or below which lists include unhealthy instances")
 	edits := f.StringArrayP("metadata", "m", nil, "`KEY=VALUE` sets a key, KEY- removes it; repeatable")
-	minimum := f.String("min-instances", "", "with fewer serving instances than this `number` it is a problem; 0: it may be empty; none unsets")
+	minimum := f.String("min-instances", "", "with fewer available instances than this `number` it is a problem; 0: it may be empty; none unsets")
 	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		s.NoteNearMiss(ctx, key.ServiceKey)
 		var writes []api.Request
@@ -255,7 +255,7 @@ func newServiceDelete() *cobra.Command {
 		r := api.Request{Method: http.MethodDelete, Path: api.Path("service"), Query: api.ServiceQuery(key.ServiceKey)}
 		borrowers, _ := borrowersIn(ctx, s, key.ServiceKey) // only for the wording
 		if v, borrows := borrowers[key.ServiceKey]; borrows {
-			return s.Change(ctx, r, "Deleted the settings of service %s; it is still borrowed from %s", spell.Service(key.ServiceKey), v.Borrowed.From)
+			return s.Change(ctx, r, "Deleted the settings of service %s; it still falls back to %s", spell.Service(key.ServiceKey), v.Borrowed.From)
 		}
 		return s.Change(ctx, r, "Deleted service %s", spell.Service(key.ServiceKey))
 	})

@@ -188,7 +188,7 @@ func (d standingDrain) report(results []standingResult) error {
 		all.add(r.Changed, r.err)
 	}
 	if all.failed == 0 && !d.undoing && d.Format == output.Table {
-		d.Note("It also holds instances that start or restart later. The same selector with --undo ends it.")
+		d.Note("It also excludes instances that start or restart later. The same selector with --undo ends it.")
 	}
 	return cmp.Or(all.failure("namespaces"), err)
 }
@@ -241,7 +241,7 @@ func (d standingDrain) verify(ctx context.Context, results []standingResult) err
 			return now.Namespace == r.Namespace && now.Name == r.Name && (d.undoing || now.Since.Equal(r.Since))
 		})
 		if inForce == d.undoing {
-			why := fmt.Sprintf("the standing drain %s of namespace %s has ended or was set again during the wait", r.Name, r.Namespace)
+			why := fmt.Sprintf("the standing drain %s of namespace %s has ended or was set again during the propagation check", r.Name, r.Namespace)
 			waits.Require(r.Wait, waits.Refuted(why))
 		}
 	}

@@ -144,7 +144,7 @@ func (d standingDrain) doubts(plan standingPlan) (doubts []string) {
 	}
 	onlyClusters := !slices.ContainsFunc(d.selector.Terms, func(term string) bool { return !strings.HasPrefix(term, "cluster=") })
 	if onlyClusters && d.selector.Service != "" { // a drain of one instance looks the same if its address is forgotten
-		doubts = append(doubts, "No address is given, so this holds all present and future instances of that cluster.")
+		doubts = append(doubts, "No address is given, so this excludes all present and future instances of that cluster.")
 	}
 	if d.misses(plan) && len(plan.Unmatched) == 0 {
 		doubts = append(doubts, "No instance matches all terms of the selector together.")

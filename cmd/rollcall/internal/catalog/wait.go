@@ -35,16 +35,16 @@ const (
 other changes when each has the change. It fails if the change is undone meanwhile, and names the
 consumers that it leaves out. In a pipeline, use --wait-timeout 60s --ignore silent.
 It also covers the clusters that mirror the namespace; --ignore links limits it to this one.
-With --require-serving it then fails if a service has stopped serving meanwhile.
+With --require-serving it then fails if a service has become unavailable meanwhile.
 It cannot see DNS caches, or a cache behind the SDK: by default Spring Cloud LoadBalancer keeps
 lists for 35 s, and Dubbo delays a change by up to 5 s.`
 
-	olderNode = "The node runs 1.1.0, so the wait was for all changes so far and left nobody out: upgrade all members."
+	olderNode = "The node runs 1.1.0, so the propagation check covered all changes so far and left nobody out: upgrade all members."
 )
 
 func addWait(cmd *cobra.Command) {
 	cmd.Long += "\n\n" + waitHelp
-	cli.AddWait(cmd, "every consumer holds a list with the change")
+	cli.AddWait(cmd, "every consumer has a list with the change")
 	cmd.Flags().StringArray("ignore", nil, "with --wait, leave out these `consumers`: silent, app=NAME, agent=NAME, network=CIDR, or those of other clusters with links or link=NAME; a name may contain *; repeatable")
 	cli.CompleteFlag(cmd, "ignore", cli.Words("silent", "app=", "agent=", "network=", "links", "link="))
 }
@@ -126,7 +126,7 @@ func newWait(s *cli.Session, plan *plans.Plan) (w wait, wanted bool) {
 }
 
 // errFailed ends the waits for the other services.
-var errFailed = errors.New("the wait has failed")
+var errFailed = errors.New("the propagation check has failed")
 
 // await does what --wait asks for, after a change of some instances, which are sorted by service.
 func await(ctx context.Context, s *cli.Session, plan *plans.Plan, did intent, instances ...apiv1.InstanceKey) error {
@@ -172,9 +172,9 @@ func (w wait) finish(ctx context.Context, rollouts []apiv1.Rollout, err error) e
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case api.IsNotFound(err):
-		return cli.Exitf(cli.ExitDiffers, "the change is made, but %s cannot tell what consumers hold: upgrade all members", s.API.Host())
+		return cli.Exitf(cli.ExitDiffers, "the change is made, but %s cannot tell which lists consumers have: upgrade all members", s.API.Host())
 	case err != nil && !errors.Is(err, errFailed):
-		return cli.Exitf(cli.ExitDiffers, "the change is made, but it is unknown which consumers hold it: %v", err)
+		return cli.Exitf(cli.ExitDiffers, "the change is made, but it is unknown which consumers have it: %v", err)
 	}
 	return reportRollouts(s, rollouts, w.timeout)
 }
@@ -258,7 +258,7 @@ func (w wait) verify(ctx context.Context, did intent, keys []apiv1.InstanceKey, 
 		if !slices.Contains(keys, in.InstanceKey) || did.holds(&in) {
 			continue
 		}
-		why := fmt.Sprintf("%s was changed again during the wait", instanceName(in.InstanceKey))
+		why := fmt.Sprintf("%s was changed again during the propagation check", instanceName(in.InstanceKey))
 		var events apiv1.Events
 		if w.API.Do(ctx, api.Request{Path: api.Path("events"), Query: api.InstanceQuery(in.InstanceKey)}, &events) == nil && len(events.Items) > 0 {
 			why += ": " + events.Items[0].Summary

@@ -45,7 +45,7 @@ func TestDrainsAndWaits(t *testing.T) {
 
 		s.Must("register db 127.0.0.9:1 --persistent")
 		c.Leader().Must(t, "PUT", "/nacos/v3/admin/ns/instance", "serviceName=db&ip=127.0.0.9&port=1&enabled=false")
-		if r := s.Exec("drain db 127.0.0.9 --undo"); !strings.Contains(r.Stderr, "set --clear ends that") {
+		if r := s.Exec("drain db 127.0.0.9 --undo"); !strings.Contains(r.Stderr, "set --clear undoes that") {
 			t.Errorf("%+v", r)
 		}
 		if s.Must("set db 127.0.0.9 --clear"); strings.Contains(s.Must("instances db"), "disabled") {
@@ -62,7 +62,7 @@ func TestWait_FailsIfItsIntentDoesNotHold(t *testing.T) {
 		}
 		poll := func() { c.Leader().Must(t, "GET", "/nacos/v1/ns/instance/list", "serviceName=pay") }
 		for _, row := range []struct{ command, meanwhile, want string }{
-			{"drain pay 10.0.0.1 --for 1s", "services", "10.0.0.1:80 of pay is served again"},
+			{"drain pay 10.0.0.1 --for 1s", "services", "10.0.0.1:80 of pay is available again"},
 			{"set pay 10.0.0.1 --weight 0 --for 1s", "services", "at its time limit"},
 			{"drain --ip 10.0.0.1", "undrain tax 10.0.0.1", "tax 10.0.0.1:81 was changed again"},
 			{"undrain pay 10.0.0.1", "drain pay 10.0.0.1", "pay 10.0.0.1:80 was changed again"},

@@ -86,7 +86,7 @@ func failureOf(r apiv1.Rollout) error {
 		return cli.Exitf(cli.ExitDiffers, "%s\nThe standing drain is set.", output.Escape(r.Failure))
 	}
 	if strings.HasSuffix(r.Failure, apiv1.BridgedCopy) || strings.HasSuffix(r.Failure, apiv1.RegisteredTwice) {
-		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made here. Do not stop the provider until a wait has succeeded.", output.Escape(r.Failure))
+		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made here. Do not stop the provider until --wait has succeeded.", output.Escape(r.Failure))
 	}
 	if strings.HasSuffix(r.Failure, plans.NoLongerServes) {
 		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made. Do not stop the provider: undo the change, or start another instance.", output.Escape(r.Failure))
@@ -125,7 +125,7 @@ func reportRollouts(s *cli.Session, rollouts []apiv1.Rollout, timeout time.Durat
 		return err
 	}
 	slices.Sort(links)
-	return cli.Exitf(cli.ExitDiffers, "%v\nConsumers behind link %s may lack the change. --ignore links limits the wait to this cluster.",
+	return cli.Exitf(cli.ExitDiffers, "%v\nConsumers behind link %s may lack the change. --ignore links limits --wait to this cluster.",
 		cmp.Or(err, errFailed), strings.Join(slices.Compact(links), ", "))
 }
 
@@ -161,7 +161,7 @@ func reportConsumers(s *cli.Session, rollouts []apiv1.Rollout, timeout time.Dura
 	nobody := total == 0 && leftOut == ""
 	switch {
 	case current == total && len(problems) > 0:
-		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made. If a node has restarted or was lost, --wait-timeout 2m waits through that.", strings.Join(problems, "\n  "))
+		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made. If a node has restarted or was lost, retry with --wait-timeout 2m.", strings.Join(problems, "\n  "))
 	case len(problems) > 0:
 		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made. rollcall subscribers --state behind shows who still lacks it, and --ignore leaves consumers out.",
 			strings.Join(problems, "\n  "))

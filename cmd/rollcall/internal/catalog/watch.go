@@ -29,7 +29,7 @@ func newWatch() *cobra.Command {
 		Long: `Print the current instances (=), then each one that is added (+), changed (~) or removed (-),
 until Ctrl-C. A name that ends in * watches all services with that prefix. When a node fails,
 the watch continues at the next --addr from the same index. JSON is one object a line.
-For a service that borrows, it names the source at each change; watch that for the instances.`,
+For a service that uses a fallback, it names the source at each change; watch the source for the instances.`,
 		Example: "  rollcall watch orders\n  rollcall watch '*' -g '*' -o json",
 	}, watch)
 }
@@ -76,11 +76,11 @@ func renderWatchEvent(t *output.Text, e apiv1.WatchEvent, sources map[string]str
 		switch was := sources[name]; {
 		case from != "":
 			sources[name] = from
-			t.Row(now, sign, name, "borrowed from "+from)
+			t.Row(now, sign, name, "falls back to "+from)
 			printed++
 		case was != "":
 			delete(sources, name)
-			t.Row(now, sign, name, "no longer borrowed from "+was)
+			t.Row(now, sign, name, "no longer falls back to "+was)
 			printed++
 		}
 	}

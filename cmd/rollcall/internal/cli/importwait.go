@@ -21,7 +21,7 @@ const surveyTime = 8 * time.Second
 func (s *Session) EndImportWait(ctx context.Context, incomplete string) error {
 	switch waits, obstacle, err := s.importWait(ctx); {
 	case err != nil:
-		return Exitf(ExitFailure, "the configurations are stored, but the hold on absent ones cannot be read: %v\nRun the import again", err)
+		return Exitf(ExitFailure, "the configurations are stored, but the state of empty-cluster protection cannot be read: %v\nRun the import again", err)
 	case !waits:
 		return nil
 	case incomplete != "":
@@ -44,7 +44,7 @@ func (s *Session) EndImportWait(ctx context.Context, incomplete string) error {
 // NoteImportWait is for a command that users may take for an import. It says nothing if the node cannot be asked.
 func (s *Session) NoteImportWait(ctx context.Context) {
 	if waits, _ := s.nodeAwaitsImport(ctx); waits {
-		s.noteStillWaits("this command does not end the wait")
+		s.noteStillWaits("this command does not count as one")
 	}
 }
 
@@ -61,7 +61,7 @@ func (s *Session) importWait(ctx context.Context) (waits bool, obstacle string, 
 		return false, "", nil
 	case api.Status(err) == http.StatusForbidden:
 		waits, err = s.nodeAwaitsImport(ctx)
-		return waits, "only an administrator can end the wait", err
+		return waits, "only an administrator can turn off empty-cluster protection", err
 	case err != nil:
 		return false, "", err
 	case len(hold.Copies) > 0:

@@ -14,7 +14,7 @@ const MaxNamed = 20
 // AddWait gives a command the flags --wait and --wait-timeout. goal completes "return when".
 func AddWait(cmd *cobra.Command, goal string) {
 	cmd.Flags().Bool("wait", false, "return when "+goal+"; otherwise name those that do not, with exit code 7")
-	cmd.Flags().Duration("wait-timeout", 30*time.Second, "how long --wait waits; it implies --wait")
+	cmd.Flags().Duration("wait-timeout", 30*time.Second, "time limit of --wait; it implies --wait")
 }
 
 // Wait returns what the flags of AddWait ask for.

@@ -33,16 +33,16 @@ func TestSharedAddress_IsAProblemAfterAMinute(t *testing.T) {
 		d.prints("problems", 0, "No problems found")
 		claim(d.clients[0], "orders", bridged, 8080, grpcclient.Object{"version": "2"})
 		d.pass(15 * time.Second)
-		d.prints("problems", cli.ExitDiffers, "misdirected +public +orders .*3 hosts claim 127.17.0.2:8080", "127.0.2.5, 127.0.2.6, 127.0.2.7", "spring.cloud.nacos.discovery.ip")
+		d.prints("problems", cli.ExitDiffers, "misdirected +public +orders .*3 hosts register 127.17.0.2:8080", "127.0.2.5, 127.0.2.6, 127.0.2.7", "spring.cloud.nacos.discovery.ip")
 		d.prints("explain orders 127.17.0.2:8080", 0, "claim +no +127.17.0.2 via 127.0.2.5", "via 127.0.2.6", "via 127.0.2.7", "spring.cloud.nacos.discovery.ip", "only that its client is connected")
-		d.prints("explain orders", 0, "3 hosts claim 127.17.0.2:8080")
+		d.prints("explain orders", 0, "3 hosts register 127.17.0.2:8080")
 
 		for _, c := range d.clients {
 			claim(c, "orders", bridged, 8080, grpcclient.Object{"rollcall.shared": "true"})
 		}
 		d.pass(2 * time.Second)
 		d.prints("problems", 0, "No problems found")
-		d.prints("explain orders 127.17.0.2:8080", 0, "claim +yes +127.17.0.2 via 127.0.2.5", "!hosts claim")
+		d.prints("explain orders 127.17.0.2:8080", 0, "claim +yes +127.17.0.2 via 127.0.2.5", "!hosts register")
 	})
 }
 

@@ -61,7 +61,7 @@ func TestConfigs_AChangeInALentNamespaceNamesTheOtherSite(t *testing.T) {
 	inTwoSites(t, func(t *testing.T, s twoSites) {
 		const note = "the other site does not get"
 		s.write("one", "a: 1\n")
-		s.says("configs set a.yaml -f one --wait", 0, "Namespace public is lent.*"+note)
+		s.says("configs set a.yaml -f one --wait", 0, "Namespace public is exported.*"+note)
 		s.neverSays("configs set a.yaml -f one", note)
 		s.neverSays("configs set a.yaml -f one -n lab", note)
 		s.says("configs delete a.yaml -y", 0, note)

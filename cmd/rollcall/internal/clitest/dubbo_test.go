@@ -68,7 +68,7 @@ func TestDubbo_IsToldItsOwnSettingForTheAddress(t *testing.T) {
 			claim(d.connect(host, "127.17.0.2", grpcclient.JavaSetup), "orders", "127.17.0.2", 20880, ofDubbo)
 		}
 		d.pass(65 * time.Second)
-		d.prints("problems", cli.ExitDiffers, "2 hosts claim.*DUBBO_IP_TO_REGISTRY", "!spring")
+		d.prints("problems", cli.ExitDiffers, "2 hosts register.*DUBBO_IP_TO_REGISTRY", "!spring")
 		d.prints("explain orders --dial", cli.ExitDiffers, "DUBBO_IP_TO_REGISTRY and DUBBO_PORT_TO_REGISTRY", "!spring")
 	})
 }

@@ -15,7 +15,7 @@ func TestFailover_AnotherBorrowerDoesNotHideTheLoss(t *testing.T) {
 	withConsumers(t, func(t *testing.T, s twoSites) {
 		s.Must("namespaces set public --fallback none -y")
 		s.Must("namespaces set pubic --fallback west -y")
-		s.lostFailover("east", s.east, "it has no fallback, although it serves in the mirror west")
+		s.lostFailover("east", s.east, "it has no fallback, although it is available in the mirror west")
 		s.neverSays("doctor", "no mirror")
 	})
 }
@@ -124,6 +124,6 @@ func TestFailover_AMirrorThatIsOnlyDrainedIsNotCalledEmpty(t *testing.T) {
 		s.Must("drain tax 127.2.0.2 -y --context west")
 		s.Until("instances tax -n west", clitest.Prints("disabled"))
 		time.Sleep(2 * time.Second) // a census serves for 1.5 s
-		s.says("problems", cli.ExitDiffers, "tax .*no instance serves here or in the mirror")
+		s.says("problems", cli.ExitDiffers, "tax .*no instance is available here or in the mirror")
 	})
 }

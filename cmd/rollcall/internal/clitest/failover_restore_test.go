@@ -14,17 +14,17 @@ import (
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
-const leftOut = "left out 1 ephemeral instance of services whose fallback serves: public/DEFAULT_GROUP@@pay\n"
+const leftOut = "left out 1 ephemeral instance of services whose fallback has available instances: public/DEFAULT_GROUP@@pay\n"
 
 func TestRestore_KeepsAWorkingFailover(t *testing.T) {
 	withConsumers(t, func(t *testing.T, s twoSites) {
 		s.Must("backup save east.rcbak")
 		s.Must("deregister pay 127.1.0.1")
 		s.Must("backup verify --live east.rcbak")
-		s.says("backup restore east.rcbak -y", 0, "not restore +the ephemeral instances of public/DEFAULT_GROUP@@pay: its fallback serves(?s:.*)"+leftOut)
+		s.says("backup restore east.rcbak -y", 0, "not restore +the ephemeral instances of public/DEFAULT_GROUP@@pay: its fallback has available instances(?s:.*)"+leftOut)
 		s.gets(s.east, "pay", "127.2.0.1")
 
-		s.neverSays("backup restore east.rcbak -y --exact --undo-file undo.rcbak", "fallback serves")
+		s.neverSays("backup restore east.rcbak -y --exact --undo-file undo.rcbak", "fallback has available instances")
 		s.gets(s.east, "pay", "127.1.0.1")
 	})
 }
@@ -63,7 +63,7 @@ func TestRestore_BringsBackWhatNoFallbackReplaces(t *testing.T) {
 					time.Sleep(40 * time.Second)
 				}
 				if row.want == "127.1.0.1" {
-					s.neverSays("backup restore east.rcbak -y", "fallback serves")
+					s.neverSays("backup restore east.rcbak -y", "fallback has available instances")
 				} else {
 					s.says("backup restore east.rcbak -y", 0, leftOut)
 				}
@@ -126,7 +126,7 @@ func TestRestore_LeavesNothingOutBelowLevel21(t *testing.T) {
 		s.Must("namespaces set public --fallback spare -y")
 		s.Must("backup save east.rcbak")
 		s.Must("deregister pay 127.1.0.1")
-		s.neverSays("backup restore east.rcbak -y", "fallback serves")
+		s.neverSays("backup restore east.rcbak -y", "fallback has available instances")
 		s.Must("backup verify --live east.rcbak")
 	})
 }
@@ -140,7 +140,7 @@ func TestRestore_NamesTheServicesThatLoseTheirFallback(t *testing.T) {
 		s.Must("namespaces set public --fallback west -y")
 		s.Must("deregister pay 127.1.0.1")
 		s.Must("deregister pay 127.1.0.9")
-		const warning = "would have no serving instance afterwards.*: "
+		const warning = "would have no available instance afterwards.*: "
 		s.says("backup restore east.rcbak", cli.ExitFailure, warning+"public/DEFAULT_GROUP@@tax\n")
 
 		s.Must("drain --all -y") // which the restore keeps

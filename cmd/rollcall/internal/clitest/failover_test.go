@@ -23,7 +23,7 @@ func withConsumers(t *testing.T, test func(*testing.T, twoSites)) {
 		s.gets(s.east, "pay", "127.1.0.1")
 		s.gets(s.west, "pay", "127.2.0.1")
 		s.says("problems", 0, "No problems")
-		s.says("explain pay", 0, "failover +yes +it would fail over to west, with 1 serving instance\n")
+		s.says("explain pay", 0, "failover +yes +it would fail over to west, with 1 available instance\n")
 		s.says("doctor", 0, "failover +- +ok")
 		test(t, s)
 	})
@@ -115,7 +115,7 @@ func TestFailover_IsLostByADrainInTheMirror(t *testing.T) {
 		s.Until("problems", clitest.Succeeds) // the other site has nothing to offer meanwhile
 		s.Must("undrain -A --ip 127.2.0.1 --context west")
 		time.Sleep(time.Second)
-		const cause = "the drain of 127.2.0.1 in this site holds its instances in the mirror west"
+		const cause = "the drain of 127.2.0.1 in this site excludes its instances in the mirror west"
 		s.lostFailover("east", s.east, cause)
 
 		s.Must("drain pay 127.1.0.1 -y")
@@ -127,7 +127,7 @@ func TestFailover_IsLostByADrainInTheMirror(t *testing.T) {
 func TestFailover_AStandingDrainWithAReasonMarksAnIsolation(t *testing.T) {
 	withConsumers(t, func(t *testing.T, s twoSites) {
 		s.Must("drain --inside 127.2.0.0/16 -n west -y")
-		s.lostFailover("east", s.east, "the standing drain network=127.2.0.0/16 holds its instances in the mirror west")
+		s.lostFailover("east", s.east, "the standing drain network=127.2.0.0/16 excludes its instances in the mirror west")
 		s.Must("drain --inside 127.2.0.0/16 -n west -y --reason audit")
 		for _, fallback := range []string{"west", "none"} {
 			s.Must("namespaces set public -y --fallback " + fallback)
@@ -148,7 +148,7 @@ func TestFailover_ProblemsAreGroupedByCause(t *testing.T) {
 		s.gets(s.east, "cart", "127.1.0.3")
 		time.Sleep(2 * time.Second) // a census serves for 1.5 s
 		s.Must("namespaces set public --fallback none -y")
-		const sentence = "it would not fail over: it has no fallback, although it serves in the mirror west\n"
+		const sentence = "it would not fail over: it has no fallback, although it is available in the mirror west\n"
 		s.says("problems", cli.ExitDiffers, "2 problems(?s:.*)no_failover +public +cart, pay +- +shop +"+sentence)
 		s.says("problems --kind no_failover", cli.ExitDiffers, "public +cart +- +shop +"+sentence+".*public +pay ")
 		s.says("doctor", 0, "warn +cart, pay in public: "+sentence+"(?s:.*)rollcall namespaces set public --fallback west")
@@ -157,9 +157,9 @@ func TestFailover_ProblemsAreGroupedByCause(t *testing.T) {
 
 func TestFailover_ExplainKnowsWhatThePlanKnows(t *testing.T) {
 	withConsumers(t, func(t *testing.T, s twoSites) {
-		s.says("explain pay --clusters HZ", 0, "failover +no +it would not fail over: west has no serving instance in the clusters that the consumer asks for")
+		s.says("explain pay --clusters HZ", 0, "failover +no +it would not fail over: west has no available instance in the clusters that the consumer asks for")
 		s.Must("services set pay --min-instances 2")
-		s.says("explain pay", 0, "failover +no +it would fail over to west, with 1 serving instance, which is below its minimum")
+		s.says("explain pay", 0, "failover +no +it would fail over to west, with 1 available instance, which is below its minimum")
 		s.Must("services set pay --min-instances none")
 
 		s.Must("register db 127.3.0.1:80" + withoutBeats)
@@ -169,12 +169,12 @@ func TestFailover_ExplainKnowsWhatThePlanKnows(t *testing.T) {
 		s.gets(s.east, "db", "127.3.0.1")
 		s.gets(s.east, "cart", "127.1.0.3")
 		s.says("explain db", 0, "failover +no +it would not fail over: west has only the addresses of its own instances")
-		s.says("explain cart", 0, "failover +no +it would not fail over: no instance serves in west")
+		s.says("explain cart", 0, "failover +no +it would not fail over: no instance is available in west")
 		s.says("problems", 0, "No problems")
 
 		s.west.Stop()
 		time.Sleep(40 * time.Second)
-		s.says("explain pay", 0, "failover +no +it would fail over to west, with 1 serving instance, but that mirror is stale")
+		s.says("explain pay", 0, "failover +no +it would fail over to west, with 1 available instance, but that mirror is stale")
 		s.neverSays("problems", "no_failover")
 	})
 }
@@ -205,12 +205,12 @@ func TestFailover_ADisplayNameIsNoID(t *testing.T) {
 		s.says("apply -f m --dry-run", 0, hint)
 		s.Must("namespaces create " + id + " --name prod")
 		time.Sleep(10 * time.Second)
-		s.says("doctor", 0, "warn +link l lends prod, which "+hint)
+		s.says("doctor", 0, "warn +link l exports prod, which "+hint)
 		s.says("doctor", 0, "warn +link l mirrors prod, which "+hint)
-		s.says("doctor", 0, "warn +link l lends namespace typo, which does not exist")
+		s.says("doctor", 0, "warn +link l exports namespace typo, which does not exist")
 		s.says("doctor", 0, "rollcall namespaces set "+id+" --fallback other-prod")
 		s.Must("namespaces create twin --name Prod")
-		s.says("doctor", 0, "warn +link l lends prod, which "+hint+" or twin")
+		s.says("doctor", 0, "warn +link l exports prod, which "+hint+" or twin")
 		s.says("doctor", 0, "warn +link l mirrors prod, which "+hint+" or twin")
 		s.says("doctor", 0, "(?s)set "+id+" --fallback other-prod.*set twin --fallback other-prod")
 		for _, section := range []string{
@@ -223,7 +223,7 @@ func TestFailover_ADisplayNameIsNoID(t *testing.T) {
 			s.write("m", manifestHeader+section)
 			s.says("apply -f m --yes", 0, hint)
 		}
-		s.says("doctor", 0, "warn +link l lends prod, which "+hint) // although the manifests have made that namespace
+		s.says("doctor", 0, "warn +link l exports prod, which "+hint) // although the manifests have made that namespace
 		s.Must("namespaces create prod")
 		s.neverSays("apply -f m", hint)
 		s.neverSays("doctor", hint)

@@ -19,7 +19,7 @@ func TestKeepFor_KeepsAStaleMirrorUntilItsDeadline(t *testing.T) {
 		s.west.Stop()
 		time.Sleep(35 * time.Second)
 		s.says("doctor", 1, "rollcall namespaces set west --keep-for 4h")
-		s.says(keepWest+"5m --reason INC-7", 0, "does not wait for the consumers here(?s:.*)Keeping mirror west until 20")
+		s.says(keepWest+"5m --reason INC-7", 0, "stop waiting for consumers here(?s:.*)Keeping mirror west until 20")
 		s.says("audit -o json", 0, `(?s)namespace.keep.*INC-7|INC-7.*namespace.keep`)
 		time.Sleep(time.Minute)
 		s.east.Stop()

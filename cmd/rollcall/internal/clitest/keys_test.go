@@ -165,7 +165,7 @@ func TestDoctor_WarnsUntilAKeyThatStrangersCouldReadIsReplaced(t *testing.T) {
 	open := "n1 n2 n3"
 	inKeySite(t, func(o *server.Options) { o.Auth = !strings.Contains(open, o.NodeID) }, func(t *testing.T, s keySite) {
 		const exposed = `signing key +- +warn +strangers could read it`
-		s.says("doctor", 0, `warn +accounts are only prepared`)
+		s.says("doctor", 0, `warn +authentication is in permissive mode`)
 		open = "n3"
 		s.restart()
 		s.says("accounts rotate-key --yes", cli.ExitDiffers, `the key was replaced, but --auth is off on n3`)

@@ -101,7 +101,7 @@ func TestLinksFile_DoctorSaysHowToCorrectAMistypedNamespace(t *testing.T) {
 		}
 		s.write("east.yaml", strings.Replace(string(right), "from: prod", "from: prdo", 1))
 		time.Sleep(10 * time.Second)
-		s.says("doctor", 1, "does not lend namespace prdo(?s:.*)to correct or remove a mistyped one, edit the file and restart")
+		s.says("doctor", 1, "does not export namespace prdo(?s:.*)to correct or remove a mistyped one, edit the file and restart")
 		s.neverSays("doctor", "namespaces set prdo")
 
 		s.write("east.yaml", string(right))

@@ -50,7 +50,7 @@ func (s twoSites) hasDisabled(flags string, want int) {
 
 func TestApply_JudgesTheCombinedResult(t *testing.T) {
 	withTwoNetworks(t, func(t *testing.T, s twoSites) {
-		const outage = "shop in namespace prod will have no serving instance"
+		const outage = "shop in namespace prod will have no available instance"
 		for _, file := range []string{
 			`standingDrains: [{namespace: prod, select: ["network!=127.1.0.0/16"]}, {namespace: prod, select: ["network!=127.2.0.0/16"]}]`,
 			"standingDrains: [{namespace: prod, select: [metadata.zone=a]}]\noverrides: [{namespace: prod, service: shop, ip: 127.2.0.1, port: 80, enabled: false}]",
@@ -72,7 +72,7 @@ func TestApply_JudgesEveryStep(t *testing.T) {
 	withTwoNetworks(t, func(t *testing.T, s twoSites) {
 		s.Must("drain -n prod -m zone=a")
 		s.write("m", manifestHeader+"standingDrains: [{namespace: prod, select: [metadata.zone=b]}]")
-		s.says("apply -f m --prune"+guarded, cli.ExitFailure, "no serving instance.*create standing-drain prod/metadata.zone=b.*later change")
+		s.says("apply -f m --prune"+guarded, cli.ExitFailure, "no available instance.*create standing-drain prod/metadata.zone=b.*later change")
 		s.hasDisabled("-n prod", 1)
 	})
 }
@@ -103,10 +103,10 @@ func TestRequireServing_AllowsAFailoverButNoOutage(t *testing.T) {
 			"drain -A --inside 127.2.0.1 --yes --wait", "drain -A --inside 127.2.0.1 --dry-run", "drain --ip 127.2.0.1 --yes", "drain --ip 127.2.0.1 --dry-run",
 			"drain pay 127.2.0.1 --yes", "drain pay 127.2.0.1 --dry-run", "set pay 127.2.0.1 --weight 0 --yes", "deregister pay 127.2.0.1",
 		} {
-			s.says(line+" --require-serving --context west", cli.ExitFailure, "pay in namespace public will have no serving instance")
+			s.says(line+" --require-serving --context west", cli.ExitFailure, "pay in namespace public will have no available instance")
 		}
 		for _, flag := range []string{"--yes", "--dry-run"} {
-			s.says("namespaces set public --fallback none --require-serving "+flag, cli.ExitFailure, "will have no serving instance")
+			s.says("namespaces set public --fallback none --require-serving "+flag, cli.ExitFailure, "will have no available instance")
 		}
 		s.says("instances pay --context west -o json", 0, `"enabled": true`)
 		s.says("instances pay", 0, "127.2.0.1:80 +DEFAULT +healthy +1 ")
@@ -122,7 +122,7 @@ func TestRequireServing_RefusesAStaleOrExpiredMirror(t *testing.T) {
 		time.Sleep(40 * time.Second)
 		s.says("drain pay 127.1.0.1"+guarded, cli.ExitFailure, "stale mirror")
 		time.Sleep(3 * time.Minute)
-		s.says("drain pay 127.1.0.1"+guarded, cli.ExitFailure, "no serving instance")
+		s.says("drain pay 127.1.0.1"+guarded, cli.ExitFailure, "no available instance")
 		s.hasDisabled("-n public", 0)
 	})
 }
@@ -136,7 +136,7 @@ func TestRequireServing_FailsIfTheOtherSiteIsLostDuringTheWait(t *testing.T) {
 		s.west.Stop()
 		poll()
 		r := drain.Wait()
-		if r.Code != cli.ExitDiffers || !strings.Contains(r.Stderr, "borrows from a stale mirror") {
+		if r.Code != cli.ExitDiffers || !strings.Contains(r.Stderr, "falls back to a stale mirror") {
 			t.Errorf("%+v", r)
 		}
 	})
@@ -154,10 +154,10 @@ func TestRequireServing_TwoSitesNeverBothSucceed(t *testing.T) {
 			time.Sleep(time.Second)
 			poll()
 			r := east.Wait()
-			if r.Code != cli.ExitDiffers || !strings.Contains(r.Stderr, "pay in namespace public has no serving instance") {
+			if r.Code != cli.ExitDiffers || !strings.Contains(r.Stderr, "pay in namespace public has no available instance") {
 				t.Errorf("%s: %+v", what, r)
 			}
-			s.says("drain "+what+" --wait -o json"+guarded, cli.ExitDiffers, `has no serving instance(?s:.*)"done": false`)
+			s.says("drain "+what+" --wait -o json"+guarded, cli.ExitDiffers, `has no available instance(?s:.*)"done": false`)
 			s.Must("undrain " + what)
 			s.Must("undrain pay 127.2.0.1 --context west")
 			time.Sleep(time.Second)
@@ -195,18 +195,18 @@ func TestPlan_KnowsThatMetadataCanMatchAStandingDrain(t *testing.T) {
 	withTwoNetworks(t, func(t *testing.T, s twoSites) {
 		s.Must("drain -n prod -m zone=a")
 		const set = "set shop 127.2.0.1 -n prod -m zone=a"
-		s.says(set+guarded, cli.ExitFailure, "will have no serving instance")
+		s.says(set+guarded, cli.ExitFailure, "will have no available instance")
 		s.hasDisabled("-n prod", 1)
-		s.says(set, 0, "will have no serving instance")
+		s.says(set, 0, "will have no available instance")
 		s.hasDisabled("-n prod", 2)
 	})
 }
 
 func TestPlan_KnowsMinimums(t *testing.T) {
 	withTwoNetworks(t, func(t *testing.T, s twoSites) {
-		const warning = "shop in namespace prod will have 1 serving instance, below its minimum of 2"
+		const warning = "shop in namespace prod will have 1 available instance, below its minimum of 2"
 		s.Must("services set shop -n prod --min-instances 2")
-		s.says("drain shop 127.1.0.1 -n prod"+guarded, cli.ExitFailure, warning)
+		s.says("drain shop 127.1.0.1 -n prod"+guarded, cli.ExitFailure, warning+"(?s:.*)shop in namespace prod would fall below its minimum")
 		s.says("drain shop 127.1.0.1 -n prod", 0, warning)
 	})
 }
@@ -216,7 +216,7 @@ func TestPlan_ASourceWithOnlyTheDrainedAddressIsNoFailover(t *testing.T) {
 		s.Must("register shop 127.1.0.1:80 -n lab" + withoutBeats)
 		s.Must("namespaces set lab --fallback prod -y")
 		s.Must("drain shop 127.2.0.1 -n prod")
-		s.says("drain shop 127.1.0.1 -n lab"+guarded, cli.ExitFailure, "no serving instance.*source prod has only")
+		s.says("drain shop 127.1.0.1 -n lab"+guarded, cli.ExitFailure, "no available instance.*source prod has only")
 	})
 }
 
@@ -226,8 +226,8 @@ func TestPlan_KnowsTheClustersThatConsumersAskFor(t *testing.T) {
 		s.Must("register cart 127.2.0.3:80 --cluster SH --context west" + withoutBeats)
 		s.Until("instances -n west", clitest.Prints("cart"))
 		s.east.Must(t, "GET", "/nacos/v1/ns/instance/list", "serviceName=cart&clusters=HZ")
-		const warning = "cart in namespace public will have no serving instance in cluster HZ, which 1 consumer asks for"
-		s.says("drain -A --inside 127.1.0.0/16 --dry-run", 0, warning+"(?s:.*)cart in namespace public will borrow from west: 1 serving instance for 0 consumers")
+		const warning = "cart in namespace public will have no available instance in cluster HZ, which 1 consumer asks for"
+		s.says("drain -A --inside 127.1.0.0/16 --dry-run", 0, warning+"(?s:.*)cart in namespace public will fall back to west: 1 available instance for 0 consumers")
 		s.says("drain -A --inside 127.1.0.0/16"+guarded, cli.ExitFailure, warning)
 		s.Must("register cart 127.1.0.4:80 --cluster other" + withoutBeats)
 		s.says("drain cart 127.1.0.3", 0, warning)
@@ -306,9 +306,9 @@ func TestApply_OnlyWarnsOfAPlanThatIsTooLarge(t *testing.T) {
 			return response.Code, response.Body.String()
 		})
 		s.write("m", manifestHeader+"standingDrains: [{namespace: prod, select: [metadata.zone=a]}]")
-		s.says("apply -f m"+guarded+tooLarge, cli.ExitFailure, "needs a verdict for every service: the plan is too large")
+		s.says("apply -f m"+guarded+tooLarge, cli.ExitFailure, "needs a result for every service: the plan is too large")
 		s.hasDisabled("-n prod", 0)
-		s.says("apply -f m"+tooLarge, 0, "It is unknown whether all services keep serving")
+		s.says("apply -f m"+tooLarge, 0, "It is unknown whether all services stay available")
 		s.hasDisabled("-n prod", 1)
 	})
 }
@@ -333,7 +333,7 @@ func TestFailedPlan_StillAsksAboutALastInstance(t *testing.T) {
 		for _, status := range planFailures {
 			addr := failing(t, s.east.HTTP, status, "/plan")
 			for _, line := range []string{"drain shop 127.1.0.1 -n prod", "drain --ip 127.1.0.1 -n prod", "drain --inside 127.1.0.1 -A", "apply -f m"} {
-				s.says(line+addr, cli.ExitFailure, "shop in namespace prod will have no serving instance(?s:.*)not confirmed")
+				s.says(line+addr, cli.ExitFailure, "shop in namespace prod will have no available instance(?s:.*)not confirmed")
 				r := s.Exec(line + guarded + addr)
 				if r.Code == cli.ExitOK || !strings.Contains(r.Stderr, "no plan") {
 					t.Errorf("%s passes the guard after status %d: %+v", line, status, r)
@@ -354,7 +354,7 @@ func TestFailedPlan_StopsNoChangeThatNeverAsks(t *testing.T) {
 			for _, line := range []string{
 				"undrain -m zone=a -n prod", "undrain shop 127.1.0.1 -n prod", "set shop 127.1.0.1 -n prod --weight 2", "apply -f m", "deregister db 127.1.0.9 -n prod",
 			} {
-				s.says(line+addr, 0, "It is unknown whether all services keep serving")
+				s.says(line+addr, 0, "It is unknown whether all services stay available")
 			}
 			s.hasDisabled("-n prod", 0)
 		}
@@ -372,7 +372,7 @@ func TestOlderNode_StillAsksAndFailsTheGuard(t *testing.T) {
 		s.says("drain pay 127.1.0.1 --dry-run"+older, 0, "AFTERWARDS(?s:.*)failover")
 		s.says("deregister pay 127.1.0.1 --require-serving"+older, cli.ExitFailure, "upgrade")
 		s.says("namespaces set lab --fallback west"+guarded+older, cli.ExitFailure, "upgrade")
-		s.says("drain pay 127.1.0.1"+olderNode(t, s.east.HTTP, "/plan", "/drain/plan"), cli.ExitFailure, "no serving instance(?s:.*)not confirmed")
+		s.says("drain pay 127.1.0.1"+olderNode(t, s.east.HTTP, "/plan", "/drain/plan"), cli.ExitFailure, "no available instance(?s:.*)not confirmed")
 		s.hasDisabled("-n public", 0)
 		s.Must("apply -f m --yes" + older)
 		s.hasDisabled("-n public", 1)

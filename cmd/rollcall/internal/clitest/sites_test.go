@@ -79,7 +79,7 @@ func TestLinks_CommandsFollowTheLossOfASite(t *testing.T) {
 		s.says("status", 0, "stale +2 +[0-9]+s .*connection refused")
 		s.says("status -o yaml", 0, "state: stale")
 		s.says("doctor", 1, "FAIL +link l: mirror west is stale")
-		s.says("namespaces set lab --fallback west -y", 0, "borrow from west .a stale mirror")
+		s.says("namespaces set lab --fallback west -y", 0, "fall back to west .a stale mirror")
 		s.write("m", "apiVersion: rollcall/v1\nfallbacks: [{namespace: dev, sources: [west]}]")
 		s.says("apply -f m --dry-run", 0, "stale mirror")
 		const failedWait = "(?s)behind link l.*--ignore links"
@@ -94,7 +94,7 @@ func TestLinks_CommandsFollowTheLossOfASite(t *testing.T) {
 		s.says("deregister pay 127.1.0.1 --wait-timeout 1s", cli.ExitDiffers, failedWait)
 
 		time.Sleep(3 * time.Minute)
-		s.says("status", 0, "expired +0 (?s:.*)the loan of namespace public has expired")
+		s.says("status", 0, "expired +0 (?s:.*)the export lease of namespace public has expired")
 	})
 }
 

@@ -147,7 +147,7 @@ func TestLinks_ATokenThatLacksANamespaceNamesIt(t *testing.T) {
 	withAccounts(t, mistyped, func(t *testing.T, s twoSites) {
 		s.write("west", s.Must("tokens create narrow public,east r --ttl 365d --context west"))
 		time.Sleep(time.Minute)
-		s.says("doctor", 1, "lends no namespace prdo that the token may read")
+		s.says("doctor", 1, "exports no namespace prdo that the token may read")
 		s.says("status", 0, "west-prod .* the token may not read namespace prdo")
 	})
 }

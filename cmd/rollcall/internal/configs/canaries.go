@@ -89,7 +89,7 @@ func (o *single) checkCanaries() (lost bool, err error) {
 	o.tell()
 	lost = warningOf(step, apiv1.WarnLostCanary) != ""
 	if step.Canaries == nil {
-		o.Note("Warning: the node runs a release that cannot check canaries. rollcall configs listeners shows who holds the gray content.")
+		o.Note("Warning: the node runs a release that cannot check canaries. rollcall configs listeners shows who has the gray content.")
 	}
 	return lost, nil
 }

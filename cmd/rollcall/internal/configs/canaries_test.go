@@ -136,7 +136,7 @@ func TestShare_ReachesOneThreeAndTen(t *testing.T) {
 			if wider := r.holders("v: 2", 3); !slices.Contains(wider, canary) {
 				r.T.Errorf("%v lacks the first canary %s", wider, canary)
 			}
-			r.prints(lastStep, 0, "held by 3 listeners")
+			r.prints(lastStep, 0, "cached by 3 listeners")
 			r.holders("v: 2", 10)
 			r.prints(lastStep, cli.ExitNotFound, "beta was promoted")
 		})
@@ -336,9 +336,9 @@ func TestShare_ACanaryThatDiesDuringAQuestionStopsTheStep(t *testing.T) {
 func TestPromote_WithoutStrictOnlyWarns(t *testing.T) {
 	withReplicas(t, sdkmodel.Java, func(r *replicas) {
 		r.set("orders.yaml --gray-tag blue", "v: 2")
-		r.prints("configs promote orders.yaml --strict", cli.ExitDiffers, "held by 0 listeners", "no listener holds the gray content tag_blue")
+		r.prints("configs promote orders.yaml --strict", cli.ExitDiffers, "cached by 0 listeners", "no listener has the gray content tag_blue")
 		r.holders("v: 2", 0)
-		r.prints("configs promote orders.yaml", 0, "Warning: no listener holds")
+		r.prints("configs promote orders.yaml", 0, "Warning: no listener has")
 		r.holders("v: 2", 10)
 	})
 }

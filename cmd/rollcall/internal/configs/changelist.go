@@ -19,7 +19,7 @@ import (
 func newChangeList() *cobra.Command {
 	cmd := cli.List(&cobra.Command{
 		Use: "changes", Short: "List who changed which configuration and why, the newest first",
-		Long: `List what the histories of a namespace hold, as far as you may read them.
+		Long: `List the changes in the histories of a namespace, as far as you may read them.
 "rollcall configs diff NAME REPLACES REVISION" shows a change.`,
 		Example: "  rollcall configs changes -n prod --since 24h\n  rollcall configs changes -A --author ann --since 7d --until 1d",
 	})

@@ -271,7 +271,7 @@ func arriving(s shell) {
 	s.Must("configs export $DIR/staged.zip -n staged")
 	const importing = "configs import $DIR/staged.zip --overwrite --yes "
 	slow.stalled.Store(true)
-	s.prints(importing+"--wait-timeout 300ms", cli.ExitDiffers, "1 updated", fmt.Sprintf("127.0.0.1 on n3 holds %d of app", two))
+	s.prints(importing+"--wait-timeout 300ms", cli.ExitDiffers, "1 updated", fmt.Sprintf("127.0.0.1 on n3 has %d of app", two))
 	s.write("retried/app", "imported")
 	s.prints("configs apply $DIR/retried --wait-timeout 300ms", cli.ExitDiffers, "No changes", "127.0.0.1 on n3")
 	slow.stalled.Store(false)
@@ -282,7 +282,7 @@ func arriving(s shell) {
 	two = s.set("app --wait", "two")
 	slow.stalled.Store(true)
 	s.Stdin = "three"
-	s.prints("configs set app -f - --gray-ips 127.0.0.1 --wait-timeout 300ms", cli.ExitDiffers, "Published", fmt.Sprintf("127.0.0.1 on n3 holds %d of app", two))
+	s.prints("configs set app -f - --gray-ips 127.0.0.1 --wait-timeout 300ms", cli.ExitDiffers, "Published", fmt.Sprintf("127.0.0.1 on n3 has %d of app", two))
 	slow.stalled.Store(false)
 	s.prints("configs listeners app --wait", 0, "beta: address in 127.0.0.1", "2 of 2")
 	s.prints("configs delete app", cli.ExitFailure, "in use by 2 listeners", "127.0.0.1 on n2", "not confirmed")

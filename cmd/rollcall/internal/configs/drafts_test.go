@@ -101,7 +101,7 @@ func TestDraft_EachChangeWaitsForItsApproval(t *testing.T) {
 			{"apply $DIR/folder", "creates a new configuration", "b.yaml", "b: 1"},
 			{"edit a.yaml", "+pool: 40", "a.yaml", "pool: 40"},
 			{"set a.yaml -f $DIR/next --gray-tag blue", "only for clients with tag blue", "a.yaml --gray tag_blue", "pool: 20"},
-			{"promote a.yaml", "no listener holds the gray content", "a.yaml", "pool: 20"},
+			{"promote a.yaml", "no listener has the gray content", "a.yaml", "pool: 20"},
 			{"clone a.yaml -n dev --to-namespace prod --overwrite", "+pool: 50", "a.yaml", "pool: 50"},
 			{"set a.yaml -f $DIR/next --gray-ips 127.0.0.9", "address in 127.0.0.9", "a.yaml --gray beta", "pool: 20"},
 			{"delete a.yaml", "also ends the gray content beta", "a.yaml", ""},

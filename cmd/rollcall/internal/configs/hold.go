@@ -17,14 +17,15 @@ import (
 func newHold() *cobra.Command {
 	var release bool
 	cmd := cli.AddReason(&cobra.Command{
-		Use: "hold", Short: "Show or release the hold on configurations that only clients have",
-		Long: `A cluster that has never held a configuration sets the hold when a listener reports a content: it has
-probably lost its data. Listeners are then not told that a configuration without history is gone, so they
-keep their copies. A restore ends the hold. --release ends it for good, and the clients delete those copies.
-A new cluster that starts with --await-import or Nacos' database variables has the hold too, until an import.`,
+		Use: "hold", Short: "Show or turn off empty-cluster protection, which keeps clients' local copies",
+		Long: `Empty-cluster protection turns on when a listener reports a configuration to a cluster that has never had
+one, because the cluster has probably lost its data. Listeners are then not told that a configuration without
+history is gone, so they keep their local copies. A restore turns the protection off. --release turns it off
+for good, and the clients delete those copies.
+It is also on in a new cluster that starts with --await-import or Nacos' database variables, until an import.`,
 		Example: "  rollcall configs hold\n  rollcall configs hold --release",
 	})
-	cmd.Flags().BoolVar(&release, "release", false, "end the hold, and never set it again")
+	cmd.Flags().BoolVar(&release, "release", false, "turn off empty-cluster protection for good")
 	cli.AddYes(cmd)
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
 		var hold apiv1.ConfigHold
@@ -45,17 +46,17 @@ func renderHold(t *output.Text, hold apiv1.ConfigHold) {
 	}
 	switch {
 	case !hold.Set:
-		t.Line("The hold is not set.")
+		t.Line("Empty-cluster protection is off.")
 	case len(hold.Copies) == 0:
-		t.Line("The hold is set. No client listens to a configuration that only it has.")
+		t.Line("Empty-cluster protection is on. No client listens to a configuration that only it has.")
 	default:
-		t.Line("The hold is set. Only clients have these configurations:")
+		t.Line("Empty-cluster protection is on. Only clients have these configurations:")
 		t.Row("CONFIGURATION", "A CLIENT THAT HAS IT")
 		for _, c := range hold.Copies {
 			t.Row(c.ConfigKey.String(), c.Address)
 		}
 		if len(hold.Copies) >= apiv1.MaxConfigCopies {
-			t.Line("There may be more: a node names at most %d. Publish these, and ask again before you release the hold.", apiv1.MaxConfigCopies)
+			t.Line("There may be more: a node names at most %d. Publish these, and ask again before you use --release.", apiv1.MaxConfigCopies)
 		}
 	}
 }
@@ -72,7 +73,7 @@ func releaseHold(ctx context.Context, s *cli.Session, hold apiv1.ConfigHold) err
 		return err
 	}
 	if !hold.Set && !hold.AwaitsImport {
-		return s.Done(result, "the hold was not set, and will not be")
+		return s.Done(result, "empty-cluster protection was off, and stays off for good")
 	}
-	return s.Done(result, "released the hold")
+	return s.Done(result, "turned off empty-cluster protection")
 }

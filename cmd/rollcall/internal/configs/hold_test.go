@@ -24,7 +24,7 @@ func TestHold_NamesTheCopiesAndAsksBeforeItReleases(t *testing.T) {
 				t.Errorf("it shows %q, want %q", got, want)
 			}
 		}
-		shows("not set")
+		shows("protection is off")
 		app, db := grpcclient.Dial(t, m.Node.GRPC().Addr().String()), grpcclient.Config{Group: "shop", DataID: "db"}
 		app.ListenConfigs(db.Holding("last copy"))
 		s.Fails("configs hold --release", cli.ExitFailure, "public/shop/db")
@@ -33,6 +33,6 @@ func TestHold_NamesTheCopiesAndAsksBeforeItReleases(t *testing.T) {
 		if got := app.ConfigChanged(); got != db {
 			t.Errorf("the client is told of %v", got)
 		}
-		shows("not set")
+		shows("protection is off")
 	})
 }

@@ -28,8 +28,8 @@ func (s session) rollout(ctx context.Context, k apiv1.ConfigKey, limit int) (r a
 
 func newListeners() *cobra.Command {
 	cmd := cli.List(&cobra.Command{
-		Use: "listeners [NAME]", Aliases: []string{"rollout"}, Short: "Show which clients, on any node, hold which revision",
-		Long: "Show the clients that listen to a configuration: the revision that each holds, the one that it is served,\n" +
+		Use: "listeners [NAME]", Aliases: []string{"rollout"}, Short: "Show which clients, on any node, have which revision",
+		Long: "Show the clients that listen to a configuration: the revision that each has cached, the one that it is served,\n" +
 			"and the rule by which it gets a gray content. During a gray release, also say whether its canaries are well.\n" +
 			"A client that is refused or only reads gets no row, but may be named in a note.\n" +
 			"With --address instead of NAME, list the configurations that the clients there listen to or have lately read,\n" +
@@ -70,7 +70,7 @@ func newListeners() *cobra.Command {
 				t.Line("No client listens to %s.", k)
 				return
 			}
-			t.Row("ADDRESS", "NODE", "HOLDS", "SERVED", "CURRENT", "APP", "GRAY")
+			t.Row("ADDRESS", "NODE", "CACHED", "SERVED", "CURRENT", "APP", "GRAY")
 			for _, l := range r.Listeners {
 				served, why := "nothing", ""
 				if l.Gets != 0 {

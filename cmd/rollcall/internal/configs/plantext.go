@@ -55,7 +55,7 @@ func (s session) noteStep(subject string, step apiv1.ConfigStep) {
 		subject += ": "
 	}
 	if step.Canaries != nil {
-		s.Note("%sThe gray text is held by %s.", subject, output.Count(step.Canaries.Holders, "listener"))
+		s.Note("%sThe gray text is cached by %s.", subject, output.Count(step.Canaries.Holders, "listener"))
 	}
 	for _, stay := range step.Stays {
 		whom := "its clients"
@@ -98,7 +98,7 @@ func (s session) isNews(k apiv1.ConfigKey, text string) bool {
 func (s session) noteLent(targets []apiv1.ConfigTarget, steps []apiv1.ConfigStep) {
 	for _, t := range targets {
 		if t.Lent && slices.ContainsFunc(steps, func(step apiv1.ConfigStep) bool { return step.Namespace == t.ID && step.Changes() }) {
-			s.Note("Namespace %s is lent over a link, but the other site does not get its configurations. "+
+			s.Note("Namespace %s is exported over a link, but the other site does not get its configurations. "+
 				"Make the change there too; rollcall configs diff -A --to-context NAME compares the sites.", t.ID)
 		}
 	}

@@ -52,11 +52,11 @@ func TestStrict_TheTextOfLostCanariesIsNotPublishedForAll(t *testing.T) {
 		f.startSome(3, java)
 		f.Must(firstStep)
 		canary := f.holders("v: 2", 1)[0]
-		f.prints("configs listeners orders.yaml", 0, "beta", "held by 1 listener")
+		f.prints("configs listeners orders.yaml", 0, "beta", "cached by 1 listener")
 		f.Must(setForAll + " --dry-run")
 		f.kill(canary)
 		time.Sleep(time.Second)
-		f.prints("configs listeners orders.yaml", 0, "held by 0 listeners", "Warning: the gray content beta has lost canaries", canary)
+		f.prints("configs listeners orders.yaml", 0, "cached by 0 listeners", "Warning: the gray content beta has lost canaries", canary)
 		if got := decoded[struct {
 			Canaries map[string]apiv1.ConfigCanaries
 		}](f.shell, "configs listeners orders.yaml"); got.Canaries["beta"].Lost != 1 {

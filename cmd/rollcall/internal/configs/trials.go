@@ -74,7 +74,7 @@ func (s session) withCanaries(ctx context.Context, step apiv1.ConfigStep) apiv1.
 	trial := s.trial(ctx, step.ConfigKey, trialOf(step))
 	loss := warningOf(trial, apiv1.WarnLostCanary)
 	if trial.Canaries == nil {
-		loss = "the node cannot check canaries. rollcall configs listeners shows who holds the gray content"
+		loss = "the node cannot check canaries. rollcall configs listeners shows who has the gray content"
 	}
 	otherText := trial.MD5 != "" && trial.MD5 != step.MD5
 	if loss != "" && !otherText {
@@ -98,7 +98,7 @@ func (s session) noteTrials(k apiv1.ConfigKey, trials map[string]apiv1.ConfigSte
 			s.Note("Warning: %s has the gray content %s, and the node could not check its canaries.", name(k), gray)
 			continue
 		}
-		s.Note("The gray content %s is held by %s.", gray, output.Count(step.Canaries.Holders, "listener"))
+		s.Note("The gray content %s is cached by %s.", gray, output.Count(step.Canaries.Holders, "listener"))
 		if loss := warningOf(step, apiv1.WarnLostCanary); loss != "" {
 			s.warnOnce("", k, loss)
 		}

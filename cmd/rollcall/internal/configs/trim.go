@@ -32,7 +32,7 @@ func newTrim() *cobra.Command {
 	cmd := cli.AddReason(&cobra.Command{
 		Use: "trim [NAME]", Short: "Remove old versions from the history, for administrators",
 		Long: `Without NAME and -n, bring the history of the whole cluster down to its share of the state budget; the
-largest holder loses its oldest versions first. With -n or NAME, remove all that is older than the previous
+oldest versions of the largest history are pruned first. With -n or NAME, remove all that is older than the previous
 contents. Present and previous contents always stay, and no client notices.`,
 		Example:           "  rollcall configs trim --dry-run\n  rollcall configs trim -n dev --yes\n  rollcall configs trim -n prod rules.json",
 		ValidArgsFunction: cli.Positional(cli.Complete(completeNames)),

@@ -209,7 +209,7 @@ func newPromote() *cobra.Command {
 		Use: "promote NAME [GRAY]", Short: "Give a gray content to all clients",
 		Long: "Make a gray content the formal one and end the gray release, in one step. GRAY is needed only if there are several.\n" +
 			"If the formal content has changed since the gray text was written, this would undo that change: it asks first.\n" +
-			"It warns if no listener holds the text or canaries are lost, and then asks on a terminal.",
+			"It warns if no listener has the text or canaries are lost, and then asks on a terminal.",
 	})
 	gray := addGray(cmd, "the gray content of this `name`")
 	cmd.Flags().Bool("strict", false, strictUsage+", also with --yes")

@@ -20,7 +20,7 @@ import (
 // rolloutInterval lies between two looks at the listeners.
 const rolloutInterval = 200 * time.Millisecond
 
-func addWait(cmd *cobra.Command) { cli.AddWait(cmd, "every listener holds the new content") }
+func addWait(cmd *cobra.Command) { cli.AddWait(cmd, "every listener has the new content") }
 
 // arrival is the last look at the clients of a step.
 type arrival struct {
@@ -56,7 +56,7 @@ func (s session) await(ctx context.Context, steps ...apiv1.ConfigStep) error {
 		}
 	})
 	if errors.Is(err, api.ErrUnavailable) { // whose exit code would say that nothing was changed
-		return cli.Exitf(cli.ExitDiffers, "cannot tell which listeners hold the content: %v", err)
+		return cli.Exitf(cli.ExitDiffers, "cannot tell which listeners have the content: %v", err)
 	} else if err != nil {
 		return err
 	}
@@ -105,7 +105,7 @@ func missed(arrivals []arrival, timeout time.Duration) error {
 		}
 		for _, l := range a.rollout.Listeners {
 			if !l.Current {
-				behind = append(behind, output.Escape(fmt.Sprintf("%s on %s holds %s of %s", address(l), l.Node, holds(l), name(a.step.ConfigKey))))
+				behind = append(behind, output.Escape(fmt.Sprintf("%s on %s has %s of %s", address(l), l.Node, holds(l), name(a.step.ConfigKey))))
 			}
 		}
 	}

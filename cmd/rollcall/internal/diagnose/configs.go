@@ -12,18 +12,18 @@ import (
 func checkConfigs(nodes []apiv1.NodeDiagnostics) (findings []finding) {
 	if slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return n.AwaitsImport }) {
 		findings = append(findings, finding{"configurations", "", warned,
-			"the cluster started with --await-import or Nacos' database variables and waits for an import; until then clients keep to their snapshots",
+			"the cluster started with --await-import or Nacos' database variables and waits for an import; until then clients use their local copies",
 			"run `rollcall configs import FILE` or `rollcall import --configs`, or do without by `rollcall configs hold --release`"})
 		for _, n := range nodes {
 			if !n.AwaitsImport && !n.ConfigServiceOff {
 				findings = append(findings, finding{"configurations", n.ID, warned,
-					"this node does not wait: it calls missing configurations absent, and clients that read one delete their snapshot",
+					"this node does not wait for the import: it reports missing configurations as absent, so clients that read one delete their local copy",
 					"import now, or restart it with --config-service=false until then"})
 			}
 		}
 	} else if slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return n.ConfigHold }) {
 		findings = append(findings, finding{"configurations", "", warned,
-			"listeners reported configurations when this cluster had never had any, so it may have lost its data; they are left their copies",
+			"listeners reported configurations when this cluster had never had any, so it may have lost its data; empty-cluster protection lets them keep their local copies",
 			"restore a backup, or publish what `rollcall configs hold` lists and then add --release"})
 	}
 	var roles []string
@@ -31,7 +31,7 @@ func checkConfigs(nodes []apiv1.NodeDiagnostics) (findings []finding) {
 	for _, n := range nodes {
 		if !served { // compareSettings names a node that differs from the others
 			findings = append(findings, finding{"configurations", n.ID, warned,
-				"--config-service=false: clients of this node keep to their snapshots",
+				"--config-service=false: clients of this node use their local copies",
 				"restart without the flag once the configurations are imported or restored"})
 		}
 		roles = append(roles, n.WideRoles...)

@@ -21,7 +21,7 @@ func TestCheckConfigs_NamesNodesThatAreAllOffAndEachWideRoleOnce(t *testing.T) {
 
 func TestCheckConfigs_ReportsTheHoldOnce(t *testing.T) {
 	found := checkConfigs([]apiv1.NodeDiagnostics{{ID: "n1", ConfigHold: true}, {ID: "n2", ConfigHold: true}})
-	if len(found) != 1 || !strings.Contains(found[0].Detail, "left their copies") {
+	if len(found) != 1 || !strings.Contains(found[0].Detail, "keep their local copies") {
 		t.Errorf("got %+v", found)
 	}
 }

@@ -32,7 +32,7 @@ func newDebug() *cobra.Command {
 		GroupID: cli.GroupCluster,
 		Short:   "Write a zip archive for a bug report",
 		Long: `Collect the status, the doctor's findings, digests, switches and recent events, and the settings,
-metrics and goroutines of each member. The archive holds names and addresses, but no password,
+metrics and goroutines of each member. The archive contains names and addresses, but no password,
 token, key or metadata. What cannot be collected is listed in errors.txt. Add the logs yourself.`,
 		Example: "  rollcall debug\n  rollcall debug incident.zip",
 	}, func(ctx context.Context, s *cli.Session, args []string) error {

@@ -50,7 +50,7 @@ func renderLinks(t *output.Text, all *apiv1.Links) {
 }
 
 func expiredLoan(l apiv1.Loan) string {
-	return fmt.Sprintf("link %s: the loan of namespace %s has expired, so waits leave the other cluster out if it is silent", l.Link, l.Namespace)
+	return fmt.Sprintf("link %s: the export lease of namespace %s has expired, so --wait skips the other cluster if it does not respond", l.Link, l.Namespace)
 }
 
 // checkLinks has no finding for a cluster without links. state may be nil. idle are the findings of idleMirrors.

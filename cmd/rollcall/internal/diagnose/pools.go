@@ -24,7 +24,7 @@ func checkPool(node string, p apiv1.MemoryPool) finding {
 	}
 	if p.Refused > 0 && ago < recentRefusal || p.Name == "subscription" && percent >= fullSubscriptions {
 		f.Result = warned
-		f.Advice = "the clients that hold most are refused first: check what they do, or raise the memory limit or --" + p.Name + "-memory"
+		f.Advice = "the clients that use the most are refused first: check what they do, or raise the memory limit or --" + p.Name + "-memory"
 	}
 	return f
 }

@@ -26,7 +26,7 @@ func checkSigningKey(ctx context.Context, s *cli.Session, nodes []apiv1.NodeDiag
 	switch {
 	case key.Fingerprint != "" && !guarded:
 		findings = append(findings, finding{keyCheck, "", warned,
-			"accounts are only prepared: anybody can download a backup, which holds the signing key and the password hashes",
+			"authentication is in permissive mode: anybody can download a backup, which contains the signing key and the password hashes",
 			"set --auth on all nodes; then " + rotate})
 	case key.Exposed:
 		findings = append(findings, finding{keyCheck, "", warned,

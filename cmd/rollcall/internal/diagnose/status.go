@@ -228,16 +228,16 @@ func (s *status) render(t *output.Text) {
 
 func renderLeases(t *output.Text, l apiv1.Leases) {
 	if !l.Leading {
-		t.Line("leases: unknown without the leader; %d beats wait here for one", l.Kept)
+		t.Line("leases: unknown without the leader; %d heartbeats are queued here for one", l.Kept)
 		return
 	}
 	t.Line("leases: %d (%d unhealthy, %d late), extended by %s for pauses", l.Total, l.Unhealthy, l.Silent,
 		apiv1.Millis(l.CompensatedMs))
 	if !l.Storm {
-		t.Line("storm guard: idle")
+		t.Line("mass-eviction protection: inactive")
 		return
 	}
-	t.Line("STORM: many instances went silent at once; %d evictions wait one more delete timeout", l.Held)
+	t.Line("mass-eviction protection: ACTIVE; many instances went silent at once, so %d evictions are delayed by one more delete timeout", l.Held)
 	for _, g := range l.Groups {
 		t.Line("  silent together: %d by %s %s", g.Leases, g.By, g.Name)
 	}

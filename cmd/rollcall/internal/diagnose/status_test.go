@@ -60,7 +60,7 @@ func TestStatus_WhatIsNotWellIsNamedAndExitsWith1(t *testing.T) {
 		})
 	}
 	_, out, _ := runStatus(t, 200, strings.Replace(wellStatus, `"storm":false`, `"storm":true,"held":120,"groups":[{"by":"service","name":"public/DEFAULT_GROUP@@a","leases":120}]`, 1))
-	if !strings.Contains(out, "STORM") || !strings.Contains(out, "120 evictions") || !strings.Contains(out, "120 by service public/DEFAULT_GROUP@@a") {
+	if !strings.Contains(out, "mass-eviction protection: ACTIVE") || !strings.Contains(out, "120 evictions") || !strings.Contains(out, "120 by service public/DEFAULT_GROUP@@a") {
 		t.Errorf("a storm is not shown: %s", out)
 	}
 	_, out, _ = runStatus(t, 200, strings.Replace(wellStatus, `"leases"`, `"sessions":{"total":9,"own":3,"silent":[{"node":"n3","epoch":1,"ageMs":4500}]},"leases"`, 1))

@@ -25,7 +25,7 @@ func newVerify() *cobra.Command {
 	return cli.Remote(&cobra.Command{
 		Use:     "verify",
 		GroupID: cli.GroupCluster,
-		Short:   "Check that all members hold the same state",
+		Short:   "Check that all members have the same state",
 		Long: `Compare the digest of the replicated state on all members at one log index, and name the
 services and configurations that differ. Writes go on meanwhile. The exit code is 7 if members
 differ, and 1 if a member could not be compared.`,
@@ -64,7 +64,7 @@ func renderVerification(t *output.Text, v apiv1.Verification, votes map[string]i
 	t.Line("")
 	switch {
 	case v.Equal:
-		t.Line("%d of %d members hold the same state at index %d.", len(v.Nodes)-votes[""], len(v.Nodes), v.Index)
+		t.Line("%d of %d members have the same state at index %d.", len(v.Nodes)-votes[""], len(v.Nodes), v.Index)
 	case len(v.Services)+len(v.Configs) == 0:
 		t.Line("The difference at index %d is outside the services and configurations, or in one that has changed since.", v.Index)
 	}

@@ -42,7 +42,7 @@ func newExport() *cobra.Command {
 		GroupID: cli.GroupInspect,
 		Short:   "Print what operators have configured, as YAML for apply",
 		Long: `Print namespaces, quotas, service settings, persistent instances, overrides, standing drains, fallbacks,
-users and permissions. Passwords, ephemeral instances and what is borrowed or mirrored are left out:
+users and permissions. Passwords, ephemeral instances and what comes from a fallback or mirror are left out:
 for a full copy, use rollcall backup.`,
 		Example: "  rollcall export > registry.yaml\n  rollcall export -n prod | rollcall diff -f - --context staging",
 	}
@@ -211,7 +211,7 @@ The changes are made one by one: after a failure, run apply again. --prune lists
 would delete and asks first; it never deletes ephemeral instances, administrators, or people
 who sign in through LDAP or OpenID Connect.
 
-It also asks if any step would take the last serving instance of a service, or if a fallback
+It also asks if any step would take the last available instance of a service, or if a fallback
 would lose a live mirror to a namespace that does not exist. In a script, --yes --require-serving
 allows a failover but no outage.`,
 		Example: "  rollcall apply -f registry.yaml --dry-run\n  rollcall apply -f prod.yaml -n prod --prune --yes",

@@ -38,7 +38,7 @@ func TestFallbacks(t *testing.T) {
 		for i := range fallback.MaxBorrowers {
 			s.Stdin += fmt.Sprintf("- {namespace: n%d, sources: [dev]}\n", i)
 		}
-		s.Fails("apply -f -", cli.ExitUsage, "has 64 borrowers")
+		s.Fails("apply -f -", cli.ExitUsage, "is the source of 64 fallbacks")
 		s.Must("services set pay -n lab -m a=b")
 		run(" --prune --yes", "namespaces: []\nservices: []\nfallbacks: []")
 		s.Golden("fallbacks")

@@ -83,7 +83,7 @@ func (m *migration) mirror(ctx context.Context, f importFlags) error {
 		standing.update(m, r.Problems)
 		for _, s := range r.Status {
 			if shown[s.Target] != s {
-				m.Note("%s -> %s: %s, %s, %d held", s.Source, s.Target,
+				m.Note("%s -> %s: %s, %s, %d unconfirmed", s.Source, s.Target,
 					output.Count(s.Originals, "original"), output.Count(s.Mirrors, "mirror"), s.Held)
 			}
 			shown[s.Target] = s

@@ -123,9 +123,9 @@ func TestFollow_OutageOfTheSourceWipesNothing(t *testing.T) {
 		theirs.instance("POST", "web", "a", lasting)
 		sh := ours.shell(t)
 		first := sh.Start(line)
-		first.Await("1 original, 1 mirror, 0 held")
+		first.Await("1 original, 1 mirror, 0 unconfirmed")
 		down.Store(true)
-		first.Await("0 originals, 1 mirror, 1 held")
+		first.Await("0 originals, 1 mirror, 1 unconfirmed")
 		first.Interrupt()
 
 		second := sh.Start(line)

@@ -23,7 +23,7 @@ func (m *migration) endImportWait(ctx context.Context, r *copied) error {
 // addImportWait blocks while the cluster waits. An older node never waits.
 func (m *migration) addImportWait(ctx context.Context, v *verdict) {
 	var hold apiv1.ConfigHold
-	if err := m.API.Get(ctx, api.Path("configs", "hold"), nil, &hold); !api.IsNotFound(err) && v.checked("the wait for an import", err) && hold.AwaitsImport {
+	if err := m.API.Get(ctx, api.Path("configs", "hold"), nil, &hold); !api.IsNotFound(err) && v.checked("the pending import", err) && hold.AwaitsImport {
 		v.Findings = append(v.Findings, blocker("setting", "hold", "rollcall still waits for an import, so clients cannot publish",
 			"Once all configurations are imported, run rollcall configs hold --release."))
 	}

@@ -66,7 +66,7 @@ func (v *verdict) render(t *output.Text) {
 		t.Line("Safe to switch off %s: no provider, subscriber, listener or connection on its %s, and no difference that blocks.",
 			v.Source, output.Count(v.Members, "member"))
 	}
-	t.Line("This verdict does not cover:")
+	t.Line("This result does not cover:")
 	for _, text := range v.Blind {
 		t.Line("  %s", text)
 	}

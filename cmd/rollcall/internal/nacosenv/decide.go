@@ -175,7 +175,7 @@ func (d *Decision) decideDatabase(env Env, n Node) {
 		d.warn("%s is ignored: rollcall reads no database, and serves the configurations in its data directory", by)
 	case n.Empty && env.embedded() != "":
 		d.warn("with %s, Nacos has its configurations in an embedded database, which rollcall does not read. If this node replaces such a Nacos, "+
-			"clients are told that theirs are absent, and delete their snapshots, until `rollcall configs import` or `rollcall import --configs`: "+
+			"clients are told that theirs are absent, and delete their local copies, until `rollcall configs import` or `rollcall import --configs`: "+
 			"--await-import (ROLLCALL_AWAIT_IMPORT) makes them wait for that instead", env.embedded())
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
@@ -43,15 +44,20 @@ func passes(verdict string) bool { return severity(verdict) <= severity(apiv1.Ve
 
 // Refusal is nil unless --require-serving forbids the changes.
 func (p *Plan) Refusal() error {
-	harms := func(v apiv1.ServiceVerdict) bool { return v.Worse && !passes(v.Verdict) }
+	var harms []string
+	for _, v := range p.judged.Verdicts {
+		if v.Worse && !passes(v.Verdict) {
+			harms = append(harms, plannedState(v))
+		}
+	}
 	switch {
 	case !Guarded(p.session):
 		return nil
-	case slices.ContainsFunc(p.judged.Verdicts, harms):
-		return cli.Exitf(cli.ExitFailure, "nothing was changed, because --%s allows only a failover to a live source: "+
-			"start more instances first, or end a drain", GuardFlag)
+	case len(harms) > 0:
+		return cli.Exitf(cli.ExitFailure, "nothing was changed, because of --%s: %s. Start more instances first, or end a drain",
+			GuardFlag, output.Escape(cli.SomeOf(harms, len(harms), "; ")))
 	case len(p.judged.Unjudged) > 0:
-		return cli.Exitf(cli.ExitFailure, "nothing was changed, because --%s needs a verdict for every service: %s",
+		return cli.Exitf(cli.ExitFailure, "nothing was changed, because --%s needs a result for every service: %s",
 			GuardFlag, strings.Join(p.judged.Unjudged, "; "))
 	}
 	return nil
@@ -73,7 +79,7 @@ func (p *Plan) Recheck(ctx context.Context) (service apiv1.ServiceKey, failure s
 	}
 	now, err := p.judgeUndo(ctx, services)
 	if err != nil {
-		return service, "the verdict is unknown: " + err.Error() + NoLongerServes
+		return service, "the result is unknown: " + err.Error() + NoLongerServes
 	}
 	var failures []string
 	for _, v := range now.Verdicts {
@@ -86,7 +92,7 @@ func (p *Plan) Recheck(ctx context.Context) (service apiv1.ServiceKey, failure s
 		}
 	}
 	for _, why := range now.Unjudged {
-		failures = append(failures, "the verdict is unknown: "+why)
+		failures = append(failures, "the result is unknown: "+why)
 	}
 	if len(failures) == 0 {
 		return service, ""
@@ -125,14 +131,26 @@ type subject struct {
 
 func subjectOf(v apiv1.ServiceVerdict) subject { return subject{v.ServiceKey, v.Clusters} }
 
+func plannedState(v apiv1.ServiceVerdict) string {
+	switch {
+	case v.Verdict == apiv1.VerdictBelowMinimum:
+		return place(v.ServiceKey) + " would fall below its minimum"
+	case v.Verdict == apiv1.VerdictStaleFailover:
+		return place(v.ServiceKey) + " would fall back to a stale mirror"
+	case v.Clusters != "":
+		return place(v.ServiceKey) + " would have no available instance in cluster " + v.Clusters
+	}
+	return place(v.ServiceKey) + " would have no available instance"
+}
+
 func presentState(v apiv1.ServiceVerdict) string {
 	switch {
 	case v.Before == apiv1.VerdictBelowMinimum:
 		return place(v.ServiceKey) + " is below its minimum"
 	case v.Before == apiv1.VerdictStaleFailover:
-		return place(v.ServiceKey) + " borrows from a stale mirror"
+		return place(v.ServiceKey) + " falls back to a stale mirror"
 	case v.Clusters != "":
-		return place(v.ServiceKey) + " has no serving instance in cluster " + v.Clusters
+		return place(v.ServiceKey) + " has no available instance in cluster " + v.Clusters
 	}
-	return place(v.ServiceKey) + " has no serving instance"
+	return place(v.ServiceKey) + " has no available instance"
 }

@@ -13,7 +13,7 @@ import (
 func switchLines(all apiv1.ListSwitches, limit int) (lines []string) {
 	for _, v := range all.Switches[:min(len(all.Switches), limit)] {
 		lines = append(lines, fmt.Sprintf("%s will %s: %s for %s.", place(v.ServiceKey), switchText(v),
-			output.Count(v.Serving, "serving instance"), output.Count(v.Consumers, "consumer")))
+			output.Count(v.Serving, "available instance"), output.Count(v.Consumers, "consumer")))
 	}
 	if more := all.SwitchesTotal - len(lines); more > 0 {
 		lines = append(lines, fmt.Sprintf("%s will switch too; --dry-run lists up to %d that you may read.", output.Count(more, "other service"), MostNamed))
@@ -30,13 +30,13 @@ func switchLines(all apiv1.ListSwitches, limit int) (lines []string) {
 func switchText(v apiv1.ListSwitch) string {
 	switch {
 	case v.From == "":
-		return "borrow from " + api.SourceText(v.To, v.Stale)
+		return "fall back to " + api.SourceText(v.To, v.Stale)
 	case v.To != "":
 		return "switch from " + v.From + " to " + api.SourceText(v.To, v.Stale)
 	case v.Serving > 0:
 		return "end its failover to " + v.From + " and use its own list"
 	}
-	return "no longer borrow from " + v.From
+	return "no longer fall back to " + v.From
 }
 
 // AddSwitches joins those of two plans.

@@ -42,14 +42,14 @@ func (p *Plan) warnings(limit int) []string {
 		}
 	}
 	lines := slices.Concat(
-		upTo(limit, outages, "services will have no serving instance"),
-		upTo(limit, filters, "cluster filters will find no serving instance"),
+		upTo(limit, outages, "services will have no available instance"),
+		upTo(limit, filters, "cluster filters will find no available instance"),
 		upTo(limit, stale, "services will fail over to a stale mirror"),
 		upTo(limit, short, "services will be below their minimum"),
 		upTo(limit, failovers, "services will fail over"),
 	)
 	for _, why := range p.judged.Unjudged {
-		lines = append(lines, "It is unknown whether all services keep serving: "+why+".")
+		lines = append(lines, "It is unknown whether all services stay available: "+why+".")
 	}
 	return lines
 }
@@ -78,7 +78,7 @@ func (p *Plan) cause(v apiv1.ServiceVerdict) (text string) {
 func place(k apiv1.ServiceKey) string { return spell.Service(k) + " in namespace " + k.Namespace }
 
 func outageLine(v apiv1.ServiceVerdict) string {
-	text := place(v.ServiceKey) + " will have no serving instance"
+	text := place(v.ServiceKey) + " will have no available instance"
 	if v.Consumers > 0 {
 		text += ", and has " + output.Count(v.Consumers, "consumer")
 	}
@@ -93,7 +93,7 @@ func filterLine(v apiv1.ServiceVerdict) string {
 	if v.Consumers == 1 {
 		ask = "asks"
 	}
-	return fmt.Sprintf("%s will have no serving instance in cluster %s, which %s %s for.", place(v.ServiceKey), v.Clusters, output.Count(v.Consumers, "consumer"), ask)
+	return fmt.Sprintf("%s will have no available instance in cluster %s, which %s %s for.", place(v.ServiceKey), v.Clusters, output.Count(v.Consumers, "consumer"), ask)
 }
 
 func failoverLine(v apiv1.ServiceVerdict) string {
@@ -101,7 +101,7 @@ func failoverLine(v apiv1.ServiceVerdict) string {
 }
 
 func shortageLine(v apiv1.ServiceVerdict) string {
-	instances := output.Count(v.Serving, "serving instance")
+	instances := output.Count(v.Serving, "available instance")
 	if v.Source != "" {
 		instances += " from " + v.Source
 	}

@@ -35,7 +35,7 @@ func (c *grayCluster) sdksAsCanaries(t *testing.T) {
 			}
 
 			promote := "configs promote " + key + " -n prod --strict"
-			c.developer.run(t, promote+" --dry-run").want(t, 0, "held by 1 listener")
+			c.developer.run(t, promote+" --dry-run").want(t, 0, "cached by 1 listener")
 			canary.kill()
 			time.Sleep(grayPause)
 			c.developer.run(t, promote).want(t, grayExitStopped, "does not listen any more")

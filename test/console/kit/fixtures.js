@@ -119,7 +119,7 @@ export class Console {
   /** Drains the last serving instance of a service. */
   async drainLast(within, fields) {
     await this.openDialog('Drain', within);
-    await this.consent('Leave no serving instance');
+    await this.consent('Leave no available instance');
     await this.confirm(fields);
   }
 

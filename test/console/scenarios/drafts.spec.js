@@ -210,14 +210,14 @@ test(
     await expect.poll(async () => (await cluster.call('GET /config/rollout', key)).current).toBe(2);
     await ui.open(`/config?${new URLSearchParams(key)}`);
     await ui.openDialog('Promote');
-    await expect(ui.plan).toContainText('Listeners that hold the gray text: 1.');
+    await expect(ui.plan).toContainText('Listeners that have the gray text: 1.');
     await ui.field('Save as a draft instead of publishing').check();
     await ui.shoot('draft-by-writer');
     await ui.confirm();
     await expect(ui.result).toContainText('Nothing is published.');
 
     await ui.button('Review').click();
-    await expect(ui.plan).toContainText('Listeners that hold the gray text: 1.');
+    await expect(ui.plan).toContainText('Listeners that have the gray text: 1.');
     held.close(0);
     await expect.poll(async () => (await cluster.call('GET /config/rollout', key)).total).toBe(1);
     await ui.submit();

@@ -23,8 +23,8 @@ test(
     await expect(ui.dialog.getByRole('heading')).toContainText('public / DEFAULT_GROUP / host-web');
     await expect(ui.plan).toContainText(/2 → 1.*10\.7\.0\.1:808050% → 0%.*10\.7\.0\.2:808050% → 100%/);
     await whole.check();
-    await expect(ui.plan).toContainText('host-rpcServing instances: 1 → 0');
-    await ui.consent('Leave no serving instance');
+    await expect(ui.plan).toContainText('host-rpcAvailable instances: 1 → 0');
+    await ui.consent('Leave no available instance');
     await ui.confirm({ Reason: 'reboot' });
     await expect.poll(drains).toEqual(all);
 
@@ -85,7 +85,7 @@ test(
     await ui.button('Edit').click();
     await expect(ui.submitButton).toBeEnabled();
     await ui.field('Weight').fill('0');
-    await ui.consent('Leave no serving instance');
+    await ui.consent('Leave no available instance');
 
     let fail;
     const outage = new Promise((resolve) => (fail = resolve));

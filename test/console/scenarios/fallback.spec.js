@@ -15,7 +15,7 @@ test('a fallback is set, named wherever it lends, planned for in drains, and rem
     readList(cluster, cluster.nodes[0], 'lent', 'billing', { namespaceId: 'laptop', agent: 'Nacos-Go-Client:v1.1.4' });
   const speak = (language) => page.evaluate((to) => localStorage.setItem('rollcall-language', to), language);
   const rule = ui.row('laptop', ui.panel('Fallbacks'));
-  const borrowed = ui.panel('Borrowed instances');
+  const borrowed = ui.panel('Fallback instances');
   const name = 'namespace=laptop&service=lent';
 
   await ui.open('/namespaces?namespace=laptop');
@@ -35,7 +35,7 @@ test('a fallback is set, named wherever it lends, planned for in drains, and rem
   await ui.shoot('fallback-list-en');
 
   await ui.menu('Services').click();
-  await expect(ui.row('lent')).toContainText(/from lender.*borrows/);
+  await expect(ui.row('lent')).toContainText(/from lender.*falls back/);
   await ui.shoot('fallback-services-en');
   await ui.link('lent').click();
   await expect(borrowed).toContainText(lent.ip);
@@ -58,7 +58,7 @@ test('a fallback is set, named wherever it lends, planned for in drains, and rem
   await expect(ui.plan).toContainText('lent returns from lender to its own instances');
   await ui.cancel();
   await ui.tab('Dependencies').click();
-  await expect(ui.graph).toContainText('1 serving · from lender');
+  await expect(ui.graph).toContainText('1 available · from lender');
   await ui.shoot('fallback-graph-en');
 
   await speak('zh-CN');
@@ -66,14 +66,14 @@ test('a fallback is set, named wherever it lends, planned for in drains, and rem
   const idle = { ...own, port: 8081 };
   await cluster.register(idle, { weight: 0 });
   for (const [shot, path, ...texts] of [
-    ['services', '/services?namespace=laptop', '借自 lender'],
-    ['service', `/service?${name}`, '借用的实例'],
-    ['timeline', `/service?${name}&tab=timeline`, '不再从 lender 借用实例', '回退规则已变更（用户 admin'],
-    ['explain', `/explain?${name}&ip=${lent.ip}`, '会返回。实例列表借自 lender/', '已在来源处注册'],
-    ['idle', `/explain?${new URLSearchParams(idle)}`, '不会返回：它不健康或权重为 0。实例列表借自'],
-    ['host', `/host?ip=${lent.ip}`, 'lent 将不再从 lender 借用，且没有可用实例'],
+    ['services', '/services?namespace=laptop', '来自 lender'],
+    ['service', `/service?${name}`, '回退实例'],
+    ['timeline', `/service?${name}&tab=timeline`, '不再回退到 lender', '回退规则已变更（用户 admin'],
+    ['explain', `/explain?${name}&ip=${lent.ip}`, '会返回。已回退到 lender/', '已在来源处注册'],
+    ['idle', `/explain?${new URLSearchParams(idle)}`, '不会返回：它不健康或权重为 0。已回退到'],
+    ['host', `/host?ip=${lent.ip}`, 'lent 将不再回退到 lender，且没有可用实例'],
     ['audit', '/audit', '设置回退规则 (fallback.set)'],
-    ['list', '/namespaces', '借用中的服务'],
+    ['list', '/namespaces', '回退中的服务'],
   ]) {
     await read();
     await ui.open(path);
@@ -90,7 +90,7 @@ test('a fallback is set, named wherever it lends, planned for in drains, and rem
   await ui.open('/overrides?namespace=laptop');
   await ui.openDialog('按选择器下线');
   await ui.field('选择器').fill('network=127.39.0.0/24');
-  await expect(ui.dialog).toContainText(`lent 的 ${lent.ip}:8080（借自 lender）`);
+  await expect(ui.dialog).toContainText(`lent 的 ${lent.ip}:8080（来自 lender）`);
 
   await speak('en');
   for (const key of [own, idle]) await cluster.call('DELETE /instance', key);
@@ -98,7 +98,7 @@ test('a fallback is set, named wherever it lends, planned for in drains, and rem
   await read();
   await ui.button('Remove', rule).click();
   await expect(ui.plan).toContainText(/ignores an empty list: .*billing/);
-  await ui.consent('Leave no serving instance');
+  await ui.consent('Leave no available instance');
   await ui.shoot('fallback-remove-en');
   await ui.confirm();
   await expect(rule).toHaveCount(0);

@@ -33,7 +33,7 @@ test('a crashed service leads the overview, its graph and its host, until it is 
   await ui.link('tax', ui.panel('Problems')).click();
   await ui.tab('Dependencies').click();
   await expect(ui.graph.getByRole('link')).toHaveText([
-    'taxdown · 0 serving',
+    'taxdown · 0 available',
     'orderClients: 1',
     `${hostile}Clients: 1`,
   ]);
@@ -44,7 +44,7 @@ test('a crashed service leads the overview, its graph and its host, until it is 
   await ui.link('order', ui.panel('Subscribes to')).click();
   await ui.link('127.31.0.2:8080').first().click();
   await expect(page.getByRole('alert')).toHaveText(
-    /^Without this host, these services have no serving instance: order \(public.*\)$/,
+    /^Without this host, these services have no available instance: order \(public.*\)$/,
   );
   await expect(ui.panel('After a drain of this host')).toContainText(`1 → 01${hostile}`);
 

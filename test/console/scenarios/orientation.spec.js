@@ -106,7 +106,7 @@ test('a host is drained from its page, one namespace at a time', async ({ ui, pa
   await cluster.sync();
   await ui.open(at('/host', { ip }));
   await ui.openDialog('Drain host in hosted');
-  await ui.consent('Leave no serving instance');
+  await ui.consent('Leave no available instance');
   await ui.confirm();
   await expect(heading(page)).toBeFocused();
   await expect(ui.main.getByRole('button', { name: 'Drain host' })).toHaveText(['Drain host in aside']);

@@ -103,7 +103,7 @@ test('a share is chosen with a button, and a promotion asks about a lost canary'
   await expect(ui.panel('Rollout')).toContainText('10 of 10 current');
 
   await ui.openDialog('Promote');
-  await expect(ui.plan).toContainText('Listeners that hold the gray text: 1.');
+  await expect(ui.plan).toContainText('Listeners that have the gray text: 1.');
   await expect(ui.submitButton).toBeEnabled();
 
   const canary = held().indexOf(next);
@@ -112,7 +112,7 @@ test('a share is chosen with a button, and a promotion asks about a lost canary'
   await expect.poll(async () => (await cluster.call('GET /config/rollout', key)).total).toBe(9);
   await ui.submit();
   await expect(ui.dialog).toContainText('The canaries have become worse');
-  await expect(ui.plan).toContainText('Listeners that hold the gray text: 0.');
+  await expect(ui.plan).toContainText('Listeners that have the gray text: 0.');
   await expect(ui.plan).toContainText(`${address} does not listen any more.`);
   await ui.shoot('lost-canary-en');
   expect(holders()).toBe(1);

@@ -21,7 +21,7 @@ const en = {
   addresses: 'IP addresses',
   strip: 'Gray release beta',
   rollout: 'Rollout',
-  holders: (n) => `Listeners that hold the gray text: ${n}.`,
+  holders: (n) => `Listeners that have the gray text: ${n}.`,
   well: 'No canary is lost.',
   lost: '127.0.0.11 does not listen any more.',
   end: 'End',
@@ -54,7 +54,7 @@ const zh = {
   addresses: 'IP 地址',
   strip: '灰度发布 beta',
   rollout: '推送进度',
-  holders: (n) => `${n} 个监听者持有该灰度内容。`,
+  holders: (n) => `${n} 个监听者已获取该灰度内容。`,
   well: '没有失去灰度实例。',
   lost: '127.0.0.11 已不再监听。',
   end: '停止灰度',
@@ -249,7 +249,7 @@ test('a release is widened from the top of its page, but never with a text that 
   await cluster.publish({ ...key, content: 'size: [', force: true, gray: { name: 'east', rule: 'zone=east' } });
   await ui.open(at('/config', key));
   await expect(ui.main.getByRole('heading', { level: 2 }).first()).toHaveText(en.strip);
-  await expect(ui.panel('Gray release east')).toContainText('No listener holds the gray text');
+  await expect(ui.panel('Gray release east')).toContainText('No listener has the gray text');
   await page.setViewportSize(phone);
   await ui.shoot('strips-phone');
   await page.setViewportSize({ width: 1366, height: 860 });

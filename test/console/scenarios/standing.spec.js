@@ -25,7 +25,7 @@ test('a standing drain is set, named wherever it holds, and ended by those who m
   await ui.field('Selector').fill(term);
   await ui.field('Group').fill('DEFAULT_GROUP');
   await ui.field('Duration of the drain').selectOption('2h');
-  await ui.consent('Leave no serving instance');
+  await ui.consent('Leave no available instance');
   await ui.shoot('standing-set-en');
   await ui.confirm({ Reason: reason });
   await expect(ui.progress).toContainText(/^waiting.*billing · racked/);
@@ -45,7 +45,7 @@ test('a standing drain is set, named wherever it holds, and ended by those who m
 
   // The second edit starts from an override, beneath which the instance is enabled.
   await ui.open('/service?service=racked');
-  await expect(ui.row(key.ip)).toContainText(`heldStanding drain ${term} in group DEFAULT_GROUPadmin: ${reason}`);
+  await expect(ui.row(key.ip)).toContainText(`excludedStanding drain ${term} in group DEFAULT_GROUPadmin: ${reason}`);
   await expect(ui.row(key.ip).getByRole('button')).toHaveText(['Edit']);
   await ui.shoot('standing-service-en');
   for (const Weight of ['2', '3']) await ui.change('Edit', ui.row(key.ip), { Weight });

@@ -82,7 +82,7 @@ test('each kind of warning is one question, and another warning is another quest
   expect(questionsOf([step(1, 'later-change')])).not.toEqual(questionsOf([step(2, 'later-change')]));
 });
 
-test('only a change that takes the last serving instance empties a service', () => {
+test('only a change that takes the last available instance empties a service', () => {
   const [last, ...rest] = [
     { serving: 1, remaining: 0 },
     { serving: 2, remaining: 1 },

@@ -412,11 +412,11 @@ test('a swapped image says what is undecided, and an administrator ends the wait
       await expect(main).toContainText('The cluster waits for an import');
     };
     await open(await cluster.createUser('reader', 'public:*:config/*', 'r'));
-    await expect(ui.button('End the wait')).toHaveCount(0);
+    await expect(ui.button('Turn off protection')).toHaveCount(0);
 
     const listener = longPoll(cluster);
     await open(cluster.admin);
-    await ui.button('End the wait').click();
+    await ui.button('Turn off protection').click();
     await expect(page.getByRole('dialog')).toContainText('public/SHOP/db.yaml (127.0.0.1)');
     await ui.confirm();
     await expect(main).not.toContainText('The cluster waits for an import');

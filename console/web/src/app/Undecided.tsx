@@ -33,11 +33,11 @@ export function Undecided() {
         <Notice tone="warn">
           <Group gap="xs">
             {t(
-              "The cluster waits for an import of Nacos' configurations. Until an administrator ends the wait, clients cannot publish, and keep their copies of what it lacks.",
+              "The cluster waits for an import of Nacos' configurations. Until an administrator turns off empty-cluster protection, clients cannot publish, and keep their local copies of what it lacks.",
             )}
             {admin && (
               <Button size="xs" variant="default" onClick={() => openDialog(<EndWaitDialog />)}>
-                {t('End the wait')}
+                {t('Turn off protection')}
               </Button>
             )}
           </Group>
@@ -51,8 +51,8 @@ function EndWaitDialog() {
   const hold = useApi('/configs/hold');
   return (
     <ChangeDialog
-      action={t('End the wait')}
-      title={t('End the wait')}
+      action={t('Turn off protection')}
+      title={t('Turn off protection')}
       subject={t('Configurations')}
       effect={t('From now on, clients delete their copies of configurations that the cluster lacks. This is final.')}
       danger

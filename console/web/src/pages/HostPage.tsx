@@ -55,16 +55,16 @@ function Verdict({ plan }: { plan: Schemas['DrainPlan'] }) {
   if (!readsAll && emptied.length === 0)
     return (
       <Notice tone="plain">
-        {t('No service that you may read loses its last serving instance. Others may run on this host.')}
+        {t('No service that you may read loses its last available instance. Others may run on this host.')}
       </Notice>
     );
   if (plan.services.length === 0)
     return <Notice tone="plain">{t('No instance is registered at this address.')}</Notice>;
   if (emptied.length === 0)
-    return <Notice tone="good">{t('No service loses its last serving instance without this host.')}</Notice>;
+    return <Notice tone="good">{t('No service loses its last available instance without this host.')}</Notice>;
   return (
     <Notice tone="bad">
-      {t('Without this host, these services have no serving instance:')}{' '}
+      {t('Without this host, these services have no available instance:')}{' '}
       <Several
         items={emptied}
         max={10}
@@ -100,7 +100,7 @@ function Consumers({ plan }: { plan: ServicePlan }) {
 const columns: Column<ServicePlan>[] = [
   { title: 'Service', sortBy: ({ service }) => service, cell: (plan) => <PlacedService of={plan} alwaysPlaced /> },
   {
-    title: 'Serving instances',
+    title: 'Available instances',
     brief: true,
     sortBy: ({ remaining }) => remaining,
     cell: ({ serving, remaining, fallsBackTo }) => (

@@ -97,7 +97,7 @@ export function WeakSpotsPage() {
         rowKey={JSON.stringify}
         empty={
           <NoRows filtered={kind}>
-            {t('No weak spots. A service is checked as soon as it has a serving instance.')}
+            {t('No weak spots. A service is checked as soon as it has an available instance.')}
           </NoRows>
         }
         command="problems --weak-spots -A"

@@ -81,7 +81,7 @@ function Details({ entry }: { entry: Entry }) {
           ))}
           {reach && <b>{reach}</b>}
           {step.canaries && (
-            <b>{t('Listeners that hold the gray text: {n}.', { n: formatCount(step.canaries.holders) })}</b>
+            <b>{t('Listeners that have the gray text: {n}.', { n: formatCount(step.canaries.holders) })}</b>
           )}
         </Stack>
       )}

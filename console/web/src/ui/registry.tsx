@@ -60,7 +60,7 @@ export function RuleHint({ namespace, name, author, reason, until }: Schemas['St
 type Counts = Pick<Schemas['Service'], 'instances' | 'healthy' | 'unhealthy' | 'disabled'>;
 
 export function HealthStatus({ instances, healthy, unhealthy, disabled, borrows }: Counts & { borrows?: boolean }) {
-  if (instances === 0) return <Status tone="plain">{t(borrows ? 'borrows' : 'empty')}</Status>;
+  if (instances === 0) return <Status tone="plain">{t(borrows ? 'falls back' : 'empty')}</Status>;
   if (unhealthy > 0) return <Status tone={healthy > 0 ? 'warn' : 'bad'}>{t('{n} unhealthy', { n: unhealthy })}</Status>;
   if (disabled > 0) return <Status tone="plain">{t('{n} disabled', { n: disabled })}</Status>;
   return <Status tone="good">{t('healthy')}</Status>;

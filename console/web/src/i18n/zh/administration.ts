@@ -2,9 +2,9 @@
 export default {
   'No leader is known.': '当前没有已知的主节点。',
   'Nodes that need attention: {ids}.': '需要关注的节点：{ids}。',
-  'Many instances fell silent at once. Evictions held back: {n}.': '大量实例同时失联，已暂缓剔除 {n} 个。',
-  'Storm guard active': '剔除保护已触发',
-  'Storm guard idle': '剔除保护未触发',
+  'Many instances fell silent at once. Evictions delayed: {n}.': '大量实例同时失联，已暂缓剔除 {n} 个。',
+  'Mass-eviction protection active': '批量剔除保护已触发',
+  'Mass-eviction protection inactive': '批量剔除保护未触发',
   'term {n}': '任期 {n}',
   'lag {n} ms': '延迟 {n} 毫秒',
   'index {n}': '索引 {n}',

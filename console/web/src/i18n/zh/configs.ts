@@ -107,7 +107,7 @@ export default {
 
   Rollout: '推送进度',
   '{n} of {total} current': '{n} / {total} 已同步',
-  Holds: '持有版本',
+  Cached: '缓存版本',
   'Is served': '应得版本',
   current: '已同步',
   behind: '未同步',
@@ -224,8 +224,8 @@ export default {
     '有客户端访问此配置时被拒绝，将收不到此变更。',
   'Choose a share': '按比例选择',
   'One listener': '1 个监听者',
-  'Listeners that hold the gray text: {n}.': '{n} 个监听者持有该灰度内容。',
-  'No listener holds the gray text, so nothing shows that it works.': '没有监听者持有该灰度内容，无法证明它可用。',
+  'Listeners that have the gray text: {n}.': '{n} 个监听者已获取该灰度内容。',
+  'No listener has the gray text, so nothing shows that it works.': '没有监听者已获取该灰度内容，无法证明它可用。',
   'Lost canaries: {n}. The gray text may be the cause.': '已失去 {n} 个灰度实例，可能由该灰度内容导致。',
   '{address} does not listen any more.': '{address} 已不再监听。',
   '{address} may have restarted unnoticed, because the date of the text is in the future.':

@@ -74,7 +74,8 @@ function instanceSummary(answer: Answer, instance: Schemas['Instance'], question
   const health = healthOf(answer, summary);
   const adjusted = override && `手动调整为${overrideOf(override)}`;
   const edited = (field: string) => instance.edited?.includes(field);
-  const weightless = override?.weight === 0 ? `已${adjusted}` : edited('weight') ? '权重被编辑为 0' : '权重为 0';
+  const weightless =
+    override?.weight === 0 ? `已${adjusted}` : edited('weight') ? '权重已通过 Nacos API 更新为 0' : '权重为 0';
   const what = new Map([
     ['other-cluster', `不会返回：它在集群 ${instance.cluster}，而调用方查询的是${askedFor(question)}`],
     [
@@ -85,7 +86,7 @@ function instanceSummary(answer: Answer, instance: Schemas['Instance'], question
     ['overridden', `不会返回：已${adjusted}`],
     [
       'disabled',
-      `不会返回：${instance.link ? '它在另一集群中被下线或禁用' : edited('enabled') ? '它被编辑为禁用' : '它注册时设置了 enabled=false'}`,
+      `不会返回：${instance.link ? '它在另一集群中被下线或禁用' : edited('enabled') ? '它已通过 Nacos API 被禁用' : '它注册时设置了 enabled=false'}`,
     ],
     ['unhealthy', `不会返回：${health}；而调用方只查询健康实例`],
     [
@@ -103,7 +104,7 @@ function instanceSummary(answer: Answer, instance: Schemas['Instance'], question
 }
 
 const sourceOf = ({ facts }: Answer) =>
-  facts.find(({ check }) => check === 'fallback')?.detail.split('borrowed from ')[1];
+  facts.find(({ check }) => check === 'fallback')?.detail.split('falls back to ')[1];
 
 /** The answer about a borrowed instance has no record of it, so only the outcomes of its checks are known. */
 const isLent = (answer: Answer, { ip }: Question) =>
@@ -152,7 +153,7 @@ function valueOf(instance: Schemas['Instance'], field: 'weight' | 'enabled') {
   const { override, registered, edited } = instance;
   if (override?.[field] !== undefined && registered && registered[field] !== instance[field])
     return `${spell(instance[field])}（手动调整；调整前为 ${spell(registered[field])}）`;
-  return `${spell(instance[field])}${edited?.includes(field) ? '（经过编辑）' : ''}`;
+  return `${spell(instance[field])}${edited?.includes(field) ? '（经 Nacos API 更新）' : ''}`;
 }
 
 function mirrorOf(detail: string) {
@@ -169,8 +170,8 @@ function detailOf({ check, ok, detail }: Schemas['Fact'], answer: Answer, questi
   if (isLent(answer, question) && lentChecks[check]) return lentChecks[check][Number(ok)];
   switch (check) {
     case 'fallback':
-      if (!sourceOf(answer)) return ok ? '自有实例可用，因此不借用实例' : '借用来源中也没有可用实例';
-      return `没有可用的自有实例，因此实例列表借自 ${sourceOf(answer)}`;
+      if (!sourceOf(answer)) return ok ? '自有实例可用，因此不回退' : '回退来源中也没有可用实例';
+      return `没有可用的自有实例，因此回退到 ${sourceOf(answer)}`;
     case 'failover':
       return answer.failover && failover(answer.failover);
     case 'mirror':
@@ -194,7 +195,7 @@ function detailOf({ check, ok, detail }: Schemas['Fact'], answer: Answer, questi
       // This check is about the value beneath a standing drain.
       return instance ? valueOf({ ...instance, enabled: ok }, check) : figure && `${figure} 个已禁用`;
     case 'standing-drain': {
-      const [, count, rules] = /^(\d+) held by (.*)/s.exec(detail) ?? [];
+      const [, count, rules] = /^(\d+) excluded by (.*)/s.exec(detail) ?? [];
       return count ? `${count} 个已按规则下线：${rulesOf(rules)}` : rulesOf(detail);
     }
     case 'healthy':
@@ -264,7 +265,7 @@ function evidenceOf(fact: Schemas['Fact'], { facts, refused, claims, shared, awa
 export const explanationInChinese = (answer: Answer, question: Question) => ({
   summary:
     summaryOf(answer, question)?.concat(
-      sourceOf(answer) ? `实例列表借自 ${sourceOf(answer)}。` : '',
+      sourceOf(answer) ? `已回退到 ${sourceOf(answer)}。` : '',
       answer.facts.some(({ check }) => check === 'frameworks') ? '该服务混有 Dubbo 和 Spring Cloud 的实例。' : '',
       ...(answer.shared ?? [])
         .slice(0, 1)

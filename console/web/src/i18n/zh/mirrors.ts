@@ -13,6 +13,6 @@ export default {
   '{source} is a stale mirror, whose instances may be gone.': '镜像 {source} 已过时，其中的实例可能已不存在。',
   'link {link}': '链路 {link}',
   'Links whose other cluster has not confirmed the change: {names}': '以下链路的对端集群尚未确认此变更：{names}',
-  'This site no longer holds the instance back. It serves if its own cluster has enabled it.':
-    '本站点不再下线该实例。若它在所属集群中已启用，则恢复服务。',
+  'This site no longer excludes the instance. It is available if its own cluster has enabled it.':
+    '本站点不再下线该实例。若它在所属集群中已启用，则恢复可用。',
 };

@@ -4,9 +4,9 @@ export default {
     '账号功能未开启，任何人都能修改所有内容，但 Nacos 镜像的环境变量表明原 Nacos 可能开启了鉴权。请在所有节点上将 ROLLCALL_AUTH 设为 true 或 false，然后重启。',
   "This node runs alone, but the variables of Nacos' image suggest several servers. Each would have only a part of the instances. Set ROLLCALL_JOIN, or MODE=standalone for one node. rollcall doctor has the steps.":
     '此节点正在单独运行，但 Nacos 镜像的环境变量表明可能有多台服务器，这样每台只会有一部分实例。请设置 ROLLCALL_JOIN；若只有一个节点，请设置 MODE=standalone。具体步骤见 rollcall doctor。',
-  "The cluster waits for an import of Nacos' configurations. Until an administrator ends the wait, clients cannot publish, and keep their copies of what it lacks.":
-    '集群正在等待导入 Nacos 的配置。在管理员结束等待之前，客户端无法发布配置；对于集群中没有的配置，客户端会保留本地副本。',
-  'End the wait': '结束等待',
+  "The cluster waits for an import of Nacos' configurations. Until an administrator turns off empty-cluster protection, clients cannot publish, and keep their local copies of what it lacks.":
+    '集群正在等待导入 Nacos 的配置。在管理员关闭空集群保护之前，客户端无法发布配置；对于集群中没有的配置，客户端会保留本地副本。',
+  'Turn off protection': '关闭保护',
   'From now on, clients delete their copies of configurations that the cluster lacks. This is final.':
     '此后，对于集群中没有的配置，客户端会删除本地副本。此操作无法撤销。',
   'No connected client is known to listen to a configuration that only it has.':

@@ -1,7 +1,7 @@
 /** Texts of the page Namespaces. The first script does not carry them. */
 export default {
   'Sources now: {names}': '当前来源：{names}',
-  'While a service has no serving instance, its consumers see and call those of the first source that has one.':
+  'While a service has no available instance, its consumers see and call those of the first source that has one.':
     '服务没有可用实例时，其消费者将获取并调用第一个可用来源中的实例。',
   'Namespace IDs in order, with commas. For one group, also ID/GROUP.':
     '按优先顺序填写命名空间 ID，以逗号分隔。指定分组时也可写 ID/分组。',
@@ -11,6 +11,6 @@ export default {
   'Growth beyond a limit is refused. What is there stays.': '超出上限的新增将被拒绝，已有数据不受影响。',
   'Configurations in MiB, with their history': '配置及其历史版本（MiB）',
   'history {size}': '历史版本 {size}',
-  'No fallbacks. Set one to let a namespace borrow the services that it lacks from another.':
-    '暂无回退规则。设置后，命名空间可从其他命名空间借用自己缺少的服务。',
+  'No fallbacks. Set one to let a namespace fall back to another for the services that it lacks.':
+    '暂无回退规则。设置后，命名空间缺少的服务可回退到其他命名空间。',
 };

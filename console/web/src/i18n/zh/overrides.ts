@@ -5,7 +5,7 @@ export default {
   'Until it is ended': '直到手动解除',
   'Consumers stop receiving all matching instances, also those that start or restart later.':
     '消费者将不再获取到任何匹配的实例，包括之后启动或重启的实例。',
-  'One term a line: metadata.zone=a, cluster=east or network=10.1.0.0/16, each also with !=; or all. All terms must hold, but values of one field are alternatives.':
+  'One term a line: metadata.zone=a, cluster=east or network=10.1.0.0/16, each also with !=; or all. All terms must match, but values of one field are alternatives.':
     '每行一个条件：metadata.zone=a、cluster=east 或 network=10.1.0.0/16，均可改用 !=；all 表示全部。所有条件须同时满足，同一字段的多个值满足其一即可。',
   'Matching instances: {n}. Services: {total}.': '匹配 {total} 个服务的 {n} 个实例。',
   'Services that lose their last instance: {n}.': '{n} 个服务将没有可用实例。',
@@ -13,7 +13,8 @@ export default {
     '该下线规则已存在，其原因和有效期将被替换。',
   'You may not change all that this standing drain can cover.': '您无权修改该下线规则可能涵盖的全部服务。',
   'Drain despite these warnings': '已了解以上警告，仍然下线',
-  'A term holds no instance, so a wait would prove nothing.': '有条件未匹配任何实例，因此等待的结果不可信。',
+  'A term matches no instance, so a propagation check would prove nothing.':
+    '有条件未匹配任何实例，因此传播检查的结果不可信。',
   'Matching instances that are still disabled: {n}': '仍有 {n} 个匹配的实例处于禁用状态',
   'What operators have set or drained, also for absent instances.': '运维人员调整或下线的实例，包括当前未注册的实例。',
   'No instances yet. Start an application whose Nacos client points at this address.':

@@ -1,6 +1,6 @@
 /** Texts of the smaller pages that are loaded on demand. The first script does not carry them. */
 export default {
-  'No weak spots. A service is checked as soon as it has a serving instance.':
+  'No weak spots. A service is checked as soon as it has an available instance.':
     '没有薄弱点。服务有可用实例后即会接受检查。',
   'No changes in this period. Choose a longer one, or register an instance or publish a configuration.':
     '此时间范围内没有变更。请选择更长的时间范围，或注册实例、发布配置。',

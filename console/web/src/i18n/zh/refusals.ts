@@ -23,13 +23,16 @@ const reasons: [RegExp, string][] = [
   [/^must be NAMESPACE or .*/, '格式须为“命名空间”或“命名空间/分组”'],
   [/^must be the id of one namespace: at most (\d+).*/, '必须是命名空间 ID：最多 $1 字节，不含空格和 / , * @'],
   [/^must name one valid group, or none$/, '只能指定一个有效的分组，或不指定'],
-  [/^is a group of the AI registry.*/, 'AI 注册中心的分组不能借用'],
+  [/^is a group of the AI registry.*/, 'AI 注册中心的分组不能用于回退'],
   [/^a fallback has at most (\d+) sources$/, '最多 $1 个来源'],
   [/^names a group, so .*/, '来源指定了分组，因此还须填写消费者查询的分组'],
-  [/^is the borrower itself.*/, '不能是借用方自身，自有实例始终优先'],
+  [/^is the (?:namespace or group|borrower) itself.*/, '不能是该命名空间或分组自身，自有实例始终优先'],
   [/^is named twice$/, '重复出现'],
   [/^the cluster has (\d+) fallbacks.*/, '集群已达到 $1 条回退规则的上限：请移除不再使用的规则'],
-  [/^has (\d+) borrowers.*/, '已达到 $1 个借用方的上限：请移除不再使用的规则'],
+  [
+    /^(?:is the source of|has) (\d+) (?:fallbacks|borrowers).*/,
+    '已是 $1 条回退规则的来源，达到上限：请移除不再使用的规则',
+  ],
 ];
 
 export default reasons;

@@ -40,7 +40,7 @@ export default {
   Minimum: '最少实例数',
   'Set minimum': '设置最少实例数',
   'Minimum of instances': '最少实例数',
-  'With fewer serving instances, the service is a problem. No consumer gets a different list.':
+  'With fewer available instances, the service is a problem. No consumer gets a different list.':
     '可用实例少于此数时，服务会被列为问题。消费者获取的列表不受影响。',
   '0 means that it may be empty, as a job may. Leave the field blank for no minimum.':
     '0 表示允许没有实例，例如定时任务。留空表示不设置。',
@@ -65,17 +65,17 @@ export default {
   '{n} of 1 consumer current': '1 个消费者中 {n} 个已同步',
   'some may be missing': '可能有遗漏',
   'may be out of date': '可能已过时',
-  'Its list': '持有的列表',
-  'Still has': '仍持有',
+  'Its list': '缓存的列表',
+  'Still has': '仍缓存着',
   Lacks: '缺少',
   'and perhaps more': '等',
   failed: '已失败',
   'No consumer to wait for': '没有需要等待的消费者',
   'Not waited for: {n}': '未等待：{n} 个',
-  'the instance is served': '该实例仍在提供服务',
+  'the instance is available': '该实例仍然可用',
   'closed its connection': '已关闭连接',
   'replaced by a client at the same address': '已被同一地址的客户端取代',
-  'refused, and not known to have a list': '被拒绝，未发现其持有列表',
+  'refused, and not known to have a list': '被拒绝，未发现其缓存了列表',
   'has exited': '已退出',
   'read the list only once': '仅查询过一次',
   'has fallen silent': '长时间无响应',
@@ -117,17 +117,17 @@ export default {
   'Also the other instances at {ip} in this namespace: {n}': '同时处理此命名空间中 {ip} 上的其他 {n} 个实例',
   'Changed: {n} of {total}.': '{total} 个中已变更 {n} 个。',
   Share: '占比',
-  'Serving instances: {before} → {after}': '可用实例：{before} → {after}',
+  'Available instances: {before} → {after}': '可用实例：{before} → {after}',
   'Consumers: {n}': '消费者：{n}',
   'Shares of the other instances': '其他实例的占比',
   'Dubbo ignores weights, so only a drain stops its calls.': 'Dubbo 不遵循权重，只有下线才能停止对它的调用。',
-  '{service} falls below its minimum of {min}. Serving instances: {n}.':
+  '{service} falls below its minimum of {min}. Available instances: {n}.':
     '{service} 将低于最小实例数 {min}。可用实例：{n}。',
-  '{service} has no serving instance left in cluster {clusters}. Consumers that ask for it: {n}.':
+  '{service} has no available instance left in cluster {clusters}. Consumers that ask for it: {n}.':
     '{service} 在集群 {clusters} 中将没有可用实例。查询该集群的消费者：{n}。',
-  'It is unknown whether all services keep serving: {why}.': '无法确定所有服务是否仍然可用：{why}。',
-  'Leave no serving instance': '确认不保留任何可用实例',
-  'The plan could not be read. This change may leave a service without a serving instance.':
+  'It is unknown whether all services stay available: {why}.': '无法确定所有服务是否仍然可用：{why}。',
+  'Leave no available instance': '确认不保留任何可用实例',
+  'The plan could not be read. This change may leave a service without an available instance.':
     '无法获取计划。此变更可能使服务没有可用实例。',
   'Until all nodes are upgraded, a drain shares its reason and time limit with the override.':
     '所有节点升级之前，下线与手动调整共用同一个原因和有效期。',

@@ -78,9 +78,9 @@ export const rule = (label: string) =>
 export const isOfRule = ({ kind, ip }: Pick<Schemas['Event'], 'kind' | 'ip'>) => !ip && kind.startsWith('override-');
 
 const listSwitches: [RegExp, string][] = [
-  [/^borrows from (.+) instead of (.+)/, '借用来源从 $2 切换到 $1'],
-  [/^borrows from (.+)/, '开始从 $1 借用实例'],
-  [/^no longer borrows from (.+)/, '不再从 $1 借用实例'],
+  [/^borrows from (.+) instead of (.+)/, '回退来源从 $2 切换到 $1'],
+  [/^borrows from (.+)/, '回退到 $1'],
+  [/^no longer borrows from (.+)/, '不再回退到 $1'],
 ];
 
 /** A switch by a fallback has no kind of its own, so it is known by its wording. */
@@ -111,9 +111,9 @@ const outages = table({
   unhealthy: '最后一个实例不健康',
   disabled: '最后一个实例被下线或禁用',
   standing_drain: '没有可用实例',
-  source_down: '自身没有可用实例，借用来源也失去了最后一个实例',
+  source_down: '自身没有可用实例，回退来源也失去了最后一个实例',
   mirror_empty: '本站点没有可用实例，另一集群的镜像中也已没有',
-  borrowing_ended: '自身没有可用实例，且不再借用实例',
+  borrowing_ended: '自身没有可用实例，且不再回退',
   restored: '恢复备份时移除了它的实例',
 });
 
@@ -166,7 +166,7 @@ export function problem(found: Schemas['Problem']) {
   const lost = found.failover && failover(found.failover);
   if (found.kind === 'no_failover') return lost;
   const text = (found.shared ? sharedAddress(found.shared) : ownProblem(found))?.concat(lost ? `；${lost}` : '');
-  return text && text + (found.borrowedFrom ? `；其实例列表借自 ${found.borrowedFrom}` : '');
+  return text && text + (found.borrowedFrom ? `；已回退到 ${found.borrowedFrom}` : '');
 }
 
 function ownProblem({
@@ -272,22 +272,25 @@ const patterns: [RegExp, string][] = [
     /^a share of (\S+) would reach every listener that it can \((\d+)\).*/,
     '选择 $1 会覆盖全部 $2 个可选监听者，起不到灰度验证的作用',
   ],
-  [/^(\S+) of (.+?) is served again: /, '$2 的 $1 已重新提供服务：'],
-  [/^(\S+) of (.+?) is served: it is borrowed from (.+), so.*/, '$2 的 $1 仍在提供服务：它借自 $3，请在来源处下线'],
-  [/^(\S+) of (.+?) is served: .*/, '$2 的 $1 仍在提供服务：它已注册且已启用'],
+  [/^(\S+) of (.+?) is (?:available|served) again: /, '$2 的 $1 已重新可用：'],
+  [
+    /^(\S+) of (.+?) is (?:available: it comes from a fallback to|served: it is borrowed from) (.+), so.*/,
+    '$2 的 $1 仍然可用：它来自回退来源 $3，请在来源处下线',
+  ],
+  [/^(\S+) of (.+?) is (?:available|served): .*/, '$2 的 $1 仍然可用：它已注册且已启用'],
   [
     /^the list is empty for (\d+) of the consumers.*/,
     '$1 个消费者的列表为空或没有可用实例，其 SDK（Go、Python、Node.js 或 Rust）默认忽略这样的列表并继续调用原有的实例：请先启动另一个实例',
   ],
   [
-    /^Nothing serves in (?:the|some) service, or in one of its clusters.*/,
+    /^(?:No instance is available|Nothing serves) in (?:the|some) service, or in one of its clusters.*/,
     '部分消费者的列表为空，或其中没有可用实例。开启了 namingPushEmptyProtection 的 Java SDK 和开启了 ProtectEmpty 的 rollcall 客户端会继续调用原有的实例，节点无法感知。',
   ],
   [/^No such instance is known at (.+): check.*/, '未找到实例 $1：请检查地址和集群。'],
-  [/^No such instance is known.*/, '未找到该实例，因此等待的是迄今的全部变更。'],
+  [/^No such instance is known.*/, '未找到该实例，因此传播检查涵盖了迄今的全部变更。'],
   [
     /^Several processes may hide behind (\d+) of the pollers[^:]*/,
-    '$1 个轮询客户端可能包含多个进程，轮询较晚的进程仍持有旧列表',
+    '$1 个轮询客户端可能包含多个进程，轮询较晚的进程仍缓存着旧列表',
   ],
   [
     /^Go and Python clients that do not subscribe: (\d+).*/,
@@ -335,21 +338,18 @@ const patterns: [RegExp, string][] = [
     '$1 在最近 $2 内的消费者过多，无法全部记录',
   ],
   [/^(\S+) has more of these consumers than it can list$/, '$1 上的此类消费者过多，无法全部列出'],
-  [
-    /^(\S+) runs (.+), which cannot tell what its consumers hold.*/,
-    '$1 运行的版本（$2）无法得知消费者持有的列表，请升级',
-  ],
+  [/^(\S+) runs (.+), which cannot tell wh.* its consumers .*/, '$1 运行的版本（$2）无法得知消费者缓存的列表，请升级'],
   [/^(\S+) has not applied the change yet$/, '$1 尚未应用此变更'],
   [/^configurations are left out: /, '未包含配置：'],
   [
     /^(.+) goes on serving, because the rule holds its Dubbo interfaces but not its application: .+$/,
-    '$1 仍在提供服务，因为该规则只下线了它的 Dubbo 接口，而没有下线它的应用：请不要指定服务，并按网段或 -Ddubbo.labels=KEY=VALUE 设置的标签选择',
+    '$1 仍然可用，因为该规则只下线了它的 Dubbo 接口，而没有下线它的应用：请不要指定服务，并按网段或 -Ddubbo.labels=KEY=VALUE 设置的标签选择',
   ],
   [/^No instance matches the selector\.$/, '没有实例匹配该选择器。'],
   [/^consumers get an instance that the selector matches$/, '消费者仍能获取到匹配该选择器的实例'],
   [/^the standing drain .* is in force$/, '该下线规则仍在生效'],
   [/^the standing drain .* or was never set$/, '该下线规则未生效：已被解除、已过期或从未设置'],
-  [/^the standing drain .* during the wait$/, '该下线规则在等待期间被解除后又重新设置'],
+  [/^the standing drain .* during the (?:propagation check|wait)$/, '该下线规则在传播检查期间被解除后又重新设置'],
   [
     /^(\S+) has no drain of its own now, .*? standing drain (.*) ends$/,
     '$1 自身的下线已解除，但在下线规则 $2 解除之前不会获得流量',
@@ -362,8 +362,14 @@ const patterns: [RegExp, string][] = [
   [/.*namespace holds (\d+) standing drains$/, '该命名空间还有 $1 条下线规则'],
   [/.*fallbacks need feature level (\d+).*/, '回退规则需要功能级别 $1：所有成员都须在线，且版本高于 1.1.0'],
   [/.*?(\S+) has a fallback: remove it first.*/, '$1 还有回退规则：请先移除'],
-  [/.*service is borrowed from (.+) by a fallback.*/, '该服务借自 $1，没有可删除的自有内容'],
-  [/^(\S+) is borrowed from namespace (\S+), group (.+): change it there$/, '$1 借自 $2 / $3：请在来源处修改'],
+  [
+    /.*service (?:falls back to|is borrowed from) (.+) by a (?:rule|fallback).*/,
+    '该服务回退到 $1，没有可删除的自有内容',
+  ],
+  [
+    /^(\S+) comes from a fallback to namespace (\S+), group (.+): change it there$/,
+    '$1 来自回退来源 $2 / $3：请在来源处修改',
+  ],
   [
     /^Link (\S+) was left out: .*/,
     '已跳过链路 $1：对端集群早已停止读取，且无响应或没有对应的镜像。对端仍在运行的消费者可能继续调用原有实例。',
@@ -376,11 +382,11 @@ const patterns: [RegExp, string][] = [
     /^(.+); that cluster has stopped reading but.*(--ignore .+)$/,
     '$1；对端集群已停止读取，但可能仍有消费者：请修复，或用 $2 跳过',
   ],
-  [/^(.+) is also registered in the other site.*/, '$1 也注册在另一个站点，仍在提供服务：请在两个站点都下线'],
+  [/^(.+) is also registered in the other site.*/, '$1 也注册在另一个站点，仍然可用：请在两个站点都下线'],
   [/^(.+) is only the bridge's copy.*/, '$1 只是桥接的副本，Nacos 的消费者仍在调用它：请在 Nacos 中下线原实例'],
   [
     /^A bridge connects this namespace with Nacos.*/,
-    '该命名空间通过桥接与 Nacos 相连，等待不涵盖 Nacos 的消费者。它们约在两轮同步后收到变更；若桥接已停止，则需数分钟。同时注册在 Nacos 的提供者必须在 Nacos 中下线。',
+    '该命名空间通过桥接与 Nacos 相连，传播检查不涵盖 Nacos 的消费者。它们约在两轮同步后收到变更；若桥接已停止，则需数分钟。同时注册在 Nacos 的提供者必须在 Nacos 中下线。',
   ],
   [/^the change affects services that you may not read$/, '此变更会影响你无权读取的服务'],
   [/^the list does not count those behind link (\S+)$/, '列表未计入链路 $1 对端的消费者'],
@@ -400,12 +406,12 @@ function reworded(text: string, wordings: typeof patterns) {
 export function sentence(text: string): string | undefined {
   const [, link, remote = ''] = /^link (\S+): (.*)/s.exec(text) ?? [];
   if (link) return `链路 ${link}：${sentence(remote) ?? remote}`;
-  const [, borrowed] = /^borrowed instances match and go on serving: (.*); a standing drain/.exec(text) ?? [];
+  const [, borrowed] = /^instances of a fallback match and stay available: (.*); a standing drain/.exec(text) ?? [];
   if (borrowed) {
     const named = borrowed
-      .replace(/(\S+) of (.+?) from ([^,]+)/g, '$2 的 $1（借自 $3）')
+      .replace(/(\S+) of (.+?) from ([^,]+)/g, '$2 的 $1（来自 $3）')
       .replace(/not shown$/, '个未显示');
-    return `匹配的借用实例仍在提供服务：${named}；下线规则只作用于自有实例，请在来源处下线`;
+    return `匹配的回退实例仍然可用：${named}；下线规则只作用于自有实例，请在来源处下线`;
   }
   const [, field = '', value, reason = ''] = /^(\w+) "(.*)": (.*)$/.exec(text) ?? [];
   const refusal = reworded(reason, refusals);

@@ -33,7 +33,7 @@ export function UseTable({ uses, counted, empty }: Props) {
     },
     { title: counted, brief: 'titled', sortBy: ({ count }) => count, cell: ({ count }) => count },
     {
-      title: 'Serving',
+      title: 'Available',
       brief: 'titled',
       sortBy: ({ serving }) => serving,
       cell: (use) => (
@@ -50,7 +50,7 @@ export function UseTable({ uses, counted, empty }: Props) {
         problem ? (
           <ProblemStatus kind={problem} />
         ) : (
-          <Status tone={serving > 0 ? 'good' : 'plain'}>{serving > 0 ? t('serving') : t('none serving')}</Status>
+          <Status tone={serving > 0 ? 'good' : 'plain'}>{serving > 0 ? t('available') : t('none available')}</Status>
         ),
     },
   ];

@@ -50,7 +50,7 @@ export function GrayStrip({ name, gray, version, verdict, changeable }: Props) {
         <Group gap="2px 20px">
           <UserText text={audienceOf(gray)} max={maxName} />
           {verdict.holders !== undefined && (
-            <b>{t('Listeners that hold the gray text: {n}.', { n: formatCount(verdict.holders) })}</b>
+            <b>{t('Listeners that have the gray text: {n}.', { n: formatCount(verdict.holders) })}</b>
           )}
           <Hint>
             {revisionLabel(version)} · {authorOf(version)} · <Ago time={version.time} />

@@ -29,7 +29,7 @@ const columns: Column<Schemas['ConfigListener']>[] = [
   },
   { title: 'Application', cell: ({ app }) => <ApplicationAnchor name={app} /> },
   { title: 'Node', cell: ({ node }) => node },
-  { title: 'Holds', cell: ({ holds, md5 }) => holds ?? (md5 ? t('unknown content') : '–') },
+  { title: 'Cached', cell: ({ holds, md5 }) => holds ?? (md5 ? t('unknown content') : '–') },
   { title: 'Is served', cell: ({ gets }) => gets ?? '–' },
   { title: 'Gray release', cell: ({ gray }) => gray && <UserText text={`${gray.name}: ${audienceOf(gray)}`} /> },
   {

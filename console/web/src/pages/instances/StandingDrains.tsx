@@ -35,7 +35,11 @@ const columns: Column<Rule>[] = [
     cell: ({ namespace, group = '', service }) =>
       service ? <PlacedService of={{ namespace, group, service }} alwaysPlaced /> : <Place of={{ namespace, group }} />,
   },
-  { title: 'Instances held', sortBy: ({ instances }) => instances, cell: ({ instances }) => formatCount(instances) },
+  {
+    title: 'Instances excluded',
+    sortBy: ({ instances }) => instances,
+    cell: ({ instances }) => formatCount(instances),
+  },
   { title: 'Reason', cell: ({ reason, author }) => <Captioned text={reason} caption={author} /> },
   { title: 'Time', cell: ({ since }) => <Ago time={since} /> },
   { title: 'Expires', cell: ({ until }) => (until ? formatTime(until) : '–') },

@@ -50,7 +50,7 @@ export function SetDialog({ namespace }: { namespace: string }) {
         const missed = misses(plan!, select);
         await api.PUT('/standing-drain', { ...withQuery({ ...selector, reason }), body: { for: limit } });
         return missed
-          ? { partly: true, text: t('A term holds no instance, so a wait would prove nothing.') }
+          ? { partly: true, text: t('A term matches no instance, so a propagation check would prove nothing.') }
           : { progress: <ConsumerProgress services={[selector]} /> };
       }}
       report={(report) => report}
@@ -58,7 +58,7 @@ export function SetDialog({ namespace }: { namespace: string }) {
       <Textarea
         label={t('Selector')}
         description={t(
-          'One term a line: metadata.zone=a, cluster=east or network=10.1.0.0/16, each also with !=; or all. All terms must hold, but values of one field are alternatives.',
+          'One term a line: metadata.zone=a, cluster=east or network=10.1.0.0/16, each also with !=; or all. All terms must match, but values of one field are alternatives.',
         )}
         required
         data-autofocus

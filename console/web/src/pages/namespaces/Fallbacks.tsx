@@ -31,7 +31,7 @@ export function Fallbacks({ namespaces }: { namespaces: Schemas['Namespace'][] }
   const columns: Column<Rule>[] = [
     { title: 'Scope', cell: (rule) => <Place of={rule} /> },
     { title: 'Sources', cell: ({ sources }) => <UserText text={sources.join(', ')} max={600} /> },
-    { title: 'Services that borrow', cell: ({ borrowing }) => formatCount(borrowing) },
+    { title: 'Services that use it', cell: ({ borrowing }) => formatCount(borrowing) },
     {
       title: 'Actions',
       width: 190,
@@ -59,7 +59,9 @@ export function Fallbacks({ namespaces }: { namespaces: Schemas['Namespace'][] }
         rows={rules}
         columns={columns}
         rowKey={scopeOf}
-        empty={<>{t('No fallbacks. Set one to let a namespace borrow the services that it lacks from another.')}</>}
+        empty={
+          <>{t('No fallbacks. Set one to let a namespace fall back to another for the services that it lacks.')}</>
+        }
       />
     </Panel>
   );
@@ -81,7 +83,7 @@ function FallbackDialog({ namespace = '', group = '', sources, remove = false }:
         remove
           ? undefined
           : t(
-              'While a service has no serving instance, its consumers see and call those of the first source that has one.',
+              'While a service has no available instance, its consumers see and call those of the first source that has one.',
             )
       }
       danger={emptied.needed}

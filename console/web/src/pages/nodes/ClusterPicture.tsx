@@ -16,7 +16,7 @@ export function ClusterPicture({ leader, nodes, unreachable, leases }: Schemas['
   const card = (id: string) => <NodeCard id={id} node={nodes.find((node) => node.id === id)} />;
   const guard = (
     <Status tone={leases.storm ? 'warn' : 'plain'}>
-      {leases.storm ? t('Storm guard active') : t('Storm guard idle')}
+      {leases.storm ? t('Mass-eviction protection active') : t('Mass-eviction protection inactive')}
     </Status>
   );
   return (

@@ -21,7 +21,7 @@ function nodeTroubles(cluster: Schemas['Cluster']) {
     !cluster.leader && t('No leader is known.'),
     failing.length > 0 && t('Nodes that need attention: {ids}.', { ids: failing.join(', ') }),
     cluster.leases.storm &&
-      t('Many instances fell silent at once. Evictions held back: {n}.', { n: cluster.leases.held }),
+      t('Many instances fell silent at once. Evictions delayed: {n}.', { n: cluster.leases.held }),
   ].filter(Boolean);
 }
 

@@ -76,7 +76,11 @@ function Box({ node, namespace }: { node: Node; namespace: string }) {
   const { kind, name = '', service, problem, depth } = node;
   const n = formatCount(node.count);
   const Icon = problem ? toneIcons[problemTone(problem)] : icons[kind];
-  const figures = { service: t('{n} serving', { n }), application: t('Clients: {n}', { n }), more: t('listed below') };
+  const figures = {
+    service: t('{n} available', { n }),
+    application: t('Clients: {n}', { n }),
+    more: t('listed below'),
+  };
   const content = (
     <>
       <Icon size={16} />

@@ -184,7 +184,9 @@ export function InstanceState({ healthy, enabled, override, heldBy }: Instance) 
       <Group className="one-line" gap={4}>
         <Status tone={healthy ? 'good' : 'bad'}>{healthy ? t('healthy') : t('unhealthy')}</Status>
         {!enabled && (
-          <Status tone="warn">{override?.enabled === false ? t('drained') : t(heldBy ? 'held' : 'disabled')}</Status>
+          <Status tone="warn">
+            {override?.enabled === false ? t('drained') : t(heldBy ? 'excluded' : 'disabled')}
+          </Status>
         )}
         {enabled && override && <Status tone="plain">{t('overridden')}</Status>}
       </Group>

@@ -70,7 +70,7 @@ export function EnableDialog({ instance, wholeHost }: Props & { wholeHost?: bool
       action={t('Enable')}
       effect={t(
         instance.link
-          ? 'This site no longer holds the instance back. It serves if its own cluster has enabled it.'
+          ? 'This site no longer excludes the instance. It is available if its own cluster has enabled it.'
           : resume,
       )}
       instance={instance}

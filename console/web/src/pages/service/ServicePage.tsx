@@ -81,7 +81,7 @@ function ServiceView({ name }: { name: ServiceKey }) {
       {absent && <Absent name={name} down={down} />}
       {borrowed && (
         <Notice tone={own ? 'warn' : 'plain'}>
-          {t('No own instance serves, so consumers get the instances of')} <Place of={borrowed.source} /> /{' '}
+          {t('No own instance is available, so consumers get the instances of')} <Place of={borrowed.source} /> /{' '}
           <ServiceAnchor of={borrowed.source} />
         </Notice>
       )}

@@ -68,7 +68,7 @@ export function TrafficDialog({ instance, host, planned, apply, invalid, childre
         {!plan && !error && <Loading />}
         {error && (
           <Notice tone="warn">
-            {t('The plan could not be read. This change may leave a service without a serving instance.')}{' '}
+            {t('The plan could not be read. This change may leave a service without an available instance.')}{' '}
             <UserText text={error.message} max={600} />
           </Notice>
         )}
@@ -108,7 +108,7 @@ export function useConsent(label: string, about: string, description?: ReactNode
 export function useEmptyConsent(plan?: Partial<Schemas['DrainPlan']>) {
   const emptied = emptiedBy(plan);
   const names = <UserText text={[...new Set(emptied.map(({ service }) => service))].join(', ')} max={maxName} />;
-  return useConsent(t('Leave no serving instance'), emptied.map(serviceLink).join(), names);
+  return useConsent(t('Leave no available instance'), emptied.map(serviceLink).join(), names);
 }
 
 interface Plans {
@@ -150,7 +150,10 @@ export function ServicePlan({ plan, alone }: { plan: Schemas['ServicePlan']; alo
       </Box>
       <Group gap="xs">
         <Status tone={remaining > 0 ? 'good' : fallsBackTo ? 'warn' : 'bad'}>
-          {t('Serving instances: {before} → {after}', { before: formatCount(serving), after: formatCount(remaining) })}
+          {t('Available instances: {before} → {after}', {
+            before: formatCount(serving),
+            after: formatCount(remaining),
+          })}
         </Status>
         <Status tone="plain">{t('Consumers: {n}', { n: formatCount(consumers) })}</Status>
         <Box ml="auto">

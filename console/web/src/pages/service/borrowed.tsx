@@ -34,7 +34,7 @@ export function BorrowedInstances({ filter }: { filter: QueryOf<'/instances'> })
   const query = useApi('/instances', { ...filter, borrowed: true, limit: maxRows });
   return (
     <ListPanel
-      title={t('Borrowed instances')}
+      title={t('Fallback instances')}
       query={query}
       columns={columns}
       rowKey={(row) => `${row.cluster} ${formatAddress(row)}`}
@@ -54,7 +54,7 @@ function Source(name: ServiceKey) {
 }
 
 function switchText({ from, to, serving }: Schemas['ListSwitch']) {
-  if (serving === 0) return 'stops borrowing from {from} and gets no serving instance';
+  if (serving === 0) return 'stops falling back to {from} and gets no available instance';
   if (!to) return 'returns from {from} to its own instances';
   return from ? 'switches from {from} to {to}' : 'falls back to {to}';
 }
@@ -65,12 +65,12 @@ const maxWarnings = 10;
 
 function warningText({ service, clusters = '', serving, minInstances = 0, consumers }: Schemas['ServiceVerdict']) {
   if (!clusters)
-    return t('{service} falls below its minimum of {min}. Serving instances: {n}.', {
+    return t('{service} falls below its minimum of {min}. Available instances: {n}.', {
       service,
       min: minInstances,
       n: serving,
     });
-  return t('{service} has no serving instance left in cluster {clusters}. Consumers that ask for it: {n}.', {
+  return t('{service} has no available instance left in cluster {clusters}. Consumers that ask for it: {n}.', {
     service,
     clusters,
     n: formatCount(consumers),
@@ -82,7 +82,7 @@ function Warnings({ plan }: { plan: Partial<Schemas['DrainPlan']> }) {
   const texts = all.slice(0, maxWarnings).map(warningText);
   if (all.length > maxWarnings) texts.push(t('and {n} more', { n: formatCount(all.length - maxWarnings) }));
   for (const why of plan.unjudged ?? [])
-    texts.push(t('It is unknown whether all services keep serving: {why}.', { why: sentence(why) }));
+    texts.push(t('It is unknown whether all services stay available: {why}.', { why: sentence(why) }));
   return texts.map((text, i) => (
     <Box key={i} c="var(--warn)">
       <UserText text={text} max={600} />
@@ -111,7 +111,7 @@ export function Switches({ plan = {} }: { plan?: Partial<Schemas['DrainPlan']> }
           <Box key={serviceLink(one)} mt={6} c={one.serving === 0 ? 'var(--bad)' : undefined}>
             <UserText text={`${one.service} ${t(switchText(one), one)}`} max={600} />
             <Hint>
-              <Place of={one} /> · {t('{n} serving', { n: formatCount(one.serving) })} ·{' '}
+              <Place of={one} /> · {t('{n} available', { n: formatCount(one.serving) })} ·{' '}
               {t('Consumers: {n}', { n: formatCount(one.consumers) })}
             </Hint>
           </Box>

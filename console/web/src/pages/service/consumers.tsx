@@ -27,7 +27,7 @@ const reasons: Record<NonNullable<Subscriber['reason']>, Message> = {
   denied: 'refused for its credentials',
   resubscribing: 'reconnected, but has not subscribed again',
   keeps_old_list: 'its SDK ignores an empty list',
-  instance_served: 'the instance is served',
+  instance_served: 'the instance is available',
   several_processes: 'may be several processes',
 };
 
@@ -80,7 +80,7 @@ function Addresses({ label, addresses }: { label: Message; addresses: string[] }
 /** How the list of a consumer that is behind differs. Its index has to do where the server names no instance. */
 function Difference({ stale = [], missing = [], revision }: Subscriber) {
   if (stale.length + missing.length === 0)
-    return revision ? <Hint>{t('holds the list of index {n}', { n: revision })}</Hint> : null;
+    return revision ? <Hint>{t('has the list of index {n}', { n: revision })}</Hint> : null;
   return (
     <div>
       <Addresses label="Still has" addresses={stale} />

@@ -45,7 +45,7 @@ export function MinimumDialog({ service }: { service: Service }) {
     <ChangeDialog
       action={t('Save')}
       subject={service.service}
-      effect={t('With fewer serving instances, the service is a problem. No consumer gets a different list.')}
+      effect={t('With fewer available instances, the service is a problem. No consumer gets a different list.')}
       invalid={invalid}
       apply={apply}
     >

@@ -61,7 +61,7 @@ export const serviceColumns: ServiceColumn[] = [
     sort: 'instances',
     brief: true,
     cell: ({ healthy, instances, borrowed }) =>
-      borrowed ? t('{n} serving', { n: borrowed.serving }) : `${healthy} / ${instances}`,
+      borrowed ? t('{n} available', { n: borrowed.serving }) : `${healthy} / ${instances}`,
   },
   {
     title: 'Status',
@@ -72,7 +72,7 @@ export const serviceColumns: ServiceColumn[] = [
       row.problem ? (
         <ProblemStatus kind={row.problem} />
       ) : row.borrowed ? (
-        <Status tone={row.instances > 0 ? 'warn' : 'good'}>{t('borrows')}</Status>
+        <Status tone={row.instances > 0 ? 'warn' : 'good'}>{t('falls back')}</Status>
       ) : (
         <HealthStatus {...row} />
       ),

@@ -42,6 +42,8 @@ func readSigned(data string) signedData {
 	case group == "": // a listen or a search, for which SDKs disagree
 		s.texts = []string{stamp, tenant + "+" + stamp, data}
 	case tenant == "":
+		// A listen in namespace X signs the same text as a request for group X of the default namespace.
+		// So a captured one also allows writes there, within the key's rights.
 		s.texts = []string{group + "+" + stamp}
 	default:
 		s.texts = []string{data}

@@ -8,7 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// This file is the table of docs/ownership.md for the instances of one service, by port. It
+// This file models the layers of docs/instances.md for the instances of one service, by port. It
 // shares no code with Apply.
 
 // heartbeats is the owner of an HTTP client's claim.

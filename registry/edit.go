@@ -7,7 +7,7 @@ const EditRetention = 60_000
 
 // InstanceEdit holds what requests on Nacos' routes changed on an instance.
 // It is stored apart from the claims, because clients repeat their registration after every
-// reconnect. It is immutable once published. docs/ownership.md has the rules.
+// reconnect. It is immutable once published. docs/instances.md calls it an update through the Nacos API.
 type InstanceEdit struct {
 	Key InstanceKey
 	// Weight, Enabled, Healthy and App replace the client's values unless nil. Healthy counts

@@ -19,7 +19,7 @@ var rewriteReference = flag.Bool("update-settings", false, "rewrite docs/setting
 const settingsIntroduction = `# Settings
 
 Each setting is a flag, an environment variable and a key of the settings file, and they win in that order. Settings marked **equal** must be the
-same on all members. [Operations](operations.md#settings) has the exceptions, and shows how to check a node's settings.
+same on all members. [Operations](operations.md#settings) shows how to check a node's settings.
 
 | flag and key | variable | default | equal | meaning |
 |---|---|---|---|---|

@@ -21,7 +21,7 @@ import (
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
-// Each node gets config.discarded into its settings when it is upgraded, as docs/upgrading.md says.
+// Each node gets config.discarded into its settings when it is upgraded, as CHANGELOG.md says.
 func TestUpgrade_DraftsAreDecidedAlikeByBothVersions(t *testing.T) {
 	if *previousLevel < command.LevelDrafts {
 		t.Skip("this earlier version has no drafts")

@@ -1,5 +1,5 @@
 // Package router decides for each call of a client whether it goes over gRPC or over HTTP.
-// docs/client.md has the rules as a table.
+// With Auto, HTTP takes the ephemeral instances that gRPC refuses or has no room for, and lists at rollcall or while disconnected.
 package router
 
 import (

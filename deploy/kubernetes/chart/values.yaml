@@ -5,6 +5,7 @@ image:
 imagePullSecrets: []
 
 # The first start needs all of them. A change restarts no pod. Run `rollcall members remove` before you lower it.
+# If you lower it before the cluster has ever formed, delete the pods, which still wait for the old number.
 replicas: 3
 
 # `helm upgrade` refuses some changes that could stop writes. The revision number that the refusal names confirms that one

@@ -118,6 +118,7 @@ func put(t *txn.Tx, k registry.ServiceKey, spec *registry.Spec, fromBeat, overGR
 func putNew(t *txn.Tx, k registry.ServiceKey, svc *registry.Service, spec *registry.Spec,
 	timeouts registry.Timeouts, fromBeat, overGRPC bool) command.Result {
 	key := spec.Address.In(k)
+	// Tombstones end by the log's time. While that is in the future, only a registration brings an instance back.
 	if fromBeat && t.Tombstones.Has(key) {
 		return t.Refuse(registry.ErrTombstoned)
 	}

@@ -20,6 +20,7 @@ type StandingDrain struct {
 	// Escapes says why a provider gets calls although the selector matches it, or is "". Only Run needs it.
 	Escapes func() string
 	// AtSource has the GROUP@@NAME of services in which the selector matches, and which an emptied mirror may have forgotten.
+	// Their number is limited, so a wait does not cover further services of an emptied mirror.
 	AtSource []string
 
 	// first is the rule at the start of the wait.

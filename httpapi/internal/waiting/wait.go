@@ -1,5 +1,5 @@
 // Package waiting runs a wait for consumers: it waits in this cluster and behind its links, checks that the change still
-// holds, and has waits.Decide give the verdict. No goroutine outlives a call. docs/consumers.md has the rules.
+// holds, and has waits.Decide give the verdict. No goroutine outlives a call. docs/drains.md has the rules.
 package waiting
 
 import (

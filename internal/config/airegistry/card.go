@@ -104,6 +104,7 @@ func storedCard(content string) Object {
 }
 
 // complete derives the fields of A2A 0.3 and of 1.0 from each other, and fills in those that Python requires.
+// It does not translate securitySchemes, so Nacos' Python SDK takes a scheme of 1.0 for mutualTLS.
 func complete(card *Object) error {
 	if err := completeInterfaces(card); err != nil {
 		return err

@@ -1,5 +1,5 @@
 // Package consumers describes which list of instances each consumer holds. Every node knows that of its own
-// consumers, and nothing of it is replicated: Merge joins the nodes' reports. docs/consumers.md has the rules.
+// consumers, and nothing of it is replicated: Merge joins the nodes' reports. docs/drains.md has the rules.
 package consumers
 
 import (

@@ -25,6 +25,7 @@ func (d downtime) due(c *Consumer) int64 {
 }
 
 // Resume starts the time of all that Load has read anew, since their clients may have had no node since stopped.
+// Three nodes that restart in turn can each do so for a Python client, which then delays waits by up to 270 s.
 func (m *Memory) Resume(stopped time.Time) {
 	d := downtime{stopped.UnixNano(), time.Now().UnixNano()}
 	for _, table := range m.tables() {

@@ -68,6 +68,7 @@ func (m *misses) mistakes(asked, other registry.ServiceKey) bool {
 }
 
 // of is the near miss of a subscription that gets no serving instance, and nil for any other.
+// A wrong cluster does not show for the Java SDK 2.5.1 and the Go SDK 2.3.5, which subscribe to all clusters.
 func (m *misses) of(k registry.ServiceKey, clusters string) *apiv1.NearMiss {
 	s := m.view.Service(k).Served()
 	if s != nil && s.Len() == 0 && s.MinInstances != nil { // the name is right, since an operator has stated it

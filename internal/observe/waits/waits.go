@@ -1,5 +1,5 @@
 // Package waits decides whether a wait for consumers has reached its goal, from what the nodes report. It is pure.
-// docs/consumers.md has the rules.
+// docs/drains.md has the rules.
 package waits
 
 import (

@@ -11,7 +11,7 @@ type Event struct {
 	Cluster string   `json:"cluster,omitempty"`
 	IP      string   `json:"ip,omitempty"`
 	Port    uint16   `json:"port,omitempty"`
-	Kind    string   `json:"kind" example:"evicted"`
+	Kind    string   `json:"kind" example:"evicted" doc:"One of registered, deregistered, updated, edited, unhealthy, recovered, evicted, disconnected, override-set, override-cleared, service-created, service-edited, service-deleted and cleaned-up."`
 	Cause   string   `json:"cause" example:"silence"`
 	Silent  Duration `json:"silent,omitempty" doc:"Age of the last heartbeat."`
 	Origin  *Origin  `json:"origin,omitempty"`
@@ -36,7 +36,7 @@ type Minute struct {
 // Explanation says why a list returns an instance or not.
 type Explanation struct {
 	Returned   bool       `json:"returned"`
-	Verdict    string     `json:"verdict"`
+	Verdict    string     `json:"verdict" doc:"If the consumer gets the instance: returned, protected, marked-unhealthy or zero-weight. Otherwise unhealthy, other-cluster, disabled, overridden, standing-drain, failed-over, gone, unknown-instance, unknown-service, empty or forbidden."`
 	Summary    string     `json:"summary" doc:"The answer in one sentence."`
 	Facts      []Fact     `json:"facts"`
 	NearMisses []NearMiss `json:"nearMisses"`
@@ -119,12 +119,12 @@ type WatchEvent struct {
 	Index        uint64         `json:"index"`
 	More         bool           `json:"more,omitempty" doc:"The next event belongs to the same index."`
 	Reset        bool           `json:"reset,omitempty"`
-	Part         int            `json:"part,omitempty"`
+	Part         int            `json:"part,omitempty" doc:"Numbers the events of a full state from 0. Drop the earlier state at 0."`
 	Services     []WatchService `json:"services,omitempty"`
 	Namespace    string         `json:"namespace,omitempty"`
 	Group        string         `json:"group,omitempty"`
 	Service      string         `json:"service,omitempty"`
-	Reason       string         `json:"reason,omitempty"`
+	Reason       string         `json:"reason,omitempty" doc:"expired: no heartbeat. lost: the node of its client was lost. updated: registered again with other values. edited: patched, or the settings of the service changed. Also registered, deregistered, unhealthy and recovered."`
 	Deleted      bool           `json:"deleted,omitempty"`
 	BorrowedFrom string         `json:"borrowedFrom,omitempty" doc:"Consumers get the instances of this source, which a watch does not carry."`
 	Added        []Host         `json:"added,omitempty"`

@@ -11,7 +11,7 @@ import (
 // VersionKey is the metadata entry that tells one registration of an instance from the next.
 const VersionKey = "version"
 
-// The limits of docs/ownership.md.
+// The limits of docs/instances.md.
 const (
 	// DeadHostLimit is how long the instances of a dead host may stay listed.
 	DeadHostLimit = 30 * time.Second

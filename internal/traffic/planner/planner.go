@@ -1,6 +1,6 @@
 // Package planner says what an ordered list of changes would do to the lists that consumers get. It makes the changes
 // in a copy of the services that they concern, by the rules of Apply, and judges the result of every step. It is pure,
-// and Apply does not use it. docs/plans.md describes the verdicts for users.
+// and Apply does not use it. docs/drains.md describes the verdicts for users.
 package planner
 
 import (

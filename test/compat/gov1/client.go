@@ -29,6 +29,7 @@ const (
 )
 
 // quick makes an instance beat each second, be unhealthy after 3 s and gone after 6 s.
+// Until a heartbeat succeeds, the SDK reads the interval as nanoseconds, and so retries without a pause.
 var quick = map[string]string{
 	"preserved.heart.beat.interval": "1000",
 	"preserved.heart.beat.timeout":  "3000",

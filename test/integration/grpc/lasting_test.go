@@ -31,7 +31,7 @@ type terms struct {
 	until  time.Time
 }
 
-// layers has the rules of docs/ownership.md for one instance.
+// layers has the rules of docs/instances.md for one instance.
 type layers struct {
 	grpc, persistent bool
 	claim            *values

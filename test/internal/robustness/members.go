@@ -13,7 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/test/internal/robustness/plan"
 )
 
-// foundingWait is how long an empty node listens for its old cluster; see docs/operations.md.
+// foundingWait is how long an empty node listens for its old cluster.
 const foundingWait = 4 * time.Second
 
 // join starts the nodes that are no members yet.

@@ -21,6 +21,7 @@ func survey(resource string, query ...string) api.Request {
 	return r
 }
 
+// newVerify finds changes that members applied differently, but not memory that was corrupted afterwards.
 func newVerify() *cobra.Command {
 	return cli.Remote(&cobra.Command{
 		Use:     "verify",

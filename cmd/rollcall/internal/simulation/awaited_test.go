@@ -10,7 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
 )
 
-// This file judges waits by docs/consumers.md.
+// This file judges waits by docs/drains.md.
 const (
 	// waitLag is how long a wait may last while nothing holds it up.
 	// Where a member is distant or lost, each look takes up to 2 s.

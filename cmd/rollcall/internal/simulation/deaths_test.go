@@ -8,7 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
 )
 
-// This file gives each death the deadline of its case in docs/ownership.md.
+// This file gives each death the deadline of its case in docs/instances.md.
 const (
 	heartbeatTimeout, evictionTimeout = 15 * time.Second, 30 * time.Second
 	// A dead host is noticed within deadHostDelay after the pause limit. Changing leaders add as much to a timeout, once.

@@ -191,7 +191,7 @@ func (w *world) takeDown(end func(*node), victims ...*node) (release func()) {
 func (w *world) unplug(n *node, runsOn bool) (plugIn func()) {
 	steps := []func(){w.network.harm(silence(nodeHost(n.index))...), w.begin(trouble{nodes: indexes(n), behind: runsOn, silent: true, isolated: true})}
 	for _, a := range w.fleet.everyApp() {
-		// docs/ownership.md: Java 1.4 waits 50 s for a request that is under way, and sends no heartbeat meanwhile.
+		// docs/instances.md: Java 1.4 waits 50 s for a request that is under way, and sends no heartbeat meanwhile.
 		if a.awaits(n.index) {
 			steps = append(steps, w.timeline.beginCut(cut{host: a.host, nodes: indexes(n), hangs: true}))
 		}

@@ -127,7 +127,7 @@ func (g *guest) publishOverGRPC(node int, e *entry, params url.Values) (w judge.
 	return w
 }
 
-// judgeGuests has the rule of docs/security.md: a revocation holds on a node once that has applied it.
+// judgeGuests checks that a revocation holds on a node once that has applied it.
 func (w *world) judgeGuests(report *judge.Report, sound map[string][]judge.Span) {
 	const applied = time.Second
 	for _, g := range w.guests {

@@ -9,7 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
 )
 
-// This file says for how long a restart may hold up waits, by docs/operations.md and internal/observe/DESIGN.md.
+// This file says for how long a restart may hold up waits, by internal/observe/DESIGN.md and consumers.Memory.Prolong.
 
 // twoRedos is when a Python client of a restarted node counts as silent.
 const twoRedos = 65 * time.Second

@@ -7,7 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 )
 
-// This file judges whom a wait names once it no longer waits for them, by docs/consumers.md.
+// This file judges whom a wait names once it no longer waits for them, by docs/drains.md.
 const (
 	vanished          = "vanished"
 	waitNamesVanished = "a wait names a consumer that has vanished"

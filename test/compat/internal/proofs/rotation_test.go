@@ -23,7 +23,7 @@ var rotationSDKs = []string{"java-1", "java-2", "go-v2", "py-3", rotationAccessK
 
 // A new signing key costs Java 1.4.7 and 2.5.1, Go and Python 3 no call and no instance, although the leader is killed
 // at once. After --now every application recovers by itself, and one with an access key notices nothing. The test logs
-// the costs that docs/security.md lists. No call is repeated.
+// each SDK's costs, which docs/security.md summarizes. No call is repeated.
 func TestRotation(t *testing.T) {
 	r := startRotationCluster(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 3*(*rotationTTL)+10*time.Minute)

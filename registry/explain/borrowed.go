@@ -10,7 +10,8 @@ import (
 
 // borrowed answers for a service whose consumers get the instances of a source. own is the answer as if it borrowed nothing.
 func borrowed(own Answer, v View, q Question, source registry.ServiceKey) Answer {
-	fact := Fact{Check: "fallback", OK: true, Detail: fmt.Sprintf("no own instance is available, so the service falls back to %s", source)}
+	// The Chinese console of each release finds the source after "borrowed from".
+	fact := Fact{Check: "fallback", OK: true, Detail: fmt.Sprintf("no own instance is available, so the service falls back to the list borrowed from %s", source)}
 	note := fmt.Sprintf(" The service falls back to %s.", source)
 	lent := atSource(v, q, source)
 	switch {

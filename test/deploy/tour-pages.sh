@@ -36,7 +36,13 @@ start_nodes() { # the first three bytes of their addresses
   ready "$1.[1-3]:8848"
 }
 
-stop_nodes() { kill "${nodes[@]}"; wait "${nodes[@]}"; nodes=(); }
+stop_nodes() {
+  local pid
+  kill "${nodes[@]}"
+  for pid in "${nodes[@]}"; do wait "$pid"; done
+  nodes=()
+}
+
 add_settings() { cat >>/etc/rollcall/rollcall.env; }
 
 prepare_machines() {
@@ -79,7 +85,7 @@ listener() { # address, access token
 spring='needs the Spring application'
 
 page_try() {
-  exits 1 '# shows n2'
+  exits 1 '# shows UNREACHABLE'
   omit 'compiles everything again, with other flags' 'go install'
   replace 'rollcall demo' 'rollcall demo &'
   installed

@@ -28,8 +28,7 @@ LAST HEARTBEAT is empty after an election, until the new leader gets a heartbeat
 OWNER is what keeps it registered: a lease (heartbeats), a session (a gRPC connection) or nothing
 (persistent). OVERRIDE shows an operator's values beside the client's own. SHARE is the instance's
 part of the weights of all available ones. FALLBACK names the source of instances that a service
-falls back to; -A lists them
-only at their source.`,
+falls back to; -A lists them only at their source.`,
 		Example: `  rollcall instances orders
   rollcall instances -A --ip 10.0.0.7
   rollcall instances --health unhealthy -m zone=eu --show-metadata`,

@@ -225,7 +225,7 @@ export default {
   'Choose a share': '按比例选择',
   'One listener': '1 个监听者',
   'Listeners that have the gray text: {n}.': '{n} 个监听者已获取该灰度内容。',
-  'No listener has the gray text, so nothing shows that it works.': '没有监听者已获取该灰度内容，无法证明它可用。',
+  'No listener has the gray text, so nothing shows that it works.': '没有监听者获取到该灰度内容，无法证明它可用。',
   'Lost canaries: {n}. The gray text may be the cause.': '已失去 {n} 个灰度实例，可能由该灰度内容导致。',
   '{address} does not listen any more.': '{address} 已不再监听。',
   '{address} may have restarted unnoticed, because the date of the text is in the future.':

@@ -104,7 +104,7 @@ function instanceSummary(answer: Answer, instance: Schemas['Instance'], question
 }
 
 const sourceOf = ({ facts }: Answer) =>
-  facts.find(({ check }) => check === 'fallback')?.detail.split('falls back to ')[1];
+  facts.find(({ check }) => check === 'fallback')?.detail.split('borrowed from ')[1];
 
 /** The answer about a borrowed instance has no record of it, so only the outcomes of its checks are known. */
 const isLent = (answer: Answer, { ip }: Question) =>
@@ -195,7 +195,7 @@ function detailOf({ check, ok, detail }: Schemas['Fact'], answer: Answer, questi
       // This check is about the value beneath a standing drain.
       return instance ? valueOf({ ...instance, enabled: ok }, check) : figure && `${figure} 个已禁用`;
     case 'standing-drain': {
-      const [, count, rules] = /^(\d+) excluded by (.*)/s.exec(detail) ?? [];
+      const [, count, rules] = /^(\d+) (?:excluded|held) by (.*)/s.exec(detail) ?? [];
       return count ? `${count} 个已按规则下线：${rulesOf(rules)}` : rulesOf(detail);
     }
     case 'healthy':

@@ -367,7 +367,7 @@ const patterns: [RegExp, string][] = [
     '该服务回退到 $1，没有可删除的自有内容',
   ],
   [
-    /^(\S+) comes from a fallback to namespace (\S+), group (.+): change it there$/,
+    /^(\S+) (?:comes from a fallback to|is borrowed from) namespace (\S+), group (.+): change it there$/,
     '$1 来自回退来源 $2 / $3：请在来源处修改',
   ],
   [
@@ -406,7 +406,8 @@ function reworded(text: string, wordings: typeof patterns) {
 export function sentence(text: string): string | undefined {
   const [, link, remote = ''] = /^link (\S+): (.*)/s.exec(text) ?? [];
   if (link) return `链路 ${link}：${sentence(remote) ?? remote}`;
-  const [, borrowed] = /^instances of a fallback match and stay available: (.*); a standing drain/.exec(text) ?? [];
+  const [, borrowed] =
+    /^(?:instances of a fallback|borrowed instances) match and [a-z ]+: (.*); a standing drain/.exec(text) ?? [];
   if (borrowed) {
     const named = borrowed
       .replace(/(\S+) of (.+?) from ([^,]+)/g, '$2 的 $1（来自 $3）')

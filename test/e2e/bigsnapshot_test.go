@@ -132,7 +132,7 @@ func writeOn(t *testing.T, c *nodes.Cluster, took *times) (stop func() map[strin
 
 // TestSnapshotsOfManyInstances_HoldUpNeitherBeatsNorWrites forces snapshots of a large
 // state again and again: writes and beats must go on, nobody be evicted, and no node take
-// more than the memory that docs/performance.md names.
+// more than mostMemory.
 func TestSnapshotsOfManyInstances_HoldUpNeitherBeatsNorWrites(t *testing.T) {
 	row := figures.Track(t, "snapshots of many instances")
 	// Beats that a busy machine can make in time: what is late by itself proves nothing.
@@ -187,8 +187,7 @@ func background(t *testing.T, clients int, once func(client, round int)) (stop f
 	return stop
 }
 
-// mostMemory is what a node may take for so many instances with a kilobyte of metadata:
-// see docs/performance.md.
+// mostMemory is what a node may take for so many instances with a kilobyte of metadata. It is a limit, not a measurement.
 func mostMemory(instances int) int { return 256<<20 + instances*4<<10 }
 
 // report judges what was seen and notes it in the row.

@@ -1,5 +1,6 @@
 // Package router decides for each call of a client whether it goes over gRPC or over HTTP.
-// With Auto, HTTP takes the ephemeral instances that gRPC refuses or has no room for, and lists at rollcall or while disconnected.
+// With Auto, HTTP takes the ephemeral instances that gRPC refuses or has no room for,
+// and also list queries if the server is rollcall or gRPC is disconnected.
 package router
 
 import (

@@ -85,7 +85,7 @@ spec:
     metadata:
       labels: {"app.kubernetes.io/instance":"rollcall","app.kubernetes.io/name":"rollcall"}
       annotations:
-        rollcall.io/template: "95d6afdf505a2db5"
+        rollcall.io/template: "cb81caad1d659edd"
     spec:
       terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false

@@ -44,6 +44,9 @@ func passes(verdict string) bool { return severity(verdict) <= severity(apiv1.Ve
 
 // Refusal is nil unless --require-serving forbids the changes.
 func (p *Plan) Refusal() error {
+	if !Guarded(p.session) {
+		return nil
+	}
 	var harms []string
 	for _, v := range p.judged.Verdicts {
 		if v.Worse && !passes(v.Verdict) {
@@ -51,8 +54,6 @@ func (p *Plan) Refusal() error {
 		}
 	}
 	switch {
-	case !Guarded(p.session):
-		return nil
 	case len(harms) > 0:
 		return cli.Exitf(cli.ExitFailure, "nothing was changed, because of --%s: %s. Start more instances first, or end a drain",
 			GuardFlag, output.Escape(cli.SomeOf(harms, len(harms), "; ")))

@@ -189,6 +189,9 @@ func TestRepeat_OverwritesNothingThatOvertookALostCopy(t *testing.T) {
 						return row.next(follower)
 					})
 					leader.Kill()
+					// Let the follower see the closed port. Otherwise it waits for the election timeout, where Raft's
+					// own timers can split the vote, and two such splits outlast the write's timeout.
+					c.Link(follower, leader, cluster.Fault{})
 					succeeds(t, <-next)
 					if err := <-outcome; (err != nil) != row.unknown || err != nil && !strings.Contains(err.Error(), "outcome unknown") {
 						t.Errorf("the response is %v", err)

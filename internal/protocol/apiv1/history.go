@@ -124,7 +124,7 @@ type WatchEvent struct {
 	Namespace    string         `json:"namespace,omitempty"`
 	Group        string         `json:"group,omitempty"`
 	Service      string         `json:"service,omitempty"`
-	Reason       string         `json:"reason,omitempty" doc:"expired: no heartbeat. lost: the node of its client was lost. updated: registered again with other values. edited: patched, or the settings of the service changed. Also registered, deregistered, unhealthy and recovered."`
+	Reason       string         `json:"reason,omitempty" doc:"expired: no heartbeat. lost: the node of its client was lost. updated: registered again with other values. edited: patched, drained or otherwise overridden, or the settings of the service changed. Also registered, deregistered, unhealthy and recovered."`
 	Deleted      bool           `json:"deleted,omitempty"`
 	BorrowedFrom string         `json:"borrowedFrom,omitempty" doc:"Consumers get the instances of this source, which a watch does not carry."`
 	Added        []Host         `json:"added,omitempty"`

@@ -19,6 +19,8 @@ type record struct {
 	Watch         notify.Watch   `json:",omitzero"`
 	Subscriptions []Subscription `json:",omitempty"`
 	Accounted     bool           `json:",omitempty"`
+	// BeforeStop is the opposite of memo.endedByStop. Without it, as in a file of 1.3.0, a watch is named in case of doubt.
+	BeforeStop bool `json:",omitempty"`
 }
 
 // The kinds of record. kindClosedDropped has only Seen, which is closings.dropped, and kindGaveWay has room.gaveWay there.
@@ -40,8 +42,9 @@ func (m *Memory) tables() map[string]*Memory {
 	return map[string]*Memory{kindConsumer: m, kindDenial: m.denials, kindDeregistration: m.deregistrations}
 }
 
-// Save writes all that waits count on or name, for a node whose client ports have closed. It fails if a consumer may be missing.
-func (m *Memory) Save(out *json.Encoder) error {
+// Save writes all that waits count on or name, for a node whose client ports have closed. Its stop began at stopped.
+// Save fails if a consumer may be missing.
+func (m *Memory) Save(out *json.Encoder, stopped time.Time) error {
 	oldest := m.oldest()
 	if !m.whole(oldest) {
 		return errIncomplete
@@ -57,13 +60,13 @@ func (m *Memory) Save(out *json.Encoder) error {
 			write(table.shards[i].records(kind, oldest))
 		}
 	}
-	write(m.watches.records(oldest))
+	write(m.watches.records(oldest, stopped))
 	write(m.closings.records(oldest))
 	// Last, so that they take no room from the others, and so that 1.3.0 has read those when it fails on their kind.
 	for i := range m.shards {
 		write(m.shards[i].spareRecords(oldest))
 	}
-	write(m.watches.spareRecords(oldest))
+	write(m.watches.spareRecords(oldest, stopped))
 	if gaveWay := m.room.gaveWay.Load(); gaveWay > oldest-int64(NamedFor) {
 		write([]record{{Kind: kindGaveWay, Seen: gaveWay}})
 	}
@@ -108,24 +111,29 @@ func (s *shard) spareRecords(oldest int64) (records []record) {
 	return records
 }
 
-func (ws *watches) spareRecords(oldest int64) (records []record) {
+func (w *Watcher) record(kind string, stopped time.Time) record {
+	beforeStop := !w.endedByStop && w.Left < stopped.UnixNano()
+	return record{Kind: kind, Consumer: w.Consumer, Watch: w.key.watch, Seen: w.seen, Accounted: w.accounted, BeforeStop: beforeStop}
+}
+
+func (ws *watches) spareRecords(oldest int64, stopped time.Time) (records []record) {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
 	for _, w := range ws.left {
 		named := w.unexplained(oldest) || !w.forgotten(oldest)
 		if w.spare(oldest) && named {
-			records = append(records, record{Kind: kindSpareWatch, Consumer: w.Consumer, Watch: w.key.watch, Seen: w.seen, Accounted: w.accounted})
+			records = append(records, w.record(kindSpareWatch, stopped))
 		}
 	}
 	return records
 }
 
-func (ws *watches) records(oldest int64) (records []record) {
+func (ws *watches) records(oldest int64, stopped time.Time) (records []record) {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
 	for _, w := range ws.left {
 		if !w.spare(oldest) {
-			records = append(records, record{Kind: kindWatch, Consumer: w.Consumer, Watch: w.key.watch, Accounted: w.accounted})
+			records = append(records, w.record(kindWatch, stopped))
 		}
 	}
 	return records
@@ -206,5 +214,6 @@ func (m *Memory) loadWatch(r *record, seen int64) {
 	w.Consumer = r.Consumer
 	w.accounted = r.Accounted
 	w.loaded = r.Kind == kindWatch
+	w.endedByStop = !r.BeforeStop
 	w.remember(seen)
 }

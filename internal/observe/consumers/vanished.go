@@ -24,12 +24,13 @@ const longestSilence = 16 * time.Minute
 // The lock of its table guards it.
 type memo struct {
 	Consumer
-	seen      int64 // from when on it is kept
-	link      *Link
-	exits     *[]Consumer // of its kin, while reviews cannot decide
-	reviewAt  int64       // 0 before the first review
-	accounted bool        // it has exited or come back
-	loaded    bool        // from the last run
+	seen        int64 // from when on it is kept
+	link        *Link
+	exits       *[]Consumer // of its kin, while reviews cannot decide
+	reviewAt    int64       // 0 before the first review
+	accounted   bool        // it has exited or come back
+	loaded      bool        // from the last run
+	endedByStop bool        // it is a watch that a planned stop of this node has ended
 }
 
 // forgotten reports whether waits no longer count on the consumer.
@@ -74,7 +75,7 @@ func (r *memo) asVanished() Consumer {
 	c := r.Consumer
 	c.Left = c.lastSeen()
 	// A watch's client sends nothing after the request. Only in a planned restart is there no sign of a broken link.
-	if c.Protocol == Watch && c.Due == 0 {
+	if c.Protocol == Watch && !r.endedByStop {
 		c.Heard = max(c.Opened, c.Left-int64(longestSilence))
 	}
 	return c

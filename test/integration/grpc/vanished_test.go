@@ -581,3 +581,24 @@ func TestVanished_AWatchThatHasLeftANodeThatIsCutOffIsNotNamed(t *testing.T) {
 		s.succeeds(0)
 	})
 }
+
+// Both restarts come before the first review, so the saved consumers must tell that no stop has ended the watch.
+func TestVanished_AWatchThatHasLeftANodeThatIsCutOffStaysUnnamedThroughRestarts(t *testing.T) {
+	inShopWithHosts(t, func(t *testing.T, s *shop) {
+		host, cutOff := clientHost(1), s.Followers()[0]
+		s.watch(host, cutOff, "service=shop")
+		s.link(nodeHost(cutOff), dropped, s.Others(cutOff)...)
+		s.link(host, dropped, cutOff)
+		time.Sleep(17 * time.Second)
+		s.watch(host, s.via, "service=shop")
+		time.Sleep(25 * time.Second)
+		s.link(nodeHost(cutOff), healed, s.Others(cutOff)...)
+		s.link(host, healed, cutOff)
+		s.WaitReady()
+		s.restart(cutOff, time.Second)
+		s.restart(cutOff, time.Second)
+		s.toggle()
+		time.Sleep(2 * comeBack)
+		s.succeeds(0)
+	})
+}

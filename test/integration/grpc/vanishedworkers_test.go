@@ -81,6 +81,7 @@ func TestVanished_AWatchThatHasRunAlongsideDoesNotStandForOneThatARestartEnded(t
 		s.watch(host, s.Leader(), "service=shop")
 		time.Sleep(time.Minute)
 		s.restart(restarts, 5*time.Second)
+		s.restart(restarts, 5*time.Second) // this stop begins after the watch has ended
 		s.toggle()
 		time.Sleep(3 * comeBack)
 		s.succeeds(0, host)

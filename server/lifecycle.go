@@ -116,6 +116,7 @@ func (n *Node) stop(ctx context.Context) error {
 	began := time.Now()
 	drained := false
 	if n.server != nil { // it was started
+		n.consumers.BeginStop()
 		n.reach.AnnounceStop(ctx)
 		errs = append(errs, n.drainGRPC(ctx), n.raft.PrepareStop(ctx))
 		n.watches.Close()

@@ -19,7 +19,7 @@ type record struct {
 	Watch         notify.Watch   `json:",omitzero"`
 	Subscriptions []Subscription `json:",omitempty"`
 	Accounted     bool           `json:",omitempty"`
-	// BeforeStop is the opposite of memo.endedByStop. Without it, as in a file of 1.3.0, a watch is named in case of doubt.
+	// BeforeStop marks a watch that no planned stop has ended. Files of 1.3.0 lack it, so more of their watches are named.
 	BeforeStop bool `json:",omitempty"`
 }
 
@@ -42,9 +42,8 @@ func (m *Memory) tables() map[string]*Memory {
 	return map[string]*Memory{kindConsumer: m, kindDenial: m.denials, kindDeregistration: m.deregistrations}
 }
 
-// Save writes all that waits count on or name, for a node whose client ports have closed. Its stop began at stopped.
-// Save fails if a consumer may be missing.
-func (m *Memory) Save(out *json.Encoder, stopped time.Time) error {
+// Save writes all that waits count on or name, for a node whose client ports have closed. It fails if a consumer may be missing.
+func (m *Memory) Save(out *json.Encoder) error {
 	oldest := m.oldest()
 	if !m.whole(oldest) {
 		return errIncomplete
@@ -60,13 +59,13 @@ func (m *Memory) Save(out *json.Encoder, stopped time.Time) error {
 			write(table.shards[i].records(kind, oldest))
 		}
 	}
-	write(m.watches.records(oldest, stopped))
+	write(m.watches.records(oldest))
 	write(m.closings.records(oldest))
 	// Last, so that they take no room from the others, and so that 1.3.0 has read those when it fails on their kind.
 	for i := range m.shards {
 		write(m.shards[i].spareRecords(oldest))
 	}
-	write(m.watches.spareRecords(oldest, stopped))
+	write(m.watches.spareRecords(oldest))
 	if gaveWay := m.room.gaveWay.Load(); gaveWay > oldest-int64(NamedFor) {
 		write([]record{{Kind: kindGaveWay, Seen: gaveWay}})
 	}
@@ -111,29 +110,28 @@ func (s *shard) spareRecords(oldest int64) (records []record) {
 	return records
 }
 
-func (w *Watcher) record(kind string, stopped time.Time) record {
-	beforeStop := !w.endedByStop && w.Left < stopped.UnixNano()
-	return record{Kind: kind, Consumer: w.Consumer, Watch: w.key.watch, Seen: w.seen, Accounted: w.accounted, BeforeStop: beforeStop}
+func (w *Watcher) record(kind string) record {
+	return record{Kind: kind, Consumer: w.Consumer, Watch: w.key.watch, Seen: w.seen, Accounted: w.accounted, BeforeStop: !w.endedByStop}
 }
 
-func (ws *watches) spareRecords(oldest int64, stopped time.Time) (records []record) {
+func (ws *watches) spareRecords(oldest int64) (records []record) {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
 	for _, w := range ws.left {
 		named := w.unexplained(oldest) || !w.forgotten(oldest)
 		if w.spare(oldest) && named {
-			records = append(records, w.record(kindSpareWatch, stopped))
+			records = append(records, w.record(kindSpareWatch))
 		}
 	}
 	return records
 }
 
-func (ws *watches) records(oldest int64, stopped time.Time) (records []record) {
+func (ws *watches) records(oldest int64) (records []record) {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
 	for _, w := range ws.left {
 		if !w.spare(oldest) {
-			records = append(records, w.record(kindWatch, stopped))
+			records = append(records, w.record(kindWatch))
 		}
 	}
 	return records

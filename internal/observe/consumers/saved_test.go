@@ -23,7 +23,7 @@ func restarted(t *testing.T, m *Memory, downtime time.Duration) *Memory {
 	t.Helper()
 	var file bytes.Buffer
 	stopped := time.Now()
-	if err := m.Save(json.NewEncoder(&file), time.Now()); err != nil {
+	if err := m.Save(json.NewEncoder(&file)); err != nil {
 		t.Fatal(err)
 	}
 	time.Sleep(downtime)
@@ -128,11 +128,11 @@ func TestRestart_RefusesAMemoryThatLacksConsumers(t *testing.T) {
 		m.Read(poller(2), List{})
 		return m
 	}
-	if filled(1).Save(json.NewEncoder(io.Discard), time.Now()) == nil {
+	if filled(1).Save(json.NewEncoder(io.Discard)) == nil {
 		t.Error("a full memory was saved")
 	}
 	var file bytes.Buffer
-	if err := filled(DefaultBytes).Save(json.NewEncoder(&file), time.Now()); err != nil {
+	if err := filled(DefaultBytes).Save(json.NewEncoder(&file)); err != nil {
 		t.Fatal(err)
 	}
 	if NewMemory(keptFor, 1).Load(json.NewDecoder(&file)) == nil {

@@ -31,10 +31,18 @@ type watchKey struct {
 }
 
 type watches struct {
-	mu      sync.Mutex
-	open    map[*Watcher]struct{}
-	left    map[watchKey]*Watcher
-	dropped int64 // when one last found no room
+	mu       sync.Mutex
+	open     map[*Watcher]struct{}
+	left     map[watchKey]*Watcher
+	dropped  int64 // when one last found no room
+	stopping bool
+}
+
+// BeginStop records that the watches which end from now on do so because the node stops.
+func (m *Memory) BeginStop() {
+	m.watches.mu.Lock()
+	defer m.watches.mu.Unlock()
+	m.watches.stopping = true
 }
 
 // Watch records an open watch, until Close, Break or Leave. id needs no Service. The Watcher is nil if m is.
@@ -89,6 +97,7 @@ func (w *Watcher) end(how Consumer) {
 	w.Closed = how.Closed
 	w.Exited = how.Exited
 	w.Reset = how.Reset
+	w.endedByStop = ws.stopping
 	w.Left = time.Now().UnixNano()
 	w.Heard = w.Left
 	w.Sent = w.Holds.Revision

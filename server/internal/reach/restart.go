@@ -58,7 +58,7 @@ func (r *Reach) Save(out *json.Encoder, stopped time.Time) error {
 	if err := out.Encode(run); err != nil {
 		return err
 	}
-	return r.opts.Memory.Save(out, stopped)
+	return r.opts.Memory.Save(out)
 }
 
 // Load reads what the last run has saved, before the node starts. Unless it fails, the restart raises no doubt once the node is ready.

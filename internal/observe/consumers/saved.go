@@ -19,7 +19,7 @@ type record struct {
 	Watch         notify.Watch   `json:",omitzero"`
 	Subscriptions []Subscription `json:",omitempty"`
 	Accounted     bool           `json:",omitempty"`
-	// BeforeStop marks a watch that no planned stop has ended. Files of 1.3.0 lack it, so more of their watches are named.
+	// BeforeStop marks a watch that no planned stop has ended. Files of 1.3.0 lack it, so all their watches count as ended by the stop.
 	BeforeStop bool `json:",omitempty"`
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 const (
@@ -137,5 +138,36 @@ func TestRestart_RefusesAMemoryThatLacksConsumers(t *testing.T) {
 	}
 	if NewMemory(keptFor, 1).Load(json.NewDecoder(&file)) == nil {
 		t.Error("a memory without room was loaded")
+	}
+}
+
+type idleStream struct{}
+
+func (idleStream) Holds() (Sighting, int64) { return Sighting{}, 0 }
+
+// A stop takes seconds before it ends the watches. The reset of a stream that its client left long ago can arrive then.
+func TestRestart_TakesOnlyAWatchThatTheStopEndedAsAliveUntilThen(t *testing.T) {
+	for name, c := range map[string]struct {
+		end    func(*Watcher)
+		silent time.Duration
+	}{
+		"ended by the stop":      {func(w *Watcher) { w.Leave(Disconnected) }, 0},
+		"broken during the stop": {(*Watcher).Break, time.Minute},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				m := NewMemory(keptFor, DefaultBytes)
+				w := m.Watch(client(Watch, "curl"), notify.Watch{Namespace: shop.Namespace, Group: shop.Group(), Name: shop.FullName()}, idleStream{})
+				time.Sleep(time.Minute)
+				m.BeginStop()
+				c.end(w)
+				m = restarted(t, m, time.Second)
+				time.Sleep(3 * keptFor)
+				vanished := onlyOne(t, m.EachVanished)
+				if silent := time.Duration(vanished.Left - vanished.Heard); silent != c.silent {
+					t.Errorf("it counts as silent for %v, want %v", silent, c.silent)
+				}
+			})
+		})
 	}
 }

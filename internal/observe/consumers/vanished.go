@@ -74,7 +74,8 @@ func (r *memo) consumer() Consumer { return r.Consumer }
 func (r *memo) asVanished() Consumer {
 	c := r.Consumer
 	c.Left = c.lastSeen()
-	// A watch's client sends nothing after the request. Only in a planned restart is there no sign of a broken link.
+	// A watch's client sends nothing after its request, so it may have left long before the node noticed.
+	// A watch that a planned stop has ended is taken to have been alive until then.
 	if c.Protocol == Watch && !r.endedByStop {
 		c.Heard = max(c.Opened, c.Left-int64(longestSilence))
 	}

@@ -38,7 +38,7 @@ type watches struct {
 	stopping bool
 }
 
-// BeginStop records that the watches which end from now on do so because the node stops.
+// BeginStop records that the node stops. A watch that the node ends from now on counts as ended by the stop.
 func (m *Memory) BeginStop() {
 	m.watches.mu.Lock()
 	defer m.watches.mu.Unlock()
@@ -97,7 +97,7 @@ func (w *Watcher) end(how Consumer) {
 	w.Closed = how.Closed
 	w.Exited = how.Exited
 	w.Reset = how.Reset
-	w.endedByStop = ws.stopping
+	w.endedByStop = ws.stopping && !how.Closed
 	w.Left = time.Now().UnixNano()
 	w.Heard = w.Left
 	w.Sent = w.Holds.Revision

@@ -59,7 +59,7 @@ simulate: ## nodes and clients under seeded faults, with exact replay; SEEDS=200
 ordinary-day: ## 500 drains that wait for consumers which come and go; FLAGS='-first-seed 2'
 	GOMAXPROCS=1 scripts/test.sh ./cmd/rollcall/internal/simulation -count 1 -v -timeout 0 -run TestOrdinaryDay -waits 500 -consumers 200 -rollout-pause 3m $(FLAGS)
 
-churn-test: VIRTUAL ?= 90m
+churn-test: VIRTUAL ?= 2h
 churn-test: ## the live heap levels off under churn; VIRTUAL=6h
 	GOMAXPROCS=1 scripts/test.sh ./test/perf -count 1 -v -run 'TestSoak$$' -timeout 0 -virtual -soak $(VIRTUAL) -sample-every 5m $(FLAGS)
 

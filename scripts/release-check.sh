@@ -13,7 +13,7 @@ cd "$(dirname "$0")/.."
 
 # The lanes below have the arguments of make. The end of this file says which lanes overlap.
 
-# These only compute, or run in virtual time, so they take the CPU time that the next three lanes leave.
+# These only compute, or run in virtual time, so they take the CPU time that the waiting and the busy lanes leave.
 computing=(
   "simulate FLAGS=-release" # 200 fixed seeds, 120 that follow from the version, and all that have ever failed
   "faults-planted FLAGS='-only mirror-never-expires'"
@@ -24,8 +24,9 @@ computing=(
   "syntax-check FLAGS='-slips 5000'"
   "test-long PACKAGES='./registry ./health/lease ./internal/config ./internal/traffic/standing ./httpapi ./push'" # property tests with new seeds
   "test-long PACKAGES='./test/integration/grpc -run TestVanished'" # with every SDK, and for the whole hour
-  "churn-test"
 )
+# This runs in virtual time too, but can use only one core.
+one_core=("churn-test")
 # CI, upgrade-test or an entry below runs these proofs. One entry runs all others, and so also a new one.
 proofs_elsewhere='GRPC|AccessKey|Configs|ConfigsUpgrade|Directory|AI|AIQuick|AIReconnect|Rebalance|Refusals'
 # These two lanes mostly wait. In this order the second has built the earlier releases before the first needs much CPU.
@@ -52,7 +53,7 @@ busy=(
   "sdk-test RUN=Rebalance"
   "fuzz FUZZ_TIME=2s"
   "test-long PACKAGES=./cmd/rollcall/internal/simulation" # whole nodes and the commands under the race detector
-  "cross-compile PLATFORMS='linux/arm64 windows/amd64'" # beside churn-test, which uses one core; arm64-test and windows-test then only link
+  "cross-compile PLATFORMS='linux/arm64 windows/amd64'"
 )
 # These judge by the clock or fill the cores. The benchmarks are the only tests of their promises with real processes.
 alone=(
@@ -67,7 +68,7 @@ alone=(
   "arm64-test"
   "windows-test"
 )
-all=("${computing[@]}" "${waiting_sdks[@]}" "${waiting_nodes[@]}" "${busy[@]}" "${alone[@]}")
+all=("${alone[@]}" "${computing[@]}" "${one_core[@]}" "${waiting_sdks[@]}" "${waiting_nodes[@]}" "${busy[@]}")
 logs=bin/release-check
 
 install_tools() {
@@ -127,12 +128,12 @@ report "----  $(git describe --always --dirty) is built, after $(since 0)"
 if [ $# -gt 0 ]; then
   lane 0 "${chosen[@]}"
 else
+  lane 0 "${alone[@]}"
   # The parts of a pipeline run side by side and end on Ctrl-C, which background jobs would ignore.
-  lane 10 "${computing[@]}" | {
+  lane 10 "${computing[@]}" | lane 10 "${one_core[@]}" | {
     lane 0 "${waiting_sdks[@]}" | lane 0 "${waiting_nodes[@]}"
     lane 0 "${busy[@]}"
   }
-  lane 0 "${alone[@]}"
 fi
 
 passed=$(grep -c '^ok' "$logs/summary") || true

@@ -27,8 +27,9 @@ const allowedGrowth = 6
 
 // TestSoak churns three nodes in virtual time. The nodes and the load share one process, so the first five vitals except
 // the data directory are those of all. It fails if the live heap's peak in the last quarter exceeds that in the third by
-// more than allowedGrowth, so the bounded structures must be full after half the run. With -artifacts it keeps a heap
-// profile of each sample, for `go tool pprof -base`.
+// more than allowedGrowth, so the bounded structures must be full after half the run. The slowest is the memory of
+// vanished consumers, which fills for consumers.NamedFor, an hour. With -artifacts it keeps a heap profile of each sample,
+// for `go tool pprof -base`.
 func TestSoak(t *testing.T) {
 	if !*soakVirtual {
 		t.Skip("takes minutes: make churn-test")

@@ -565,17 +565,22 @@ func TestVanished_AConsumerThatMovesAfterOneTimeoutIsNotNamed(t *testing.T) {
 	})
 }
 
+// moveWatchFrom cuts a node off while a host watches there, moves the watch, and lets the node rejoin its peers.
 // The node ends the stream itself once it has been without a leader for the session TTL, long after the client has moved.
+func (s *shop) moveWatchFrom(host netip.Addr, cutOff *cluster.Member) {
+	s.watch(host, cutOff, "service=shop")
+	s.link(nodeHost(cutOff), dropped, s.Others(cutOff)...)
+	s.link(host, dropped, cutOff)
+	time.Sleep(17 * time.Second)
+	s.watch(host, s.via, "service=shop")
+	time.Sleep(25 * time.Second)
+	s.link(nodeHost(cutOff), healed, s.Others(cutOff)...)
+}
+
 func TestVanished_AWatchThatHasLeftANodeThatIsCutOffIsNotNamed(t *testing.T) {
 	inShopWithHosts(t, func(t *testing.T, s *shop) {
 		host, cutOff := clientHost(1), s.Followers()[0]
-		s.watch(host, cutOff, "service=shop")
-		s.link(nodeHost(cutOff), dropped, s.Others(cutOff)...)
-		s.link(host, dropped, cutOff)
-		time.Sleep(17 * time.Second)
-		s.watch(host, s.via, "service=shop")
-		time.Sleep(25 * time.Second)
-		s.link(nodeHost(cutOff), healed, s.Others(cutOff)...)
+		s.moveWatchFrom(host, cutOff)
 		s.toggle()
 		time.Sleep(2 * comeBack)
 		s.succeeds(0)
@@ -586,13 +591,7 @@ func TestVanished_AWatchThatHasLeftANodeThatIsCutOffIsNotNamed(t *testing.T) {
 func TestVanished_AWatchThatHasLeftANodeThatIsCutOffStaysUnnamedThroughRestarts(t *testing.T) {
 	inShopWithHosts(t, func(t *testing.T, s *shop) {
 		host, cutOff := clientHost(1), s.Followers()[0]
-		s.watch(host, cutOff, "service=shop")
-		s.link(nodeHost(cutOff), dropped, s.Others(cutOff)...)
-		s.link(host, dropped, cutOff)
-		time.Sleep(17 * time.Second)
-		s.watch(host, s.via, "service=shop")
-		time.Sleep(25 * time.Second)
-		s.link(nodeHost(cutOff), healed, s.Others(cutOff)...)
+		s.moveWatchFrom(host, cutOff)
 		s.link(host, healed, cutOff)
 		s.WaitReady()
 		s.restart(cutOff, time.Second)

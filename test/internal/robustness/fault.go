@@ -16,6 +16,9 @@ import (
 // pointPatience bounds the wait for a point. The fault then strikes all the same.
 const pointPatience = 15 * time.Second
 
+// exitTime bounds the time from a failed write until the supervisor sees that the process has ended.
+const exitTime = 2 * time.Second
+
 // Strike is a fault that was injected. Reached tells whether its point was observed.
 type Strike struct {
 	Step    plan.Step
@@ -130,6 +133,7 @@ func (r *run) heal() {
 		r.network.Heal()
 	case plan.DiskFull:
 		n.FreeDisk()
+		r.freed[n] = time.Now()
 		if strings.Contains(n.Log(), "\npanic: ") {
 			r.problem("%s panicked on a full disk", n.ID)
 		}
@@ -138,6 +142,14 @@ func (r *run) heal() {
 	if r.wanted[n] && !n.Running() && (f.kind == plan.Kill || f.kind == plan.DiskFull) {
 		r.start(n)
 	}
+}
+
+// endedOfFullDisk reports whether a node's process failed on the full disk, and was still exiting when the disk was freed.
+func (r *run) endedOfFullDisk(n *nodes.Node) bool {
+	if time.Since(r.freed[n]) > exitTime {
+		return false
+	}
+	return strings.HasSuffix(strings.TrimSpace(n.Log()), syscall.ENOSPC.Error())
 }
 
 // healed waits for the end of the fault.

@@ -46,6 +46,8 @@ type run struct {
 	wanted  map[*nodes.Node]bool
 	// stuck are the members that did not become ready. Nobody waits for them again.
 	stuck map[*nodes.Node]bool
+	// freed is when a node's disk stopped being full.
+	freed map[*nodes.Node]time.Time
 	bulk  int
 
 	scene
@@ -60,7 +62,7 @@ func Run(t *testing.T, opts Options, s plan.Schedule, summary *Summary) {
 	defer cancel()
 	r := &run{
 		client: &client{recorder: rec}, t: t, ctx: ctx, opts: opts, schedule: s,
-		wanted: map[*nodes.Node]bool{}, stuck: map[*nodes.Node]bool{},
+		wanted: map[*nodes.Node]bool{}, stuck: map[*nodes.Node]bool{}, freed: map[*nodes.Node]time.Time{},
 	}
 	r.network = netns.New(t, s.Size)
 	r.cluster = nodes.NewAt(t, r.network, opts.Binary, s.Size)

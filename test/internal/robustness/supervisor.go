@@ -53,6 +53,11 @@ func (r *run) supervise() {
 		if !r.wanted[n] || n.Running() || r.suffers(n, plan.Kill, plan.DiskFull) || r.traffic.avoids(n) {
 			continue
 		}
+		if r.endedOfFullDisk(n) {
+			delete(r.freed, n) // a second failure has another cause
+			r.start(n)
+			continue
+		}
 		r.problem("%s ended with exit code %d", n.ID, n.Exit(time.Second))
 		if r.stuck[n] {
 			r.t.FailNow()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/test/internal/harness"
 	"github.com/rollcall-io/rollcall/test/internal/robustness/judge"
 	"github.com/rollcall-io/rollcall/test/internal/robustness/plan"
 )
@@ -16,8 +17,11 @@ import (
 // pointPatience bounds the wait for a point. The fault then strikes all the same.
 const pointPatience = 15 * time.Second
 
-// exitTime bounds the time from a failed write until the supervisor sees that the process has ended.
+// exitTime bounds how long a process that failed on a full disk may still run after the disk is freed.
 const exitTime = 2 * time.Second
+
+// fullDiskExits are the exit codes of a node that could not start, and of one whose write failed.
+var fullDiskExits = []int{1, 70}
 
 // Strike is a fault that was injected. Reached tells whether its point was observed.
 type Strike struct {
@@ -149,7 +153,11 @@ func (r *run) endedOfFullDisk(n *nodes.Node) bool {
 	if time.Since(r.freed[n]) > exitTime {
 		return false
 	}
-	return strings.HasSuffix(strings.TrimSpace(n.Log()), syscall.ENOSPC.Error())
+	if !slices.Contains(fullDiskExits, n.Exit(time.Second)) {
+		return false
+	}
+	lastLines := harness.Tail(n.Log(), 5) // other goroutines may log until the exit
+	return strings.Contains(lastLines, syscall.ENOSPC.Error())
 }
 
 // healed waits for the end of the fault.

@@ -54,7 +54,7 @@ func (r *run) supervise() {
 			continue
 		}
 		if r.endedOfFullDisk(n) {
-			delete(r.freed, n) // a second failure has another cause
+			r.note("%s ended on the full disk with exit code %d", n.ID, n.Exit(time.Second))
 			r.start(n)
 			continue
 		}
@@ -72,6 +72,7 @@ func (r *run) start(n *nodes.Node) {
 	r.await(func() bool { return !r.suffers(n, plan.Kill) })
 	r.note("start %s", n.ID)
 	r.wanted[n] = true
+	delete(r.freed, n) // the new process has never had the full disk
 	n.Start()
 }
 

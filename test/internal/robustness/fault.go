@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
-	"github.com/rollcall-io/rollcall/test/internal/harness"
 	"github.com/rollcall-io/rollcall/test/internal/robustness/judge"
 	"github.com/rollcall-io/rollcall/test/internal/robustness/plan"
 )
@@ -17,11 +16,11 @@ import (
 // pointPatience bounds the wait for a point. The fault then strikes all the same.
 const pointPatience = 15 * time.Second
 
-// exitTime bounds how long a process that failed on a full disk may still run after the disk is freed.
+// exitTime bounds the time from freeing a disk until the supervisor sees that the process has ended.
 const exitTime = 2 * time.Second
 
-// fullDiskExits are the exit codes of a node that could not start, and of one whose write failed.
-var fullDiskExits = []int{1, 70}
+// fullDiskExits are the exit codes of a node that could not start, write or join.
+var fullDiskExits = []int{1, 70, 72}
 
 // Strike is a fault that was injected. Reached tells whether its point was observed.
 type Strike struct {
@@ -156,8 +155,18 @@ func (r *run) endedOfFullDisk(n *nodes.Node) bool {
 	if !slices.Contains(fullDiskExits, n.Exit(time.Second)) {
 		return false
 	}
-	lastLines := harness.Tail(n.Log(), 5) // other goroutines may log until the exit
-	return strings.Contains(lastLines, syscall.ENOSPC.Error())
+	return strings.Contains(fatalMessage(n.Log()), syscall.ENOSPC.Error())
+}
+
+// fatalMessage is the end of a log, from the last message that gives the cause of an exit.
+func fatalMessage(log string) string {
+	fromCommand := strings.LastIndex(log, "\nrollcall: ")
+	fromNode := strings.LastIndex(log, "cannot go on: ")
+	start := max(fromCommand, fromNode)
+	if start < 0 {
+		return ""
+	}
+	return log[start:]
 }
 
 // healed waits for the end of the fault.

@@ -63,6 +63,7 @@ func (r *run) supervise() {
 			r.t.FailNow()
 		}
 		r.stuck[n] = true
+		delete(r.freed, n)
 		n.Start()
 	}
 }

@@ -160,6 +160,7 @@ func (r *run) endedOfFullDisk(n *nodes.Node) bool {
 
 // fatalMessage is the end of a log, from the last message that gives the cause of an exit.
 func fatalMessage(log string) string {
+	log = "\n" + log // the message may be the first line
 	fromCommand := strings.LastIndex(log, "\nrollcall: ")
 	fromNode := strings.LastIndex(log, "cannot go on: ")
 	start := max(fromCommand, fromNode)

@@ -178,10 +178,15 @@ func (s lifecycleChecks) registerAgain() error {
 	if err := s.register(c, p); err != nil {
 		return err
 	}
-	service := probe.Service{Name: "go-again"}
-	if err := s.Count(soon, service, 1); err != nil {
+	// A follower that lags may list an earlier registration. One that lists a later write has applied them all.
+	later := instance("go-again-later", 8080, maps.Clone(quick))
+	if err := s.register(c, later); err != nil {
 		return err
 	}
+	if err := s.Count(soon, probe.Service{Name: later.ServiceName}, 1); err != nil {
+		return err
+	}
+	service := probe.Service{Name: "go-again"}
 	return s.stays(4*quickInterval, service, "there", func(h []probe.Host) bool { return len(h) == 1 && h[0].Healthy })
 }
 

@@ -125,7 +125,9 @@ async function registerAgain() {
     await deregister(client, 'node-again', instance(8080));
   }
   await register(client, 'node-again', instance(8080));
-  await count(soon, { name: 'node-again' }, 1);
+  // A follower that lags may list an earlier registration. One that lists a later write has applied them all.
+  await register(client, 'node-again-later', instance(8080));
+  await count(soon, { name: 'node-again-later' }, 1);
   await stays(firstBeat + interval, { name: 'node-again' }, 'there', h => h.length === 1 && h[0].healthy);
 }
 

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"time"
 
+	"github.com/nacos-group/nacos-sdk-go/clients/naming_client"
 	"github.com/nacos-group/nacos-sdk-go/vo"
 
 	"github.com/rollcall-io/rollcall/test/compat/probe"
@@ -129,10 +130,20 @@ func (s lifecycleChecks) noResurrection() error {
 			return err
 		}
 	}
-	if err := s.Count(soon, service, 0); err != nil {
+	if err := s.appliedEverywhere(c, "go-gone-later"); err != nil {
 		return err
 	}
 	return s.stays(3*quickInterval, service, "empty", func(h []probe.Host) bool { return len(h) == 0 })
+}
+
+// appliedEverywhere waits until every node has applied the client's writes so far. The list of a service
+// that comes and goes cannot show that, because a follower that lags may be at an earlier step.
+// So it registers a new service and waits for that one.
+func (s lifecycleChecks) appliedEverywhere(c naming_client.INamingClient, newService string) error {
+	if err := s.register(c, instance(newService, 8080, maps.Clone(quick))); err != nil {
+		return err
+	}
+	return s.Count(soon, probe.Service{Name: newService}, 1)
 }
 
 func (s lifecycleChecks) returnsAfterRemoval() error {
@@ -178,12 +189,7 @@ func (s lifecycleChecks) registerAgain() error {
 	if err := s.register(c, p); err != nil {
 		return err
 	}
-	// A follower that lags may list an earlier registration. One that lists a later write has applied them all.
-	later := instance("go-again-later", 8080, maps.Clone(quick))
-	if err := s.register(c, later); err != nil {
-		return err
-	}
-	if err := s.Count(soon, probe.Service{Name: later.ServiceName}, 1); err != nil {
+	if err := s.appliedEverywhere(c, "go-again-later"); err != nil {
 		return err
 	}
 	service := probe.Service{Name: "go-again"}

@@ -99,9 +99,10 @@ python_agent() { # version
   echo "$venv/bin/python"
 }
 
-# The router asks for Python 3.12 and a vector database. Its registry client runs on 3.11, and only imports the database.
+# The router asks for a vector database, which its registry client only imports.
+# The database's client needs orjson, which has no build for Python 3.15: hence the 3.14 in .python-version.
 mcp_venv() { # folder
-  python3 -m venv --clear "$1" && "$1/bin/pip" install -q --no-deps --ignore-requires-python -r python/requirements-router.txt
+  python3 -m venv --clear "$1" && "$1/bin/pip" install -q --no-deps -r python/requirements-router.txt
 }
 
 # mcp_python prints the Python that has the MCP example's packages and the router.

@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>3.2.4</version>
+    <version>3.5.16</version>
     <relativePath/>
   </parent>
   <groupId>rollcall.test</groupId>
@@ -19,7 +19,7 @@
     <dependency>
       <groupId>com.alibaba.cloud</groupId>
       <artifactId>spring-alibaba-nacos-config</artifactId>
-      <version>2023.0.3.3</version>
+      <version>2023.0.3.4</version>
     </dependency>
   </dependencies>
 </project>

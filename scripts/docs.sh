@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the manual's site from the Markdown files of this clone. A broken link or anchor, or a page that the
-# navigation lacks, fails the build. Needs Node.js 20 and npm; the pinned generator goes into the user's cache folder.
+# navigation lacks, fails the build. Needs Node.js 26 and npm; the pinned generator goes into the user's cache folder.
 #
 #   scripts/docs.sh [build]        write the site to bin/site
 #   scripts/docs.sh check          only check the links and the navigation

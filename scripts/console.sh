@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the web console. Needs Node.js 20.19 or newer; `go build` does not, as console/dist is committed.
+# Builds the web console. Needs Node.js 26 or newer; `go build` does not, as console/dist is committed.
 #
 #   scripts/console.sh build   format, check types against docs/openapi.json, write console/dist
 #   scripts/console.sh check   fail on a format or type error, or when console/dist is not up to date

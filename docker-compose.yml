@@ -5,7 +5,7 @@
 #   ROLLCALL_GRPC_PORT_1, _2, _3   those for clients of Nacos 2.x and 3.x, which look 1000 above (9848, 9849, 9850)
 #   ROLLCALL_BIND             address of the host that they are bound to (127.0.0.1)
 #   ROLLCALL_IMAGE            the image (rollcall:latest)
-#   ROLLCALL_BUILDER          image that builds it (golang:1.26); ROLLCALL_VERSION: what it calls itself
+#   ROLLCALL_BUILDER          image that builds it (golang:1.27); ROLLCALL_VERSION: what it calls itself
 #   ROLLCALL_SECRET           where the cluster secret is kept: a volume, or a folder such as ./secret
 
 x-node: &node
@@ -14,7 +14,7 @@ x-node: &node
     context: .
     dockerfile: deploy/docker/Dockerfile
     args:
-      BUILDER: ${ROLLCALL_BUILDER:-golang:1.26}
+      BUILDER: ${ROLLCALL_BUILDER:-golang:1.27}
       VERSION: ${ROLLCALL_VERSION:-}
   depends_on:
     secret:

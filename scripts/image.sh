@@ -8,7 +8,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 image=${ROLLCALL_IMAGE:-rollcall:latest}
-builder=${ROLLCALL_BUILDER:-golang:1.26}
+builder=${ROLLCALL_BUILDER:-golang:1.27}
 version=${ROLLCALL_VERSION:-$(cat cmd/rollcall/VERSION)}
 labels=(--build-arg "VERSION=$version" --build-arg "REVISION=$(git rev-parse HEAD 2>/dev/null || true)")
 

@@ -26,7 +26,7 @@ jobs:
     # The scripts install Debian 12's packages as root. The tests make network namespaces, mount small disks and trace
     # processes, which takes a privileged container.
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       options: --privileged --init --shm-size 2g
     env:
       DEBIAN_FRONTEND: noninteractive
@@ -37,9 +37,17 @@ jobs:
           persist-credentials: false
       - name: Let root use the runner's checkout
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/setup-node@v5 # Debian's is too old for the console
+      # Debian's Java, Python and Node.js are too old.
+      - uses: actions/setup-java@v5
         with:
-          node-version: 20
+          distribution: temurin
+          java-version: 25
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
           package-manager-cache: false
       - run: .ci/run ${{ matrix.part }}
 
@@ -53,7 +61,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26" # go.mod would select 1.26.0, without the later security fixes
+          go-version: "1.27" # go.mod would select 1.27.0, without the later security fixes
           check-latest: true
       - name: Provide Compose under the name that the scripts call
         run: |

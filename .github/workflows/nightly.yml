@@ -19,7 +19,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26" # go.mod would select 1.26.0, without the later security fixes
+          go-version: "1.27" # go.mod would select 1.27.0, without the later security fixes
           check-latest: true
       - run: make simulate SEEDS=1000 FLAGS="-first-seed $((GITHUB_RUN_NUMBER % 1000 * 1000 + 1))"
         env:
@@ -30,7 +30,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       options: --privileged --init --shm-size 2g
     env:
       DEBIAN_FRONTEND: noninteractive
@@ -41,8 +41,15 @@ jobs:
           persist-credentials: false
       - name: Let root use the runner's checkout
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
           package-manager-cache: false
       - run: .ci/run fleet

@@ -22,7 +22,7 @@ jobs:
     permissions:
       contents: read
     container:
-      image: golang:1.26-bookworm
+      image: golang:1.27-bookworm
       options: --privileged --init # buildah mounts file systems
     env:
       DEBIAN_FRONTEND: noninteractive

@@ -4,7 +4,7 @@
 #
 # builds it from source in BUILDER; --pull takes the newest patch release of Go. Where that
 # cannot be pulled, scripts/image.sh takes Dockerfile.prebuilt, which needs no other image.
-ARG BUILDER=golang:1.26
+ARG BUILDER=golang:1.27
 
 FROM ${BUILDER} AS build
 # A named volume takes the owner of the folder that it is mounted on, so the image has

@@ -1,7 +1,7 @@
 // The programs of scripts/release.sh. They have their own module, so that users of the Go client do not inherit their dependencies.
 module github.com/rollcall-io/rollcall/scripts/tools
 
-go 1.26.4
+go 1.27.0
 
 tool (
 	github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod

@@ -1,4 +1,4 @@
 // No Go code is here: this file keeps `go ./...` out of node_modules.
 module github.com/rollcall-io/rollcall/test/lint
 
-go 1.24
+go 1.27.0

@@ -2,6 +2,7 @@ package grpc
 
 import (
 	"bufio"
+	"context"
 	"fmt"
 	"net/http"
 	"slices"
@@ -156,10 +157,13 @@ func TestWait_FollowsPollersAndWatchesAcrossNodes(t *testing.T) {
 		time.Sleep(comeBack)
 		s.expect("done 0/0")
 
-		stream, err := s.Client(0).Get(s.Followers()[0].HTTP + "/api/v1/watch?services=sh*")
-		if err != nil {
-			t.Fatal(err)
-		}
+		watching, stopWatching := context.WithCancel(t.Context())
+		defer stopWatching()
+		watch, err := http.NewRequestWithContext(watching, http.MethodGet, s.Followers()[0].HTTP+"/api/v1/watch?services=sh*", nil)
+		s.check(err)
+		stream, err := s.Client(0).Do(watch)
+		s.check(err)
+		defer stream.Body.Close()
 		var reading sync.WaitGroup
 		reading.Go(func() {
 			for lines := bufio.NewScanner(stream.Body); lines.Scan(); {
@@ -167,7 +171,7 @@ func TestWait_FollowsPollersAndWatchesAcrossNodes(t *testing.T) {
 		})
 		s.toggle()
 		s.expect("done 1/1")
-		stream.Body.Close()
+		stopWatching()
 		reading.Wait()
 		s.toggle()
 		s.expect("done 0/0")

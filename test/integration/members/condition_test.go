@@ -46,7 +46,11 @@ func startWithClients(t *testing.T) (*cluster.Cluster, *clients) {
 	at := &clients{t: t, node: m, dns: resolvers[m.ID], watchEnded: make(chan struct{})}
 	at.grpc = grpcclient.Dial(t, m.Node.GRPC().Addr().String())
 	at.grpc.Subscribe("orders", "")
-	watch, err := c.Client(0).Get(m.HTTP + "/api/v1/watch?service=orders")
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, m.HTTP+"/api/v1/watch?service=orders", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	watch, err := c.Client(0).Do(request)
 	if err != nil || watch.StatusCode != http.StatusOK {
 		t.Fatalf("watch: %v %v", watch, err)
 	}
@@ -55,8 +59,8 @@ func startWithClients(t *testing.T) (*cluster.Cluster, *clients) {
 		io.Copy(io.Discard, watch.Body)
 	}()
 	t.Cleanup(func() {
-		watch.Body.Close()
 		<-at.watchEnded
+		watch.Body.Close()
 	})
 	t.Cleanup(c.BeatAll("orders", "127.0.0.2", 80))
 	if !at.served() {

@@ -13,7 +13,7 @@ type edit struct {
 	call, instead string
 }
 
-// runtimeEdits are relative to GOROOT/src. What they call is in runtime.go.txt.
+// runtimeEdits are relative to GOROOT/src. What they call is in runtime.go.txt and maps.go.txt.
 var runtimeEdits = []edit{
 	// Random numbers come from a seeded stream.
 	{file: "runtime/rand.go", declaration: "rand", checksum: "5349bf10dfe8", insert: "if s := replaySource(); s != nil { return s.next() }"},
@@ -31,9 +31,9 @@ var runtimeEdits = []edit{
 
 	// No order depends on an address: neither that of a map, nor that in which a select locks its channels.
 	// An integer in a map's key that happens to equal a heap address would be taken for one.
-	{file: "runtime/alg.go", declaration: "alginit", checksum: "c951ba3e1d28", insert: "if true { replayFixHashes(); return }"},
-	{file: "runtime/hash64.go", declaration: "memhashFallback", checksum: "4dd891afc150", insert: "if hash, done := replayHash(p, seed, s); done { return hash }"},
-	{file: "runtime/hash64.go", declaration: "memhash64Fallback", checksum: "96508f7851bd", insert: "if hash, done := replayHash(p, seed, 8); done { return hash }"},
+	{file: "internal/runtime/maps/runtime_alg.go", declaration: "AlgInit", checksum: "0299c1dfe6b1", insert: "if true { replayFixHashes(); return }"},
+	{file: "internal/runtime/maps/runtime_hash64.go", declaration: "memHashFallback", checksum: "2a01219e178a", insert: "if hash, done := replayHash(p, seed, s); done { return hash }"},
+	{file: "internal/runtime/maps/runtime_hash64.go", declaration: "memHash64Fallback", checksum: "03fb8288a11d", insert: "if hash, done := replayHash(unsafe.Pointer(&k), seed, 8); done { return hash }"},
 	{file: "runtime/chan.go", declaration: "hchan", checksum: "7f0dc6efd068", insert: "replayNumber uintptr"},
 	{file: "runtime/select.go", declaration: "hchan.sortkey", checksum: "8c3950921679", insert: "if replay.on { return replayChannel(c) }"},
 }

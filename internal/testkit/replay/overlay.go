@@ -14,6 +14,9 @@ import (
 //go:embed runtime.go.txt
 var runtimeFile []byte
 
+//go:embed maps.go.txt
+var mapsFile []byte
+
 // Overlay is the content of a file for the go command's flag -overlay.
 type Overlay struct {
 	// Replace maps the path of a source file to that of the file which is compiled in its place.
@@ -60,7 +63,10 @@ func (in installation) overlay(dir string) (Overlay, error) {
 			"Install Go in the ordinary way, and set GOTOOLCHAIN=local")
 	}
 	source := filepath.Join(in.GOROOT, "src")
-	texts := map[string][]byte{filepath.Join(source, "runtime", "replay.go"): runtimeFile}
+	texts := map[string][]byte{
+		filepath.Join(source, "runtime", "replay.go"):                     runtimeFile,
+		filepath.Join(source, "internal", "runtime", "maps", "replay.go"): mapsFile,
+	}
 	err := errors.Join(applyAll(runtimeEdits, source, texts), applyAll(ownEdits, filepath.Dir(in.GOMOD), texts))
 	if err != nil {
 		return Overlay{}, err

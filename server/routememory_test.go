@@ -16,8 +16,12 @@ import (
 const unreserved = inflight.Free + 448<<10
 
 // garbage is by what factor allocations may exceed reservations. A reservation is for the peak, and a buffer
-// that has grown is garbage. encoding/json comes close to this when a collection has emptied its pool of buffers.
+// that has grown is garbage.
 const garbage = 2.0
+
+// responseGarbage is that factor for a read. encoding/json grows its buffer by a quarter at a time, so with an empty pool it
+// allocates up to 7.25 times the response, of which 2.5 times are live at once. A read reserves 4 times the response.
+const responseGarbage = 2.25
 
 // sample is by what factor a short run first shrinks a body, and with it what may be allocated without a reservation.
 const sample = 8
@@ -25,6 +29,9 @@ const sample = 8
 // excess says how a request allocated too much, or is empty. Its body was shrunk by a factor.
 func (r probe) excess(m measured, shrunk int64) string {
 	unreserved, garbage := int64(unreserved), garbage
+	if r.route.method == http.MethodGet {
+		garbage = responseGarbage
+	}
 	if r.shape.name == tinyEntries { // they are written in many log entries, one at a time
 		garbage *= 2.5
 	}

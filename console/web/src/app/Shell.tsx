@@ -54,15 +54,7 @@ export function Shell() {
       </AppShell.Main>
       <DialogOutlet />
       {/* Not in the corner, where an offer to undo would cover the buttons of the last rows. */}
-      {/* Selecting the text of a notice, or scrolling over it, must not take its Undo button away. */}
-      <Notifications
-        zIndex={150}
-        position="bottom-center"
-        containerWidth={520}
-        notificationMaxHeight="100dvh"
-        allowDragDismiss={false}
-        allowScrollDismiss={false}
-      />
+      <Notifications zIndex={150} position="bottom-center" containerWidth={520} notificationMaxHeight="100dvh" />
     </AppShell>
   );
 }

@@ -76,6 +76,7 @@ func request(ctx context.Context, address string, settings registry.Checker) (*h
 	if err != nil {
 		return nil, err
 	}
+	req.Close = true // or net/http would read the body, although DisableKeepAlives is set
 	req.Header.Set("User-Agent", "rollcall-probe")
 	for header := range strings.SplitSeq(settings.Headers, "|") {
 		name, value, found := strings.Cut(header, ":")

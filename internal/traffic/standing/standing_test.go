@@ -21,21 +21,21 @@ func TestSelector_Matches(t *testing.T) {
 		instances = append(instances, in)
 	}
 	for terms, want := range map[string]string{
-		"all":                                       "xxxxx",
-		"network=10.0.0.0/8":                        "x.x..",
-		"network!=10.0.0.0/8":                       ".x.x.",
-		"network!=10.0.0.0/8 network!=fd00::/8":     ".x...",
+		"all":                                   "xxxxx",
+		"network=10.0.0.0/8":                    "x.x..",
+		"network!=10.0.0.0/8":                   ".x.x.",
+		"network!=10.0.0.0/8 network!=fd00::/8": ".x...",
 		"network=10.0.0.0/8 network!=10.2.0.0/16":   "x....",
 		"network=[fd00::1] network=::ffff:10.0.0.1": "x..x.",
-		"cluster=east":                              "xx...",
-		"cluster!=east":                             "..xxx",
-		"metadata.zone=a":                           "x..x.",
-		"metadata.zone=A":                           ".....",
-		"metadata.zone!=a":                          ".xx.x",
-		"metadata.zone=a metadata.zone=b":           "xx.x.",
-		"metadata.zone!=a metadata.zone!=b":         "..x.x",
-		"metadata.zone=a cluster=west":              "...x.",
-		"metadata.zone=a metadata.rack=a":           ".....",
+		"cluster=east":                      "xx...",
+		"cluster!=east":                     "..xxx",
+		"metadata.zone=a":                   "x..x.",
+		"metadata.zone=A":                   ".....",
+		"metadata.zone!=a":                  ".xx.x",
+		"metadata.zone=a metadata.zone=b":   "xx.x.",
+		"metadata.zone!=a metadata.zone!=b": "..x.x",
+		"metadata.zone=a cluster=west":      "...x.",
+		"metadata.zone=a metadata.rack=a":   ".....",
 	} {
 		typed := Selector{Terms: strings.Fields(terms)}
 		s, err := Parse(typed)

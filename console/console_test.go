@@ -68,7 +68,7 @@ func TestPage_HasAStrictPolicyWithAFreshNonce(t *testing.T) {
 }
 
 func TestAssets_AreServedInBothEncodingsWithinTheBudget(t *testing.T) {
-	const budget = 300_000 // bytes for the first page
+	const budget = 330_000 // bytes for the first page, most of which are React and Mantine
 	total, links := len(page), regexp.MustCompile(`/ui/assets/[^"]+`).FindAllString(string(page), -1)
 	for _, link := range links {
 		packed := ask("GET", link, http.Header{"Accept-Encoding": {"br, gzip;q=0.5"}})

@@ -137,6 +137,16 @@ function useMatches(text: string) {
   };
 }
 
+/** Mantine marks the option that Enter would choose only for the eye. This tells screen readers too. */
+function exposeSelection(list: HTMLDivElement) {
+  const mark = 'data-combobox-selected';
+  const observer = new MutationObserver(() => {
+    for (const option of list.children) option.ariaSelected = String(option.hasAttribute(mark));
+  });
+  observer.observe(list, { subtree: true, attributeFilter: [mark] });
+  return () => observer.disconnect();
+}
+
 function Finder({ onCancel, onFollow }: { onCancel: () => void; onFollow: () => void }) {
   const [, navigate] = useLocation();
   const [text, setText] = useInputState('');
@@ -159,7 +169,7 @@ function Finder({ onCancel, onFollow }: { onCancel: () => void; onFollow: () => 
           onKeyUp={({ key }) => key === 'Escape' && onCancel()}
         />
       </Combobox.EventsTarget>
-      <Combobox.Options mt="xs" aria-label={t('Matches')}>
+      <Combobox.Options ref={exposeSelection} mt="xs" aria-label={t('Matches')}>
         {matches.map(({ href, name, place }) => (
           <Combobox.Option key={href} value={href}>
             <UserText text={name} max={maxName} />

@@ -54,7 +54,15 @@ export function Shell() {
       </AppShell.Main>
       <DialogOutlet />
       {/* Not in the corner, where an offer to undo would cover the buttons of the last rows. */}
-      <Notifications zIndex={150} position="bottom-center" containerWidth={520} notificationMaxHeight="100dvh" />
+      {/* Selecting the text of a notice, or scrolling over it, must not take its Undo button away. */}
+      <Notifications
+        zIndex={150}
+        position="bottom-center"
+        containerWidth={520}
+        notificationMaxHeight="100dvh"
+        allowDragDismiss={false}
+        allowScrollDismiss={false}
+      />
     </AppShell>
   );
 }

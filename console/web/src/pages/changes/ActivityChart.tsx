@@ -1,5 +1,5 @@
 import { Box, useComputedColorScheme } from '@mantine/core';
-import { useElementSize } from '@mantine/hooks';
+import { useElementSize, useMergedRef } from '@mantine/hooks';
 import { useEffect, useRef } from 'react';
 import type uPlot from 'uplot';
 import { serverNow, type Schemas } from '../../api/client';
@@ -65,15 +65,17 @@ export function ActivityChart({ minutes }: { minutes: Minute[] }) {
 }
 
 function Chart({ Plot, minutes }: { Plot: typeof uPlot; minutes: Minute[] }) {
-  const { ref, width } = useElementSize<HTMLDivElement>();
+  const { ref: measure, width } = useElementSize<HTMLDivElement>();
+  const box = useRef<HTMLDivElement>(null);
+  const ref = useMergedRef(box, measure);
   const dark = useComputedColorScheme() === 'dark';
   const chart = useRef<uPlot>(null);
   const series = toSeries(minutes);
   useEffect(() => {
-    if (!ref.current || width === 0) return;
-    chart.current = new Plot(chartOptions(Plot, width, dark), undefined, ref.current);
+    if (!box.current || width === 0) return;
+    chart.current = new Plot(chartOptions(Plot, width, dark), undefined, box.current);
     return () => chart.current?.destroy();
-  }, [Plot, ref, width, dark]);
+  }, [Plot, width, dark]);
   useEffect(() => chart.current?.setData(series));
   const label = t('Last hour: {n} events, {failures} failures', { n: sum(series[1]), failures: sum(series[2]) });
   return <Box ref={ref} m={8} mih={204} role="img" aria-label={label} />;

@@ -1,6 +1,6 @@
-import { useElementSize } from '@mantine/hooks';
+import { useElementSize, useMergedRef } from '@mantine/hooks';
 import { AppWindow, Boxes, Ellipsis } from 'lucide-react';
-import { useEffect, useMemo, useState } from 'react';
+import { useEffect, useMemo, useRef, useState } from 'react';
 import { Link } from 'wouter';
 import type { Schemas } from '../../api/client';
 import { applicationLink, serviceTabLink } from '../../app/location';
@@ -20,17 +20,19 @@ export function GraphPicture({ graph }: { graph: Graph }) {
   const { nodes, edges } = graph;
   const { width, height, boxes, curves } = useMemo(() => place({ nodes, edges }), [nodes, edges]);
   const [pointed, setPointed] = useState<string>();
-  const { ref: scroller, width: room } = useElementSize<HTMLDivElement>();
+  const { ref: measure, width: room } = useElementSize<HTMLDivElement>();
+  const scroller = useRef<HTMLDivElement>(null);
+  const ref = useMergedRef(scroller, measure);
   // A narrow screen starts at the chosen service.
   useEffect(() => {
     const { current: frame } = scroller;
     const chosen = frame?.querySelector<HTMLElement>('[aria-current]');
     if (frame && chosen)
       frame.scrollLeft += chosen.getBoundingClientRect().right + 16 - frame.getBoundingClientRect().right;
-  }, [scroller, room]);
+  }, [room]);
   const problems = new Map(nodes.map(({ id, problem }) => [id, problem]));
   return (
-    <div className="graph" ref={scroller} role="group" aria-label={t('Dependency graph')} tabIndex={0}>
+    <div className="graph" ref={ref} role="group" aria-label={t('Dependency graph')} tabIndex={0}>
       <div style={{ width, height }}>
         <svg width={width} height={height} aria-hidden>
           <marker id="arrow" markerUnits="userSpaceOnUse" markerWidth="7" markerHeight="8" refY="4">

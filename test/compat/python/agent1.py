@@ -4,6 +4,7 @@ The README of test/compat has the requests.
 """
 
 import json
+import multiprocessing
 import os
 import sys
 import threading
@@ -82,6 +83,8 @@ def end_forks_with_this_process():
 
 
 def main():
+    # The client starts processes. Those of the default fork server would outlive a killed agent and keep its output open.
+    multiprocessing.set_start_method("fork")
     end_forks_with_this_process()
     write({"event": "ready", "names": []})
     # Not sys.stdin: a fork closes that, and would wait for ever for the lock that this thread holds.

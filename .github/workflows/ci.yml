@@ -44,7 +44,7 @@ jobs:
           java-version: 25
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.15"
+          python-version-file: .python-version
       - uses: actions/setup-node@v5
         with:
           node-version: 26

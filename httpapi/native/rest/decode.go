@@ -40,7 +40,7 @@ func newDecoder(e Endpoint) *decoder {
 	d := &decoder{maxBody: e.MaxBody, otherParams: e.OtherParams}
 	api := huma.NewAPI(huma.Config{
 		OpenAPI:      &huma.OpenAPI{},
-		Formats:      huma.DefaultFormats,
+		Formats:      formats,
 		Transformers: []huma.Transformer{keepFailure},
 	}, d)
 	// The body is in memory, and within bounds, before huma sees it.

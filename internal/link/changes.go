@@ -3,6 +3,7 @@ package link
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"io"
 	"net/http/httptrace"
 	"net/url"
@@ -84,7 +85,11 @@ type watched struct{ *Changes }
 func (w watched) Read(b []byte) (int, error) {
 	w.watchdog.Reset(silence)
 	defer w.watchdog.Stop()
-	return w.body.Read(b)
+	n, err := w.body.Read(b)
+	if errors.Is(err, io.EOF) { // the decoder wants more only before the closing bracket, and would report a syntax error
+		err = io.ErrUnexpectedEOF
+	}
+	return n, err
 }
 
 // Next returns io.EOF after the last item of a whole response.

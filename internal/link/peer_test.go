@@ -1,9 +1,11 @@
 package link
 
 import (
+	"errors"
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"github.com/hashicorp/go-hclog"
@@ -38,5 +40,39 @@ func TestChanges_UsesANewConnectionAfterAFailure(t *testing.T) {
 	second := <-callers
 	if first == second {
 		t.Errorf("both calls came from %s", first)
+	}
+}
+
+// A proxy can end a response cleanly although the node has not finished it.
+func TestChanges_TakesNoPartOfAResponseForTheWhole(t *testing.T) {
+	const whole = `[{"head":{"cluster":"b"}},{"service":"G@@s","ip":"127.0.0.1","port":80}]`
+	bodies := make(chan string, 1)
+	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set(nodeHeader, "n1")
+		io.WriteString(w, <-bodies)
+	}))
+	defer other.Close()
+	p := Settings{Links: []Link{{Name: "l", Servers: []string{other.URL}}}}.Peers(newDialer(t, Settings{}))[0]
+	defer p.CloseIdle()
+	read := func(body string) error {
+		bodies <- body
+		changes, err := p.Changes(t.Context(), "public", "a", Position{})
+		if err != nil {
+			return err
+		}
+		defer changes.Close()
+		for err == nil {
+			_, err = changes.Next()
+		}
+		return err
+	}
+	if err := read(whole); !errors.Is(err, io.EOF) {
+		t.Fatalf("the whole response: %v", err)
+	}
+	for length := range len(whole) {
+		err := read(whole[:length])
+		if errors.Is(err, io.EOF) || !strings.Contains(err.Error(), "the connection was closed") {
+			t.Errorf("%s: %v", whole[:length], err)
+		}
 	}
 }

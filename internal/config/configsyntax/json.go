@@ -3,7 +3,10 @@ package configsyntax
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
+	"io"
 	"strings"
 )
 
@@ -23,7 +26,7 @@ func examineJSON(f *findings) *Error {
 		}
 	}
 	if bad, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(o.text, new(json.RawMessage))); ok {
-		return f.errorAt("JSON", int(bad.Offset)-1, jsonProblem(bad.Error()))
+		return f.errorAt("JSON", startOfInvalidJSON(o.text), jsonProblem(bad.Error()))
 	}
 	switch {
 	case !object && root[0] != '[':
@@ -42,6 +45,18 @@ func examineJSON(f *findings) *Error {
 		f.note(line, column, "Spring and .NET load JSON with comments, but strict parsers refuse it")
 	}
 	return nil
+}
+
+// startOfInvalidJSON is the offset at which a text stops being JSON, or that of its last byte if it ends too early.
+// A json.SyntaxError has only the end of the invalid part, which can be on a later line.
+func startOfInvalidJSON(text []byte) int {
+	last := len(text) - 1
+	err := jsonv2.Unmarshal(text, new(jsontext.Value), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	bad, ok := errors.AsType[*jsontext.SyntacticError](err)
+	if !ok || errors.Is(err, io.ErrUnexpectedEOF) {
+		return last
+	}
+	return int(bad.ByteOffset)
 }
 
 const jsonSpace = " \t\r\n"

@@ -21,6 +21,7 @@ const garbage = 2.0
 
 // responseGarbage is that factor for a read. encoding/json grows its buffer by a quarter at a time, so with an empty pool it
 // allocates up to 7.25 times the response, of which 2.5 times are live at once. A read reserves 4 times the response.
+// With the garbage of building its rows, the plan of a drain comes to 2.04.
 const responseGarbage = 2.25
 
 // sample is by what factor a short run first shrinks a body, and with it what may be allocated without a reservation.

@@ -45,9 +45,11 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-      - uses: actions/setup-python@v6
-        with:
-          python-version-file: .python-version
+      - uses: astral-sh/setup-uv@v7 # the builds of setup-python need a newer glibc than the container has
+      - name: Install the Python of .python-version
+        run: |
+          uv python install
+          dirname "$(uv python find)" >>"$GITHUB_PATH"
       - uses: actions/setup-node@v5
         with:
           node-version: 26

@@ -8,12 +8,21 @@ mkdir -p "$cache"
 need() { # packages...
   apt-get update >&2 && apt-get install -y --no-install-recommends "$@" >&2
 }
+# at_least fails unless a program is of a major version or later. Debian's Java and Node.js are too old to install.
+at_least() { # name, major version, program
+  local found
+  found=$("$3" --version 2>/dev/null) || found=
+  if [[ $found =~ [0-9]+ ]] && [ "${BASH_REMATCH[0]}" -ge "$2" ]; then
+    return 0
+  fi
+  echo "install $1 $2 or later, and put $3 in the PATH (found: ${found:-none})" >&2
+  return 1
+}
 need_java() {
-  command -v javac >/dev/null && command -v mvn >/dev/null || need default-jdk-headless maven
+  at_least Java 25 javac || return
+  command -v mvn >/dev/null || need maven
 }
-need_node() {
-  command -v node >/dev/null && command -v npm >/dev/null || need nodejs npm
-}
+need_node() { at_least Node.js 26 node; }
 need_python() {
   python3 -c 'import ensurepip, venv' 2>/dev/null || need python3 python3-venv
 }

@@ -3,6 +3,7 @@ package message
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"fmt"
 	"math"
 	"strconv"
@@ -119,8 +120,9 @@ func scalar(b []byte) (text string, given bool, err error) {
 	case b[0] == '"' && len(b) > 1 && bytes.IndexByte(b, '\\') < 0 && utf8.Valid(b):
 		return string(b[1 : len(b)-1]), true, nil
 	case b[0] == '"':
-		err = json.Unmarshal(b, &text)
-		return text, true, err
+		// The decoder has checked the syntax, so an error only says that invalid UTF-8 was replaced, as json.Unmarshal does.
+		unquoted, _ := jsontext.AppendUnquote(nil, b)
+		return string(unquoted), true, nil
 	case b[0] == '{' || b[0] == '[':
 		return "", false, fmt.Errorf("%.40q stands where a single value belongs", b)
 	}

@@ -137,7 +137,9 @@ func (c *call) proveAI(namespace func() string) (rights airegistry.Rights, name 
 func (c *call) authenticateAI() error {
 	rights, _, err := c.proveAI(func() string {
 		var signed struct{ NamespaceID string }
-		if body := c.in.Body; jsonscan.Measure(unsafe.String(&body[0], len(body))).Depth <= maxDepth { // or the decoder's stack grows
+		body := c.in.Body
+		shape := jsonscan.Measure(unsafe.String(&body[0], len(body)))
+		if shape.Depth <= maxDepth && shape.ErrorBytes() <= inflight.Free { // nothing is reserved for an unknown caller
 			_ = json.Unmarshal(body, &signed) // the signature of a broken body fails
 		}
 		return signed.NamespaceID

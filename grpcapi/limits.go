@@ -83,7 +83,7 @@ func reserveParsed(ctx context.Context, p *payload.Payload, loan *inflight.Loan)
 	if configmsg.IsRequest(p.Type) {
 		cost = configCost
 	}
-	bytes := cost(p, shape)
+	bytes := cost(p, shape) + int64(shape.ErrorBytes())
 	if isAI(p.Type) { // a specification is checked, completed and copied into the log and the state
 		bytes += 12 * int64(len(p.Body))
 	}

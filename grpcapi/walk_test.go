@@ -145,6 +145,7 @@ func (f fields) shapes(size int) map[string]func() []byte {
 		"invalid UTF-8":     body(f.text, "a\xff\xff\xff", "", all),
 		"invalid runs":      body(f.text, "a\xff", "", all),
 		"escaped name":      body(`"x":[{"%":0}]`, `aaaaaaaaaaaaaa\n`, "", all),
+		"error below name":  body(`"x":{"%":x}`, "~", "", all),
 		"number":            body(`"pageNo":1%`, "0", "", all),
 		"nesting":           body(`"x":[%]`, strings.Repeat("[", 60)+strings.Repeat("]", 60), ",", longest),
 		"too deep":          body(`"x":%`, "[", "", all),

@@ -134,6 +134,7 @@ func nativeShapes() []shape {
 		body("nesting", fill(``, `[`, ``)),
 		body("invalid UTF-8", fill(`{"description":"`, "\xff", `"}`)),
 		body("long name", fill(`{"`, `\u0001`, `":0}`)),
+		body("error below a long name", fill(`{"`, `~`, `":x}`)),
 		body("text", publish("a.txt", ``, `%d `, ``)),
 		body("YAML keys", publish("a.yaml", `{`, `a,`, `}`)),
 		body("YAML list", publish("a.yaml", ``, `- %d\n`, ``)),

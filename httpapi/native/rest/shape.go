@@ -49,6 +49,7 @@ func decodeWithin(r *request.Context, body string, decode func()) error {
 		return tooMany(fmt.Sprintf("it has %d values", shape.Values), values)
 	}
 	bytes := len(body) + perValue*shape.Values + perStringByte*shape.StringBytes + perEscapedByte*shape.EscapedBytes
+	bytes += shape.ErrorBytes()
 	if !utf8.ValidString(body) {
 		bytes += perInvalidByte * shape.StringBytes
 	}

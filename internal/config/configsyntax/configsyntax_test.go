@@ -29,6 +29,7 @@ func TestExamine_ErrorsNameLineAndColumn(t *testing.T) {
 		{"a", "json", "{\"a\": 1，\"b\": 2}", 1, 8, "invalid character"},
 		{"a", "json", "{“a”: 1}", 1, 2, "invalid character"},
 		{"a", "json", "{\n\"dir\": \"D:\\ui\"\n}", 2, 11, "escape"},
+		{"a", "json", "{\"a\":\"名", 1, 7, "unexpected end"},
 		{"a", "json", "// nothing", 1, 10, "unexpected end"},
 		{"a", "xml", "<?xml version='1.0'?><a>&#1;</a>", 1, 28, "illegal character"},
 		{"a", "json", "{\"a\": ", 1, 6, "unexpected end"},

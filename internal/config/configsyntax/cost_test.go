@@ -80,3 +80,15 @@ func TestCost_OfPropertiesAndTOMLIsSmallAtAnySize(t *testing.T) {
 		}
 	}
 }
+
+// The error of encoding/json has the path to its place, in several copies.
+func TestCost_CoversAnErrorBelowLongKeysOfJSON(t *testing.T) {
+	key := `"` + strings.Repeat("~", 1<<20) + `"`
+	for _, text := range []string{"{" + key + ":x}", "{" + key + " x}", "// \"\n{" + key + ":", strings.Repeat("{"+key[:1000]+`":`, 1000) + "x"} {
+		var bad *Error
+		got := allocated(func() { bad = Examine("a", "json", text).Err })
+		if cost := Cost("a", "json", text); bad == nil || got > cost+slack {
+			t.Errorf("%.20q: %d bytes, with a cost of %d; error %v", text, got, cost, bad)
+		}
+	}
+}

@@ -8,6 +8,9 @@ import (
 	"errors"
 	"io"
 	"strings"
+	"unicode/utf8"
+
+	"github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
 )
 
 // jacksonDepth is how deep Spring's JSON parser lets arrays and objects nest.
@@ -26,7 +29,7 @@ func examineJSON(f *findings) *Error {
 		}
 	}
 	if bad, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(o.text, new(json.RawMessage))); ok {
-		return f.errorAt("JSON", startOfInvalidJSON(o.text), jsonProblem(bad.Error()))
+		return f.errorAt("JSON", startOfInvalidJSON(f.content, o.text), jsonProblem(bad.Error()))
 	}
 	switch {
 	case !object && root[0] != '[':
@@ -47,14 +50,14 @@ func examineJSON(f *findings) *Error {
 	return nil
 }
 
-// startOfInvalidJSON is the offset at which a text stops being JSON, or that of its last byte if it ends too early.
+// startOfInvalidJSON is the offset at which the outline of a content stops being JSON, or that of its last character if it ends too early.
 // A json.SyntaxError has only the end of the invalid part, which can be on a later line.
-func startOfInvalidJSON(text []byte) int {
-	last := len(text) - 1
+func startOfInvalidJSON(content string, text []byte) int {
 	err := jsonv2.Unmarshal(text, new(jsontext.Value), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 	bad, ok := errors.AsType[*jsontext.SyntacticError](err)
 	if !ok || errors.Is(err, io.ErrUnexpectedEOF) {
-		return last
+		_, size := utf8.DecodeLastRuneInString(content[:len(text)])
+		return len(text) - size
 	}
 	return int(bad.ByteOffset)
 }
@@ -63,7 +66,7 @@ const jsonSpace = " \t\r\n"
 
 // jsonOutline is what one pass tells of a text, if that is JSON but for its comments.
 type jsonOutline struct {
-	// text has spaces in place of the comments.
+	// text has spaces in place of the comments, and its valid strings are empty.
 	text []byte
 	// comment is the offset of the first comment, or -1.
 	comment int
@@ -102,6 +105,7 @@ func outlineJSON(content string) jsonOutline {
 			values-- // the string before it was a key
 		case ',', ' ', '\t', '\r', '\n':
 		case '"':
+			o.emptyString(content, i)
 			for i++; i < len(content) && content[i] != '"'; i++ {
 				if content[i] == '\\' {
 					i++
@@ -113,6 +117,19 @@ func outlineJSON(content string) jsonOutline {
 		}
 	}
 	return o
+}
+
+// emptyString turns the string at an offset into "" and spaces, if it is valid. An error of encoding/json holds
+// several copies of all keys above its place, which could take 30 times the size of the text.
+func (o *jsonOutline) emptyString(content string, start int) {
+	_, rest, valid := jsonscan.ReadValue(content[start:])
+	if !valid {
+		return
+	}
+	o.text[start+1] = '"'
+	for i := start + len(`""`); i < len(content)-len(rest); i++ {
+		o.text[i] = ' '
+	}
 }
 
 // commentLength is the length of the comment that a text begins with, or 0.

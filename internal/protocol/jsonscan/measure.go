@@ -11,7 +11,15 @@ type Shape struct {
 	// StringBytes is the length of all strings and names as they are spelled, and EscapedBytes that of
 	// those with a backslash, which a decoder must rewrite.
 	StringBytes, EscapedBytes int
+	// PathBytes is the greatest length of the names above one place.
+	PathBytes int
 }
+
+// perPathByte is for the growing copies of a path, in which ~ and / take two bytes.
+const perPathByte = 32
+
+// ErrorBytes is the most that encoding/json allocates for an error, which has the path to its place.
+func (s Shape) ErrorBytes() int { return perPathByte * s.PathBytes }
 
 // Measure counts in one pass and without allocating. It does not validate: of a broken text it counts at
 // least what a decoder builds before it fails.
@@ -20,6 +28,8 @@ func Measure(text string) Shape {
 		s        = Shape{Values: 1}
 		depth    int
 		elements [maxDepth + 1]int // by depth; 0 for an object
+		path     [maxDepth + 1]int // by depth: the length of the names down to there
+		named    bool              // whether the present member has had its name
 	)
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; c {
@@ -28,8 +38,13 @@ func Measure(text string) Shape {
 			if s.StringBytes += n; escaped {
 				s.EscapedBytes += n
 			}
+			if depth > 0 && elements[depth] == 0 && !named {
+				path[depth] = path[depth-1] + n
+				s.PathBytes = max(s.PathBytes, path[depth])
+			}
 			i += n + 1
 		case ':':
+			named = true
 			s.Members++
 		case '[', '{':
 			depth++
@@ -37,6 +52,8 @@ func Measure(text string) Shape {
 				return s
 			}
 			elements[depth] = 0
+			path[depth] = path[depth-1]
+			named = false
 			if rest := SkipSpace(text[i+1:]); rest == "" || rest[0] == ']' || rest[0] == '}' {
 				continue
 			}
@@ -44,6 +61,7 @@ func Measure(text string) Shape {
 				elements[depth], s.LongestArray = 1, max(s.LongestArray, 1)
 			}
 		case ',':
+			named = false
 			if s.Values++; elements[depth] > 0 {
 				elements[depth]++
 				s.LongestArray = max(s.LongestArray, elements[depth])

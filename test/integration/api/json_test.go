@@ -9,17 +9,15 @@ import (
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
-func TestJSONBody_TakesTheLastOfARepeatedKey(t *testing.T) {
+// Only the last value of a key would be validated, but the decoder merges them all.
+func TestJSONBody_RefusesARepeatedKey(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		node := cluster.Start(t, 1, nil).Leader()
-		const path = "/api/v1/namespace?namespace=dev"
-		put, err := node.Call(http.MethodPut, path, `{"name":"first","name":"last"}`, "Content-Type: application/json")
-		if err != nil || put.Status != http.StatusOK {
-			t.Fatal(put, err)
-		}
-		list, err := node.Call(http.MethodGet, "/api/v1/namespaces", "")
-		if err != nil || !strings.Contains(list.Body, `"name":"last"`) {
-			t.Error(list, err)
+		const change = `"action":"publish","dataId":"a.json"`
+		const body = `{"changes":[{` + change + `,"force":true}],"changes":[{` + change + `,"content":"{"}]}`
+		got, err := node.Call(http.MethodPost, "/api/v1/configs/changes", body, "Content-Type: application/json")
+		if err != nil || got.Status != http.StatusBadRequest || !strings.Contains(got.Body, "duplicate object key") {
+			t.Error(got, err)
 		}
 	})
 }

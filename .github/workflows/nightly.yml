@@ -49,7 +49,8 @@ jobs:
       - name: Install the Python of .python-version
         run: |
           uv python install
-          dirname "$(uv python find)" >>"$GITHUB_PATH"
+          python=$(uv python find)
+          dirname "$python" >>"$GITHUB_PATH"
       - uses: actions/setup-node@v5
         with:
           node-version: 26

@@ -24,7 +24,9 @@ need_java() {
 }
 need_node() { at_least Node.js 26 node; }
 need_python() {
-  python3 -c 'import ensurepip, venv' 2>/dev/null || need python3 python3-venv
+  python3 -c 'import ensurepip, sys, venv; sys.exit(sys.version_info < (3, 14))' 2>/dev/null && return
+  echo "install Python 3.14 or later with its module venv, and put python3 in the PATH" >&2
+  return 1
 }
 
 # once makes a folder with a command that gets the folder's path, unless it is there.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"strings"
 	"unsafe"
 
 	"github.com/rollcall-io/rollcall/grpcapi/conn"
@@ -135,21 +136,33 @@ func (c *call) proveAI(namespace func() string) (rights airegistry.Rights, name 
 
 // authenticateAI is authenticate for these requests, all of whose large ones write.
 func (c *call) authenticateAI() error {
-	rights, _, err := c.proveAI(func() string {
-		var signed struct{ NamespaceID string }
-		body := c.in.Body
-		shape := jsonscan.Measure(unsafe.String(&body[0], len(body)))
-		if shape.Depth <= maxDepth && shape.ErrorBytes() <= inflight.Free { // nothing is reserved for an unknown caller
-			_ = json.Unmarshal(body, &signed) // the signature of a broken body fails
-		}
-		return signed.NamespaceID
-	})
+	rights, _, err := c.proveAI(func() string { return signedNamespace(c.in.Body) })
 	if rights != nil {
 		if err := rights.SomeAI("*", true); err != nil {
 			return denied{err}
 		}
 	}
 	return err
+}
+
+// signedNamespace is the namespaceId of a body, or empty for a broken one, whose signature then fails. Nothing is
+// reserved for an unknown caller, so it avoids encoding/json, which takes memory for deep nesting and for errors.
+func signedNamespace(body []byte) string {
+	var namespace string
+	text := unsafe.String(unsafe.SliceData(body), len(body))
+	_, valid := jsonscan.ReadObject(text, func(key string, v jsonscan.Value) bool {
+		if !strings.EqualFold(key, "namespaceId") {
+			return true
+		}
+		if id, given := v.Scalar(); given {
+			namespace = id
+		}
+		return true
+	})
+	if !valid {
+		return ""
+	}
+	return strings.Clone(namespace)
 }
 
 // aiFailure is a response of the request's own type, since providers expect a 404 before their first release and

@@ -2,6 +2,7 @@ package jsonscan
 
 import (
 	"strconv"
+	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
 )
@@ -34,33 +35,35 @@ func unquote(literal string) string {
 }
 
 func unquoteEscapes(s string, first int) string {
-	out := append(make([]byte, 0, len(s)), s[:first]...)
+	var out strings.Builder
+	out.Grow(len(s))
+	out.WriteString(s[:first])
 	for i := first; i < len(s); i++ {
 		if s[i] != '\\' {
-			out = append(out, s[i])
+			out.WriteByte(s[i])
 			continue
 		}
 		i++
 		switch s[i] {
 		case 'b':
-			out = append(out, '\b')
+			out.WriteByte('\b')
 		case 'f':
-			out = append(out, '\f')
+			out.WriteByte('\f')
 		case 'n':
-			out = append(out, '\n')
+			out.WriteByte('\n')
 		case 'r':
-			out = append(out, '\r')
+			out.WriteByte('\r')
 		case 't':
-			out = append(out, '\t')
+			out.WriteByte('\t')
 		case 'u':
 			r, n := unicodeEscape(s[i+1:])
-			out = utf8.AppendRune(out, r)
+			out.WriteRune(r)
 			i += n
 		default:
-			out = append(out, s[i])
+			out.WriteByte(s[i])
 		}
 	}
-	return string(out)
+	return out.String()
 }
 
 // unicodeEscape decodes the digits after `\u`, with a second escape when both form a

@@ -34,7 +34,7 @@ test: ## the Go tests, without test/e2e
 docs: ## the manual's site; fails on a broken link
 	scripts/docs.sh
 
-apidiff: ## the exported Go API against each release
+apidiff: ## the promised Go API against the baseline
 	test/apidiff/run
 
 lint: ## linters on the scripts added since test/lint/since

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# What to run before each commit, also as `make check`. It needs only Go, and for the API check the commits in
-# .ci/releases. It goes on after a failure, and ends with the names of the steps that failed.
+# What to run before each commit, also as `make check`. It needs only Go, and for the API check the commit in
+# .ci/baseline. It goes on after a failure, and ends with the names of the steps that failed.
 #
 #   scripts/check.sh                   all of: format vet staticcheck api tests; arch is a part of tests
 #   scripts/check.sh PART...           only these

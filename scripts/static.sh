@@ -20,4 +20,4 @@ run_staticcheck() { # arguments...
 check_format() { step "gofmt" formatted; }
 check_vet() { step "go vet" go vet ./...; }
 check_staticcheck() { step "staticcheck" run_staticcheck ./...; }
-check_api() { step "exported API is compatible with every release, and additions have reasons" keep "${log:?}/api" test/apidiff/run; }
+check_api() { step "the promised Go API is compatible with the baseline" keep "${log:?}/api" test/apidiff/run; }

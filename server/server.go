@@ -4,6 +4,10 @@
 // of other nodes, and runs the leader's jobs, such as raising the feature level.
 //
 // The loops of these parts run in one group of goroutines, which Stop ends and waits for.
+//
+// A program that embeds a node can rely on [New], [DefaultOptions], the fields of [Options] except
+// AdjustRaft, and [Node.Start], [Node.Wait], [Node.Stop] and [Node.HTTPAddr]. Any release may change
+// the other names.
 package server
 
 import (

@@ -4,7 +4,10 @@ package e2e
 
 import (
 	"encoding/json"
+	"io"
 	"maps"
+	"net/http"
+	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -26,6 +29,7 @@ instances:
 `
 
 // storedData has commands that write, and commands that show the result with some text in it. NS stands for a namespace.
+// A write that starts with a slash is a route of Nacos, which gets stdin as its form.
 // After a release that stores a new kind of data, add a row with its feature level.
 var storedData = []struct {
 	level                     int
@@ -47,6 +51,10 @@ var storedData = []struct {
 	{command.LevelFallbacks, "", "namespaces set NS --fallback public --yes", "export -n NS", "fallbacks"},
 	{command.LevelDrafts, "proposed", "configs set b.txt -n NS -f - --draft --reason review", "configs drafts -n NS", "b.txt"},
 	{command.LevelKeyRotation, "", "accounts rotate-key --yes", "accounts", "admin"}, // no command shows the key, but each login needs it
+	// The command line skips a publish that changes nothing. Through Nacos' route it is stored, and leaves the draft ready.
+	{command.LevelRepeats, "same", "configs set c.txt -n NS -g again -f -", "configs get c.txt -n NS -g again", "same"},
+	{command.LevelRepeats, "next", "configs set c.txt -n NS -g again -f - --draft", "configs drafts -n NS -g again", `"stale": false`},
+	{command.LevelRepeats, "tenant=NS&group=again&dataId=c.txt&content=same&type=text", "/nacos/v1/cs/configs", "configs history c.txt -n NS -g again", `"replaces"`},
 }
 
 // The earlier version writes one namespace into a snapshot and one into the log behind it, saves a backup and is killed.
@@ -106,7 +114,7 @@ func asFirstAdmin(t *testing.T, c *nodes.Cluster, dir string) workplace {
 	n := c.Nodes()[0]
 	c.Until("the first password", func() bool { return firstPassword.MatchString(n.Log()) })
 	password := firstPassword.FindStringSubmatch(n.Log())[1]
-	return workplace{t: t, dir: dir, addr: n.HTTP, env: []string{"ROLLCALL_USER=admin", "ROLLCALL_PASSWORD=" + password}}
+	return workplace{t: t, dir: dir, addr: n.HTTP, password: password, env: []string{"ROLLCALL_USER=admin", "ROLLCALL_PASSWORD=" + password}}
 }
 
 // awaitLevel asks through the command line, which has an account.
@@ -122,10 +130,40 @@ func (w workplace) awaitLevel(c *nodes.Cluster, level int) {
 func (w workplace) store(namespace string) {
 	in := strings.NewReplacer("NS", namespace).Replace
 	for _, d := range storedData {
-		if d.level <= *previousLevel {
+		if d.level > *previousLevel {
+			continue
+		}
+		if strings.HasPrefix(d.write, "/") {
+			w.post(d.write+"?accessToken="+w.logIn(), in(d.stdin))
+		} else {
 			w.must(*previous, in(d.stdin), in(d.write))
 		}
 	}
+}
+
+func (w workplace) logIn() (token string) {
+	form := url.Values{"username": {"admin"}, "password": {w.password}}
+	body := w.post("/nacos/v1/auth/login", form.Encode())
+	var login struct{ AccessToken string }
+	err := json.Unmarshal(body, &login)
+	if err != nil {
+		w.t.Fatalf("login: %v: %s", err, body)
+	}
+	return login.AccessToken
+}
+
+// post ends the test unless the form is accepted.
+func (w workplace) post(route, form string) []byte {
+	response, err := http.Post("http://"+w.addr+route, "application/x-www-form-urlencoded", strings.NewReader(form))
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	if err != nil || response.StatusCode != http.StatusOK {
+		w.t.Fatalf("POST %s: %d %s %v", route, response.StatusCode, body, err)
+	}
+	return body
 }
 
 var shownAge = regexp.MustCompile(`"age": "[^"]*"`)

@@ -12,7 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
-// The earlier version reports fewer settings. Doctor must find the one that differs and no other, through either version.
+// The earlier version may report fewer settings. Doctor must find the one that differs and no other, through either version.
 func TestUpgrade_DoctorComparesTheSettingsOfBothVersions(t *testing.T) {
 	if *previousLevel < command.LevelTokens {
 		t.Skip("this earlier version has no doctor")

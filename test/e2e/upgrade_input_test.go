@@ -41,6 +41,7 @@ type workplace struct {
 	t         *testing.T
 	dir, addr string
 	env       []string
+	password  string // of admin, if the node has accounts
 }
 
 func (w workplace) command(program string, args ...string) *exec.Cmd {

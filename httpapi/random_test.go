@@ -202,7 +202,7 @@ func TestRandomRequests_OfARestrictedCaller(t *testing.T) {
 	}
 	defer http.DefaultClient.CloseIdleConnections()
 	post("PUT", "/nacos/v1/ns/operator/switches", "entry=check&value=false") // time alone must change nothing
-	post("POST", "/nacos/v1/auth/users", "username=mallory&password=secret")
+	post("POST", "/nacos/v1/auth/users", "username=mallory&password=her-secret")
 	post("POST", "/nacos/v1/auth/roles", "username=mallory&role=dev")
 	post("POST", "/nacos/v1/auth/permissions", "role=dev&resource=dev:*:*&action=rw")
 	post("POST", "/nacos/v1/ns/instance", "serviceName=a&ip=10.0.0.1&port=80")
@@ -217,7 +217,7 @@ func TestRandomRequests_OfARestrictedCaller(t *testing.T) {
 		if strings.Contains(req.URL.Path, "/api/v1/") || strings.Contains(req.URL.RawQuery, "newPassword") {
 			continue // an answer without an end; the caller's own password
 		}
-		req.SetBasicAuth("mallory", "secret")
+		req.SetBasicAuth("mallory", "her-secret")
 		resp, err := client.Do(req)
 		if err != nil {
 			t.Fatalf("request %d %s %s: %v", i, req.Method, req.URL, err)

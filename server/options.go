@@ -214,13 +214,15 @@ func DefaultOptions() Options {
 		ClientPauseLimit:      grpcapi.DefaultClientPause,
 		GRPCMaxListMiB:        grpcapi.DefaultMaxListBytes >> 20,
 		AuthTokenTTL:          auth.DefaultTokenTTL,
-		AuthMinPasswordLength: 1,
+		AuthMinPasswordLength: 8,
 		LDAP:                  directory.DefaultSettings(),
 		OIDC:                  openid.DefaultSettings(),
 		DNS:                   dnsapi.DefaultSettings(),
 		Trace:                 tracing.DefaultSettings(),
 		Backup:                schedule.DefaultSettings(),
 		LogLevel:              "info", LogFormat: "text",
+
+		AuthStrictPasswordChange: true,
 	}
 }
 

@@ -128,7 +128,7 @@ func (q *requests) nacos(route gin.RouteInfo, a twogroups.Aim) (all []request) {
 	}.Encode() + fmt.Sprintf("&ip=127.0.0.1&port=%d&checkPort=%[1]d", port) +
 		"&namespaceId=public&clusterName=DEFAULT&weight=3&protectThreshold=0.5&pageNo=1&pageSize=100&healthy=false&enabled=true&useInstancePort4Check=false"
 	if strings.Contains(path, "/auth") && !strings.HasSuffix(path, "/login") { // each wrong login would wait for 2 s
-		query += "&username=" + twogroups.Owner + "&password=changed&newPassword=changed&role=other&resource=*:*:*&action=rw"
+		query += "&username=" + twogroups.Owner + "&password=changed-secret&newPassword=changed-secret&role=other&resource=*:*:*&action=rw"
 	}
 	all = []request{{target: path + "?" + query}}
 	if a.Subject == q.world.Full || a == (twogroups.Aim{}) && route.Method == http.MethodGet {

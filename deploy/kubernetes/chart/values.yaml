@@ -30,7 +30,7 @@ extraVolumeMounts: []
 auth:
   # Ask every client for an account. On a running cluster, set adminPasswordSecret alone first; see the README.
   enabled: false
-  # An existing Secret whose key "password" holds the first password of admin. Changing it later changes no password.
+  # An existing Secret whose key "password" holds the first password of admin, of at least 8 characters. Changing it later changes no password.
   adminPasswordSecret: ""
   # Restarts the highest pod without accounts and on loopback; see "Reset a lost password" in the README.
   resetPassword: false

@@ -75,7 +75,7 @@ func TestImportUser_AFollowerThatIsBehindDoesNotJudgeByItsOldPassword(t *testing
 		newClient(t, leader).await(importOld, 200, "")
 		nodes.Sync()
 		nodes.Link(leader, behind, cluster.Fault{Drop: true})
-		newClient(t, leader).await(call{method: "PUT", target: "/user?user=ann", body: `{"password":"newer"}`}, 200, "")
+		newClient(t, leader).await(call{method: "PUT", target: "/user?user=ann", body: `{"password":"a-newer-one"}`}, 200, "")
 		if a := newClient(t, behind).send(importOld); a.Status == http.StatusOK {
 			t.Errorf("ann has another password, but the import is done: %s", a.Body)
 		}

@@ -33,7 +33,6 @@ func withPasswords(t *testing.T, nodes int, test func(*testing.T, *passwordClust
 		c.Cluster = cluster.Start(t, nodes, func(o *server.Options) {
 			o.Auth = true
 			o.AuthAdminPasswordFile = file
-			o.AuthStrictPasswordChange = true
 		})
 		time.Sleep(time.Second)
 		c.admin = c.logIn("admin", firstPassword)
@@ -98,7 +97,7 @@ func TestPassword_CannotBeTriedByWhoMayNotSetIt(t *testing.T) {
 			"PUT /nacos/v1/auth/users?username=shop&newPassword=$NEW",
 		} {
 			right := c.send(c.Leader(), c.shop, strings.ReplaceAll(request, "$NEW", firstPassword), http.StatusForbidden)
-			wrong := c.send(c.Leader(), c.shop, strings.ReplaceAll(request, "$NEW", "guess"), http.StatusForbidden)
+			wrong := c.send(c.Leader(), c.shop, strings.ReplaceAll(request, "$NEW", "a-wrong-guess"), http.StatusForbidden)
 			if right != wrong {
 				t.Errorf("%s responds %s or %s", request, right, wrong)
 			}

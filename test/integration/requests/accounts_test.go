@@ -88,14 +88,14 @@ func TestCluster_Accounts(t *testing.T) {
 		}
 		follower := c.Followers()[0]
 		for _, target := range []string{
-			"/nacos/v1/auth/users?username=alice&password=secret", "/nacos/v1/auth/roles?role=dev&username=alice",
+			"/nacos/v1/auth/users?username=alice&password=alice-secret", "/nacos/v1/auth/roles?role=dev&username=alice",
 			"/nacos/v1/auth/permissions?role=dev&resource=dev:*:*&action=r",
 		} {
 			if status, body := request(t, follower, http.MethodPost, target, admin); status != 200 {
 				t.Fatalf("%s: %d %s", target, status, body)
 			}
 		}
-		alice := mustLogin(t, follower, "alice", "secret")
+		alice := mustLogin(t, follower, "alice", "alice-secret")
 		for range 2 {
 			for _, m := range nodes {
 				c.Until("alice may read on "+m.ID, func() bool {
@@ -135,14 +135,14 @@ func TestCluster_WatchEndsWithThePermission(t *testing.T) {
 			}
 		}
 		const permission = "/nacos/v1/auth/permissions?role=dev&resource=dev:*:*&action=r"
-		set(http.MethodPost, "/nacos/v1/auth/users?username=alice&password=secret")
+		set(http.MethodPost, "/nacos/v1/auth/users?username=alice&password=alice-secret")
 		set(http.MethodPost, "/nacos/v1/auth/roles?role=dev&username=alice")
 		set(http.MethodPost, permission)
 		req, err := http.NewRequest(http.MethodGet, m.HTTP+"/api/v1/watch?namespace=dev&service=svc", nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		req.SetBasicAuth("alice", "secret")
+		req.SetBasicAuth("alice", "alice-secret")
 		resp, err := c.Client(wait.Patience).Do(req)
 		if err != nil {
 			t.Fatal(err)

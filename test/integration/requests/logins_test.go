@@ -120,16 +120,16 @@ func TestTokenAfterANewPassword_EndsOnEveryNode(t *testing.T) {
 		}
 		everywhere(alice, http.StatusOK)
 		everywhere(bob, http.StatusOK)
-		change(http.MethodPut, url.Values{"username": {"alice"}, "newPassword": {"another"}}.Encode())
+		change(http.MethodPut, url.Values{"username": {"alice"}, "newPassword": {"another-secret"}}.Encode())
 		change(http.MethodDelete, "username=bob")
 		everywhere(alice, http.StatusForbidden)
 		everywhere(bob, http.StatusForbidden)
-		change(http.MethodPost, url.Values{"username": {"bob"}, "password": {"secret"}}.Encode())
+		change(http.MethodPost, url.Values{"username": {"bob"}, "password": {"bob-secret"}}.Encode())
 		wait.Until(t, "bob on "+g.Members()[2].ID, func() bool {
 			_, found := g.Members()[2].Node.State().Accounts().User("bob")
 			return found
 		})
-		everywhere(mustLogin(t, g.Members()[2], "bob", "secret"), http.StatusOK)
+		everywhere(mustLogin(t, g.Members()[2], "bob", "bob-secret"), http.StatusOK)
 		everywhere(bob, http.StatusForbidden)
 	})
 }

@@ -217,7 +217,7 @@ func (g *guarded) magicUserAgent(t *testing.T) {
 			{method: http.MethodGet, target: prefix + "/instance/list?serviceName=svc"},
 			{method: http.MethodGet, target: "/nacos/v1/auth/users?pageNo=1&pageSize=9"},
 			{method: http.MethodPost, target: "/nacos/v1/auth/users?username=eve"},
-			{method: http.MethodPut, target: "/nacos/v1/auth/users?username=admin&newPassword=eve"},
+			{method: http.MethodPut, target: "/nacos/v1/auth/users?username=admin&newPassword=eve-secret"},
 		} {
 			call.headers = []string{"User-Agent: " + agent}
 			g.refused(t, call, http.StatusForbidden)

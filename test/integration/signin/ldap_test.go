@@ -68,7 +68,7 @@ func TestLDAP_GroupsDecideAtEachLogin(t *testing.T) {
 
 func TestLDAP_LocalAccountsStayApart(t *testing.T) {
 	directory := signintest.StartSlapd(t)
-	c := start(t, 1, func(o *server.Options) { o.LDAP, o.AuthMinPasswordLength = directory.Settings(), 8 })
+	c := start(t, 1, func(o *server.Options) { o.LDAP = directory.Settings() })
 
 	c.expect(c.login(0, "admin", "admin-secret"), 401, "")
 	c.expect(c.login(0, "ann", ""), 401, "")
@@ -111,7 +111,7 @@ func TestLDAP_LocalLoginsGoOnWhileTheDirectoryHangs(t *testing.T) {
 		o.LDAP.URLs, o.LDAP.UserBase, o.LDAP.Timeout = []string{"ldap://" + hung.Addr().String()}, "dc=example", 20*time.Second
 		o.LDAP.Roles = map[string][]string{"cn=developers,dc=example": {"dev"}}
 	})
-	c.expect(c.call(0, c.admin, "POST /users", apiv1.Credentials{User: "shop", Password: "local"}), 200, "")
+	c.expect(c.call(0, c.admin, "POST /users", apiv1.Credentials{User: "shop", Password: "local-secret"}), 200, "")
 	const people = 8 // they take every connection to the directory
 	statuses := make(chan int, people)
 	var held []net.Conn
@@ -122,7 +122,7 @@ func TestLDAP_LocalLoginsGoOnWhileTheDirectoryHangs(t *testing.T) {
 		}()
 		held = append(held, must(hung.Accept()))
 	}
-	c.token(c.login(0, "shop", "local"), "shop")
+	c.token(c.login(0, "shop", "local-secret"), "shop")
 	c.expect(c.login(0, "shop", "wrong"), 401, "")
 	if len(statuses) > 0 {
 		t.Fatal("the local logins waited for the directory")

@@ -90,7 +90,6 @@ func TestDoctor_FailsForOpenMembersWhicheverIsAsked(t *testing.T) {
 			o.Stdout = io.Discard
 			o.AuthAdminPasswordFile = file
 			o.Auth = o.NodeID == "n2"
-			o.AuthStrictPasswordChange = o.Auth
 		})
 		t.Setenv(cli.EnvPassword, password)
 		for _, m := range c.Members() {

@@ -65,5 +65,6 @@ func checkPasswordChange(n apiv1.NodeDiagnostics) []finding {
 	}
 	return []finding{{"passwords", n.ID, warned,
 		"--auth-strict-password-change is off: a login token is enough to change its account's password",
-		"set --auth-strict-password-change on all nodes, unless a Nacos tool changes its own password without sending the present one"}}
+		"remove --auth-strict-password-change=false from all nodes, unless a Nacos tool changes its own password without sending " +
+			"the present one; up to 1.4.0, set it to true"}}
 }

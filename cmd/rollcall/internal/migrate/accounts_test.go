@@ -169,13 +169,13 @@ func TestImport_CompletesUsersWhoseNamesWereCopied(t *testing.T) {
 				if r := sh.Exec("compare " + source); r.Code != cli.ExitDiffers || strings.Count(r.Stdout, "cannot log in") != 3 {
 					t.Errorf("%+v", r)
 				}
-				ours.must("PUT", "/auth/users?username=ann&newPassword=mine")
+				ours.must("PUT", "/auth/users?username=ann&newPassword=my-own-secret")
 				sh.Fails("import --accounts --dry-run "+source, 1, "user/ann, user/weak.")
 				if ours.as("shop", "old").token != "" {
 					t.Error("a dry run set a password")
 				}
 				sh.Fails("import --accounts --overwrite "+source, 1, "user/ann, user/weak.")
-				if ann := ours.as("ann", "mine"); ann.token == "" || ann.may(readProd) || !ours.as("shop", "old").may(readProd) {
+				if ann := ours.as("ann", "my-own-secret"); ann.token == "" || ann.may(readProd) || !ours.as("shop", "old").may(readProd) {
 					t.Error("shop must be completed, and ann left alone")
 				}
 				sh.Fails("import --take * "+source, cli.ExitNotFound, "no difference")
@@ -325,7 +325,7 @@ func TestSwitchOff_NoticesTheDeletionOfAUserWhoseNameWasCopied(t *testing.T) {
 		nacos.set("users ann " + hashOf("old"))
 		source := nacos.before(theirs)
 		sh.Must("import --configs " + source)
-		ours.must("PUT", "/auth/users?username=ann&newPassword=mine")
+		ours.must("PUT", "/auth/users?username=ann&newPassword=my-own-secret")
 		nacos.set()
 		if f := verdictOf(sh, source).Findings.blocking(); len(f) != 1 || !strings.Contains(f[0].Detail, "deleted in Nacos") {
 			t.Errorf("%+v", f)

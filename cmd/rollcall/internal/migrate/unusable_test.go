@@ -13,7 +13,7 @@ func TestImport_LeavesOutPermissionsThatCanNeverMatch(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		theirs, ours, sh := startGuarded(t)
 		theirs.must("POST", "/console/namespaces?customNamespaceId=n7&namespaceName=Testing")
-		ours.must("POST", "/auth/users?username=ann&password=mine")
+		ours.must("POST", "/auth/users?username=ann&password=my-own-secret")
 		ours.must("POST", "/auth/roles?role=held&username=ann")
 		ours.must("POST", "/auth/permissions?role=held&resource=dev&action=r")
 		var nacos listedAccounts

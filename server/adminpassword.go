@@ -20,12 +20,13 @@ func (o Options) AdminPassword() (string, error) {
 		return "", nil
 	}
 	password, err := outside.ReadSecret(flag, path)
-	switch {
-	case err != nil:
+	if err != nil {
 		return "", err
-	case password != input.Word(password): // its owner would type it without them, and be locked out
-		return "", fmt.Errorf("--%s: the password in %s has spaces or quotes at its ends; remove them", flag, path)
-	case utf8.RuneCountInString(password) < minLength && isNewDirectory(o.DataDir):
+	}
+	if err := input.CheckPasswordEnds(password); err != nil {
+		return "", fmt.Errorf("--%s: the password in %s %w", flag, path, err)
+	}
+	if utf8.RuneCountInString(password) < minLength && isNewDirectory(o.DataDir) {
 		return "", fmt.Errorf("--%s: the password in %s has fewer than the %d characters of --auth-min-password-length; "+
 			"write a longer one there, which changes no password in a cluster that has accounts", flag, path, minLength)
 	}

@@ -11,7 +11,7 @@ func TestAdminPassword_TakesOnlyWhatItsOwnerCanType(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "password")
 	for content, refusal := range map[string]string{
 		"open sesame": "", "\ufeffopen sesame\r\n\r\n": "",
-		"": "only line", "open\nsesame": "only line", "open sesame \n": "spaces or quotes", `"open sesame"`: "spaces or quotes",
+		"": "only line", "open\nsesame": "only line", "open sesame \n": "ends with a space", `"open sesame"`: "enclosed in quotes",
 		"sesame": "fewer than the 8", strings.Repeat("sesame", 20): "1 to 72",
 	} {
 		if err := os.WriteFile(path, []byte(content), 0o600); err != nil {

@@ -18,6 +18,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/plans"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/security/permcheck"
+	"github.com/rollcall-io/rollcall/internal/text/input"
 )
 
 func newAccounts() *cobra.Command {
@@ -180,8 +181,14 @@ func isCaller(ctx context.Context, s *cli.Session, user string) bool {
 // askNewPassword asks twice at a terminal, where the user cannot see a typing mistake.
 func askNewPassword(s *cli.Session) (string, error) {
 	password, err := s.AskSecret("New password: ")
-	if err != nil || !cli.IsTerminal(s.Cmd.InOrStdin()) {
-		return password, err
+	if err != nil {
+		return "", err
+	}
+	if !cli.IsTerminal(s.Cmd.InOrStdin()) {
+		if err := input.CheckPasswordEnds(password); err != nil {
+			return "", cli.Usagef("the new password %w. Nothing was changed", err)
+		}
+		return password, nil
 	}
 	again, err := s.AskSecret("Repeat it: ")
 	if err == nil && again != password {

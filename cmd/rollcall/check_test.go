@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"net"
 	"os"
@@ -40,7 +41,7 @@ func (c checkCase) run(t *testing.T) string {
 			t.Fatal(err)
 		}
 	}
-	for name, content := range map[string]string{"rc.yaml": c.file, "secret": "a secret for tests only"} {
+	for name, content := range map[string]string{"rc.yaml": cmp.Or(c.file, "{}"), "secret": "a secret for tests only"} {
 		if err := os.WriteFile(name, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -121,29 +120,4 @@ func keyAdvice(flags *pflag.FlagSet, key string) string {
 		}
 	})
 	return advice
-}
-
-// foreignEnv are variables with the prefix that something else than serve reads.
-var foreignEnv = append(cli.Environment(), "ROLLCALL_CLUSTER_DIR")
-
-// linkedEnv are the names that Kubernetes and old Docker links give every container when
-// a service is called rollcall.
-var linkedEnv = regexp.MustCompile(`_PORT(_\d.*)?$|_SERVICE_(HOST|PORT)`)
-
-// strayEnv returns the variables of environ with rollcall's prefix that are settings of
-// nothing, such as misspelt ones, sorted.
-func strayEnv(flags *pflag.FlagSet, environ []string) []string {
-	var stray []string
-	for _, pair := range environ {
-		name, _, _ := strings.Cut(pair, "=")
-		if !strings.HasPrefix(name, envPrefix) || slices.Contains(foreignEnv, name) || linkedEnv.MatchString(name) {
-			continue
-		}
-		flag := strings.ToLower(strings.ReplaceAll(strings.TrimPrefix(name, envPrefix), "_", "-"))
-		if !isSetting(flags.Lookup(flag)) && flag != "config" || cli.EnvName(flag) != name {
-			stray = append(stray, name)
-		}
-	}
-	slices.Sort(stray)
-	return stray
 }

@@ -50,6 +50,10 @@ func readSettings(path string) (file settingsFile, err error) {
 }
 
 func parseSettings(raw []byte) (settings []setting, err error) {
+	// A failed template or a full disk leaves such a file, and the defaults would open the node.
+	if text, err := input.Text(raw); err == nil && input.Trim(string(text)) == "" {
+		return nil, errors.New("is empty; for no settings, write {} or a comment into it")
+	}
 	document, err := yamldoc.Parse(raw)
 	if err != nil {
 		return nil, err

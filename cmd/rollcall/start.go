@@ -78,7 +78,7 @@ func (s *start) run(cmd *cobra.Command, _ []string) error {
 
 // readSettings completes and validates s.opts.
 func (s *start) readSettings(flags *pflag.FlagSet) (warnings []string, err error) {
-	if err := fillIn(flags, s.configFile); err != nil {
+	if err := errors.Join(fillIn(flags, s.configFile), refuseStrayProtection(flags, os.Environ())); err != nil {
 		return nil, err
 	}
 	if s.dev {

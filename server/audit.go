@@ -1,8 +1,8 @@
 package server
 
 import (
-	"cmp"
 	"context"
+	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -21,7 +21,11 @@ func (n *Node) openAudit() (err error) {
 	if o.Path == "off" {
 		return nil
 	}
-	o.Path = cmp.Or(o.Path, filepath.Join(n.opts.DataDir, "audit", "audit.log"))
+	if o.Path == "" {
+		o.Path = filepath.Join(n.opts.DataDir, "audit", "audit.log")
+		// The first record would make the folder readable for all. It also reports why there can be none.
+		_ = os.Mkdir(filepath.Dir(o.Path), 0o700)
+	}
 	if n.audit, err = audit.Open(o, n.raft.ID(), n.raft.Now, n.log.Named("audit")); err != nil {
 		return err
 	}

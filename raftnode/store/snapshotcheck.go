@@ -27,7 +27,7 @@ func (s *Store) checkSnapshotMetadata() (newest uint64, err error) {
 		}
 		newest = max(newest, index)
 		var meta raft.SnapshotMeta
-		text, err := os.ReadFile(filepath.Join(s.Snapshots.dir, e.Name(), "meta.json"))
+		text, err := os.ReadFile(filepath.Join(s.Snapshots.dir, e.Name(), metaFile))
 		if err != nil || json.Unmarshal(text, &meta) != nil {
 			continue
 		}

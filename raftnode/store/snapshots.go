@@ -15,6 +15,9 @@ import (
 	"github.com/rollcall-io/rollcall/internal/system/atomicfile"
 )
 
+// metaFile describes the snapshot in its folder.
+const metaFile = "meta.json"
+
 // Snapshots is the file snapshot store, measured.
 type Snapshots struct {
 	*raft.FileSnapshotStore
@@ -73,13 +76,18 @@ func (s *Snapshots) Create(version raft.SnapshotVersion, index, term uint64, con
 		s.observe("snapshot", 0, err)
 		return nil, err
 	}
+	unfinished := filepath.Join(s.dir, sink.ID()+temporary)
+	// The library lets everybody read. A file system without modes must still get snapshots, and Open warns of it.
+	_ = os.Chmod(unfinished, 0o700)
+	_ = os.Chmod(filepath.Join(unfinished, metaFile), 0o600)
+	_ = os.Chmod(filepath.Join(unfinished, stateFile), 0o600)
 	// The library syncs the snapshot's two files and its name, but not the names of the files.
 	// After a power cut the snapshot could be empty, although the log behind it is gone.
-	if err := atomicfile.SyncDir(filepath.Join(s.dir, sink.ID()+temporary)); err != nil {
+	if err := atomicfile.SyncDir(unfinished); err != nil {
 		s.observe("snapshot", 0, err)
 		return nil, errors.Join(err, sink.Cancel())
 	}
-	paced := &pacedSink{SnapshotSink: sink, path: filepath.Join(s.dir, sink.ID()+temporary, stateFile)}
+	paced := &pacedSink{SnapshotSink: sink, path: filepath.Join(unfinished, stateFile)}
 	return &sinkTimer{SnapshotSink: paced, store: s, index: index, began: time.Now()}, nil
 }
 

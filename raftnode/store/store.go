@@ -27,7 +27,7 @@ import (
 
 // Options make a Store.
 type Options struct {
-	// Dir is the data directory; it is made when missing.
+	// Dir is the data directory; it is made when missing, and the node's files in it are made private.
 	Dir string
 	// Backend is the backend of a new directory; empty means Bolt. An existing directory
 	// keeps its own; see Convert.
@@ -102,6 +102,9 @@ func Open(opts Options) (*Store, error) {
 	}
 	if err := s.assemble(opts); err != nil {
 		return nil, errors.Join(err, s.Close())
+	}
+	if err := makePrivate(opts.Dir); err != nil && opts.Log != nil {
+		opts.Log.Warn("other users may be able to read files in the data directory; give them to the node's user", "dir", opts.Dir, "err", err)
 	}
 	return s, nil
 }

@@ -25,7 +25,9 @@ func genAccountsCommand(t *rapid.T) command.Command {
 	}
 	binding := account.RoleBinding{Role: rapid.SampledFrom([]string{"ops", "dev", account.RoleAdmin}).Draw(t, "role"), User: user.Name}
 	permission := account.Permission{Role: binding.Role, Resource: rapid.SampledFrom([]string{"*:*:*", "dev:*:*", ""}).Draw(t, "resource"), Action: "r"}
-	switch rapid.IntRange(0, 15).Draw(t, "about accounts") {
+	switch rapid.IntRange(0, 16).Draw(t, "about accounts") {
+	case 16:
+		return command.AuthModeSet{Mode: account.AuthMode(rapid.IntRange(0, int(account.AuthOn)).Draw(t, "mode"))}
 	case 14, 15:
 		keys := rapid.SampledFrom([]string{testAuthKey, testAuthKey, keyOf("b"), keyOf("c"), "", "short"})
 		return rotate(keys.Draw(t, "of"), keys.Draw(t, "next"), rapid.Int64Range(-1, 2).Draw(t, "grace")*second)

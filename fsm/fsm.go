@@ -19,6 +19,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
+	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
@@ -62,6 +63,7 @@ type FSM struct {
 	summary            atomic.Pointer[usage.Summary] // stored like applied
 	configs            atomic.Pointer[config.View]   // likewise
 	lastTime           atomic.Int64                  // likewise
+	authMode           atomic.Uint32                 // likewise
 
 	// Reader holds the lock and the state: its mu guards all below too.
 	Reader
@@ -169,6 +171,7 @@ func (f *FSM) storeApplied() {
 	f.summary.Store(new(f.state.SettleUsage()))
 	f.offset.Store(f.state.Globals.IndexOffset)
 	f.lastTime.Store(f.state.Globals.LastTime)
+	f.authMode.Store(uint32(f.state.Globals.AuthMode))
 	f.applied.Store(f.state.Index)
 	f.logApplied.Store(f.state.LogIndex())
 }
@@ -245,6 +248,9 @@ func (f *FSM) Applied() uint64 { return f.applied.Load() }
 // LastTime is Reader.LastTime without a lock. A read that follows sees the entry of that time, and
 // every change that it does not see has a stamp of at least that time.
 func (f *FSM) LastTime() int64 { return f.lastTime.Load() }
+
+// AuthMode is the cluster's decision on who needs a login. It takes no lock.
+func (f *FSM) AuthMode() account.AuthMode { return account.AuthMode(f.authMode.Load()) }
 
 // WaitApplied blocks until index is applied. When ctx ends before, the error is an
 // ErrTimeout.

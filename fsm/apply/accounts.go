@@ -6,6 +6,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/security/rotation"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -26,6 +27,15 @@ func signingKey(t *txn.Tx, c rotation.Change) command.Result {
 		return t.Refuse(err)
 	}
 	return setAccounts(t, next)
+}
+
+func authModeSet(t *txn.Tx, c command.AuthModeSet) command.Result {
+	if c.Mode == account.AuthUnset {
+		return t.Refuse(registry.Invalid("mode", "", "is missing"))
+	}
+	before := t.State.Globals.AuthMode
+	t.State.Globals.AuthMode = c.Mode
+	return t.Done(c.Mode != before)
 }
 
 // setAccounts replaces the accounts, with the digest.

@@ -66,6 +66,7 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 	command.KindLend:           on(lend),
 	command.KindKeep:           on(keep),
 	command.KindSigningKey:     on(signingKey),
+	command.KindAuthModeSet:    on(authModeSet),
 
 	command.KindSessionPublish:     on(instances.SessionPublish),
 	command.KindSessionClose:       on(instances.SessionClose),

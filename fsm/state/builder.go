@@ -177,6 +177,9 @@ func (b *builder) globals(g codec.Globals, text string) error {
 	if g.LastDraft != 0 && g.Level < command.LevelDrafts {
 		return fmt.Errorf("an id of a draft at feature level %d", g.Level)
 	}
+	if g.AuthMode != 0 && g.Level < command.LevelAuthMode {
+		return fmt.Errorf("a decision on logins at feature level %d", g.Level)
+	}
 	g.ClusterID, g.LastRestore = b.texts.Get(g.ClusterID), strings.Clone(g.LastRestore)
 	b.state.Globals = g
 	b.state.GlobalsHash = HashOf([]byte(text))

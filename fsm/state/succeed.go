@@ -54,7 +54,7 @@ func (s *State) SucceedBy(live *State, c command.RestoreSwitch) {
 	if c.KeepAccounts {
 		s.setAccounts(live.Accounts)
 	} else if live.Globals.Level >= command.LevelKeyRotation {
-		s.setAccounts(rotation.Restored(s.Accounts, live.Accounts))
+		s.setAccounts(restoredAccounts(s.Accounts, live))
 	}
 	globals := live.Globals
 	if !hasConfigs {
@@ -74,6 +74,16 @@ func (s *State) SucceedBy(live *State, c command.RestoreSwitch) {
 	}
 	s.setGlobals(globals)
 	s.adoptOutbox(live)
+}
+
+// restoredAccounts are those of a backup as a restore leaves them. Releases up to 1.4.0 stored users without a signing key and
+// an administrator while accounts were off. The cluster keeps its own then, or nobody could administer it from another machine.
+func restoredAccounts(backup *account.Accounts, live *State) *account.Accounts {
+	admin, found := live.Accounts.User(account.FirstUser)
+	if live.Globals.Level >= command.LevelAuthMode && backup.Key == "" && found {
+		backup, _ = backup.Init(live.Accounts.Key, admin) // it changes nothing if the cluster has no key either
+	}
+	return rotation.Restored(backup, live.Accounts)
 }
 
 // SkipAhead raises the index, and the revision and change stamp of every service, above all that

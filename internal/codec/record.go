@@ -104,6 +104,8 @@ type Globals struct {
 	ConfigHold     config.Hold
 	// LastDraft is the highest id that a draft was given.
 	LastDraft uint64
+	// AuthMode is the cluster's decision on who needs a login. It is no part of the accounts, so no restore changes it.
+	AuthMode account.AuthMode
 }
 
 // Record is one record of the state: the fields that belong to Kind are set.
@@ -172,6 +174,7 @@ func AppendGlobals(b []byte, g Globals) []byte {
 	e.Uint(8, g.ConfigRevision)
 	e.Uint(9, uint64(g.ConfigHold))
 	e.Uint(10, g.LastDraft)
+	e.Uint(11, uint64(g.AuthMode))
 	e.End(mark)
 	return e.Buf
 }
@@ -306,6 +309,7 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Globals.IndexOffset, r.Globals.LastRestore = d.Uint64(6), d.Str(7)
 		r.Globals.ConfigRevision, r.Globals.ConfigHold = d.Uint64(8), config.Hold(d.Uint(9, uint64(config.HoldReleased)))
 		r.Globals.LastDraft = d.Uint64(10)
+		r.Globals.AuthMode = account.AuthMode(d.Uint(11, uint64(account.AuthOn)))
 	case RecordSwitches:
 		r.Switches = value.ReadMetadata(d, 1)
 	case RecordKnown:

@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/roster"
 	"github.com/rollcall-io/rollcall/registry/timeline"
@@ -168,6 +169,10 @@ var records = map[string]struct {
 	"configuration": {
 		codec.AppendConfigVersion(nil, sampleVersion.Key, &sampleVersion.Version),
 		codec.Record{Kind: codec.RecordConfigVersion, Config: &sampleVersion},
+	},
+	"globals with a decision on logins": {
+		codec.AppendGlobals(nil, codec.Globals{Level: 25, AuthMode: account.AuthOn}),
+		codec.Record{Kind: codec.RecordGlobals, Globals: codec.Globals{Level: 25, AuthMode: account.AuthOn}},
 	},
 	"globals with configurations": {
 		codec.AppendGlobals(nil, codec.Globals{Level: 9, ConfigRevision: 9, ConfigHold: config.HoldReleased}),

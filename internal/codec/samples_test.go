@@ -111,6 +111,7 @@ var samples = map[string]command.Command{
 	"webhook-remove":    outbox.Subscribe{Name: "ops"},
 	"webhook-advance":   outbox.Advance{Name: "ops", Progress: sampleHook.Progress},
 	"webhook-sighting":  outbox.Sighting{Member: "n3", Presence: outbox.Silent},
+	"auth-mode":         command.AuthModeSet{Mode: account.AuthRemote},
 	"admin-withdraw":    command.AdminSet{User: "alice"},
 	"role-add":          command.RoleAdd{Binding: sampleBinding},
 	"role-remove":       command.RoleRemove{Binding: account.RoleBinding{Role: "ops"}},

@@ -15,6 +15,9 @@ import (
 // SetAdmin changes who has it: Grant and Revoke refuse it, as Nacos does.
 const RoleAdmin = "ROLE_ADMIN"
 
+// FirstUser is the administrator that every cluster makes for itself.
+const FirstUser = "admin"
+
 // User is an account. Hash is the bcrypt hash of its password; no password is ever part
 // of the state.
 type User struct {

@@ -9,6 +9,9 @@ type AuthInit struct {
 	Admin account.User
 }
 
+// AuthModeSet stores the cluster's decision on who needs a login. account.AuthUnset is refused.
+type AuthModeSet struct{ Mode account.AuthMode }
+
 // The commands about accounts. Each does what the method of Accounts does that its comment
 // names, and answers the same errors.
 type (

@@ -98,8 +98,10 @@ const (
 	// KindConfigDraft stores or discards a draft of configurations. Its type is not part of this package.
 	KindConfigDraft Kind = 66
 
+	KindAuthModeSet Kind = 67
+
 	// KindEnd is above all kinds.
-	KindEnd Kind = 67
+	KindEnd Kind = 68
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -198,10 +200,15 @@ const LevelRepeats = 24
 // LevelDiscards is the feature level from which webhooks hear of a discarded draft.
 const LevelDiscards = 24
 
+// LevelAuthMode is the feature level from which the cluster stores who needs a login, and a restore keeps an administrator.
+const LevelAuthMode = 25
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {
 	switch {
+	case k > KindConfigDraft:
+		return LevelAuthMode
 	case k > KindKeep:
 		return LevelKeyRotation
 	case k > KindLend:
@@ -359,3 +366,6 @@ func (PersonSet) CommandKind() Kind { return KindPersonSet }
 
 // CommandKind is KindPermissionAhead.
 func (PermissionAhead) CommandKind() Kind { return KindPermissionAhead }
+
+// CommandKind is KindAuthModeSet.
+func (AuthModeSet) CommandKind() Kind { return KindAuthModeSet }

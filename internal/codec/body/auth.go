@@ -105,3 +105,9 @@ func writePermissionAhead(e *wire.Encoder, c command.PermissionAhead) {
 func readPermissionAhead(d *wire.Decoder) command.PermissionAhead {
 	return command.PermissionAhead{Permission: value.ReadPermission(d)}
 }
+
+func writeAuthModeSet(e *wire.Encoder, c command.AuthModeSet) { e.Uint(1, uint64(c.Mode)) }
+
+func readAuthModeSet(d *wire.Decoder) command.AuthModeSet {
+	return command.AuthModeSet{Mode: account.AuthMode(d.Uint(1, uint64(account.AuthOn)))}
+}

@@ -42,6 +42,14 @@ func (c Calls) Password(ctx context.Context, user, password, address string, ear
 }
 
 func (c Calls) prove(p account.Proof) (provenCaller, error) {
+	who, err := c.identify(p)
+	if err != nil && c.Advise != nil {
+		err = c.Advise(err)
+	}
+	return who, err
+}
+
+func (c Calls) identify(p account.Proof) (provenCaller, error) {
 	if who, proven := p.Password.Caller.(provenCaller); proven || p.Password.Refusal != nil {
 		return who, p.Password.Refusal
 	}

@@ -118,6 +118,11 @@ func (a *Authority) Claimed(c Credentials) string {
 	return ""
 }
 
+// MayHold reports whether credentials can be right. It is cheap, and false only for a user whom neither the cluster nor a directory can know.
+func (a *Authority) MayHold(c Credentials) bool {
+	return c.Token != "" || a.directory != nil || a.Claimed(c) != ""
+}
+
 // Issue is a login token for a caller who was proven, good at every node, and whether he is an
 // administrator. It does not block. Errors are those of Authorize, but ErrDenied.
 func (a *Authority) Issue(id Identity) (token string, admin bool, err error) {

@@ -142,6 +142,8 @@ type Calls struct {
 	Authority *Authority
 	// Refused is told of each credential that is not accepted; name is that of Claimed.
 	Refused func(name, address string, err error)
+	// Advise, unless nil, adds the remedies to a refusal of missing or wrong credentials.
+	Advise func(refusal error) error
 }
 
 // Service asks for one service, to read or to write it.

@@ -56,7 +56,7 @@ func (p Proxies) Client(peer string, forwarded []string) string {
 			if !ok {
 				return client
 			}
-			if client = ip.String(); !p.trustsAddr(ip) {
+			if client = ip.String(); !p.Trusts(ip) {
 				return client
 			}
 		}
@@ -78,10 +78,11 @@ func hopAddress(text string) (netip.Addr, bool) {
 
 func (p Proxies) trusts(peer string) bool {
 	ip, err := netip.ParseAddr(peer)
-	return err == nil && p.trustsAddr(ip.Unmap().WithZone(""))
+	return err == nil && p.Trusts(ip.Unmap().WithZone(""))
 }
 
-func (p Proxies) trustsAddr(ip netip.Addr) bool {
+// Trusts reports whether an address is that of a trusted proxy. An address of IPv4 must not be mapped to IPv6.
+func (p Proxies) Trusts(ip netip.Addr) bool {
 	for _, network := range p.networks {
 		if network.Contains(ip) {
 			return true

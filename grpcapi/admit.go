@@ -43,7 +43,7 @@ func (c *call) admit() error {
 
 // authenticate proves the caller of a large body. The permission for what the body names is checked later.
 func (c *call) authenticate() error {
-	callers, proves := c.opts.Access.(ConfigAccess)
+	callers, proves := c.access.(ConfigAccess)
 	if !proves {
 		return nil
 	}
@@ -78,7 +78,7 @@ func (c *call) configSignature(token string) account.Signature {
 // identify has the connection's memory charged to the user of a call that was allowed.
 func (c *call) identify() {
 	if memory := c.conn.Memory(); !memory.Identified() {
-		if callers, proves := c.opts.Access.(ConfigAccess); proves {
+		if callers, proves := c.access.(ConfigAccess); proves {
 			if who, err := callers.Caller(c.proof()); err == nil {
 				memory.Identify(who.Name())
 			}
@@ -124,7 +124,7 @@ type keyAwaiter interface {
 
 // awaitKey keeps a node that lags from refusing a token that another node has just signed. A health check needs no account.
 func (c *call) awaitKey() error {
-	keys, awaits := c.opts.Access.(keyAwaiter)
+	keys, awaits := c.access.(keyAwaiter)
 	if !awaits || c.in.Type == message.TypeHealthCheck {
 		return nil
 	}

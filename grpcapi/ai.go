@@ -107,12 +107,12 @@ func withAI(handler func(aiCall) (*payload.Payload, error)) func(*call) (*payloa
 
 func (c *call) reserve(bytes int) error { return c.wire.Memory.Wait(c.ctx, int64(bytes)) }
 
-// proveAI proves the caller. The rights are nil on a node without accounts. namespace is needed only for a signature.
+// proveAI proves the caller. The rights are nil if the call needs no login. namespace is needed only for a signature.
 func (c *call) proveAI(namespace func() string) (rights airegistry.Rights, name string, _ error) {
-	if c.opts.Access == nil {
+	if c.access == nil {
 		return nil, "", nil
 	}
-	callers, proves := c.opts.Access.(ConfigAccess)
+	callers, proves := c.access.(ConfigAccess)
 	if !proves {
 		callers = noConfigAccess{}
 	}

@@ -33,7 +33,7 @@ func newConfigs(o Options) *configs.Handler {
 		return nil
 	}
 	access, offered := o.Access.(ConfigAccess)
-	if o.Access != nil && !offered {
+	if !offered {
 		access = noConfigAccess{}
 	}
 	return configs.New(configs.Options{

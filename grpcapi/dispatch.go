@@ -35,6 +35,8 @@ type call struct {
 	wire *wire.Call
 	// subject is what the call is about, as far as it has been parsed.
 	subject refusal.Subject
+	// access judges the caller. It is nil if the call needs no login.
+	access Access
 	// password is set once the call is admitted.
 	password account.Verdict
 }
@@ -108,6 +110,7 @@ func (s *Server) respond(ctx context.Context, in *wire.Call) (answer *payload.Pa
 // serve runs a handler if the call is admitted. A health check is never refused for memory: it needs
 // no body, and its failure would make the client give up its connection.
 func (c *call) serve(handler func(*call) (*payload.Payload, error)) (*payload.Payload, error) {
+	c.access = c.accessFor(c.ctx, c.conn)
 	if err := c.admit(); err != nil && (c.in.Type != message.TypeHealthCheck || !lacksMemory(err)) {
 		return nil, err
 	}
@@ -176,13 +179,11 @@ func (c *call) proof() account.Proof {
 
 // may asks whether the caller may read or write a service.
 func (c *call) may(key registry.ServiceKey, write bool) error {
-	if c.Rehearses() {
+	if c.access == nil {
 		c.Rehearse(mistakes.Service(key, write))
-	}
-	if c.opts.Access == nil {
 		return nil
 	}
-	grant, err := c.opts.Access.Service(c.proof(), key, write)
+	grant, err := c.access.Service(c.proof(), key, write)
 	if err != nil {
 		c.Refused(mistakes.Service(key, write), err)
 	}
@@ -191,10 +192,10 @@ func (c *call) may(key registry.ServiceKey, write bool) error {
 
 // mayScan asks whether the caller may read a namespace.
 func (c *call) mayScan(namespace string) error {
-	if c.opts.Access == nil {
+	if c.access == nil {
 		return nil
 	}
-	return c.judged(c.opts.Access.Namespace(c.proof(), namespace))
+	return c.judged(c.access.Namespace(c.proof(), namespace))
 }
 
 func (c *call) judged(grant account.Grant, err error) error {

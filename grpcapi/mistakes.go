@@ -32,8 +32,8 @@ func (c *call) Refused(s mistakes.Subject, err error) {
 	c.opts.Mistakes.Refuse(mistaken(c.conn), s, c.shown(), err)
 }
 
-// Rehearses implements configs.Witness.
-func (c *call) Rehearses() bool { return c.opts.Mistakes.Rehearses() }
+// NeedsLogin implements configs.Witness.
+func (c *call) NeedsLogin() bool { return c.access != nil }
 
 // Rehearse implements configs.Witness. It passes a password or a signature unchecked.
 func (c *call) Rehearse(s mistakes.Subject) {

@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
+	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
@@ -39,7 +40,7 @@ type Access interface {
 	Namespace(p account.Proof, namespace string) (account.Grant, error)
 }
 
-// Options configure a Server. State, Writer, Pushes, Ready, Node and Epoch are required;
+// Options configure a Server. State, Writer, Pushes, Ready, Anonymous, Access, Node and Epoch are required;
 // for the rest see DefaultOptions.
 type Options struct {
 	State  State
@@ -57,8 +58,9 @@ type Options struct {
 	AwaitCurrent func(context.Context)
 	// CutOff, unless nil, is when this node was last out of touch with the cluster. Its clients may have lost it too.
 	CutOff func() time.Time
-	// Access is nil when everybody may do everything. See also ConfigAccess.
-	Access Access
+	// Anonymous says who needs no login, and Access judges all other callers. See also ConfigAccess.
+	Anonymous anonymous.Rule
+	Access    Access
 	// Mistakes, unless nil, is told of the clients that Access refuses.
 	Mistakes *mistakes.Log
 	// Configs serves configurations, and writes them through Writer. If it is nil their requests are
@@ -138,6 +140,7 @@ func (o Options) validate() error {
 	need(o.Writer != nil, "no Writer")
 	need(o.Pushes != nil, "no Pushes")
 	need(o.Ready != nil, "no Ready")
+	need(o.Anonymous != nil && o.Access != nil, "no Anonymous or no Access")
 	need(o.Listen != nil, "no Listen")
 	need(o.Logger != nil, "no Logger")
 	need(o.Node != "" && o.Epoch > 0, "Node and Epoch must be set")

@@ -26,7 +26,7 @@ const largeBodyWait = time.Second
 // The headers may be a gateway's own, so any other credential wins.
 func (c *call) checkPassword() (err error) {
 	user, password := c.in.Headers["username"], c.in.Headers["password"]
-	passwords, checks := c.opts.Access.(PasswordAccess)
+	passwords, checks := c.access.(PasswordAccess)
 	if !checks || user == "" || password == "" || c.in.Type == message.TypeHealthCheck || token(c.in) != "" || c.signed() {
 		return nil
 	}

@@ -147,9 +147,7 @@ func (s *Server) assemble() {
 	}
 	s.conns = conn.New(c)
 	o.Mistakes.Attach(evidence{s})
-	if o.Access != nil {
-		s.conns.AskAccounts()
-	}
+	s.conns.AskAccounts()
 	s.metrics = newMetrics(o.Metrics, s)
 }
 

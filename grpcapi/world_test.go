@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"net"
+	"net/netip"
 	"slices"
 	"sync"
 	"testing"
@@ -15,6 +16,7 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 
 	"github.com/rollcall-io/rollcall/grpcapi"
+	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -80,6 +82,13 @@ func startOn(tb testing.TB, memory *bufconn.Listener, change func(*grpcapi.Optio
 	o.Conn.SweepInterval = 20 * time.Millisecond
 	if change != nil {
 		change(&o)
+	}
+	allowance := anonymous.Nothing
+	if o.Access == nil { // the test is not about accounts
+		allowance, o.Access = anonymous.All, keys{}
+	}
+	if o.Anonymous == nil {
+		o.Anonymous = func(netip.Addr, bool) anonymous.Allowance { return allowance }
 	}
 	if memory != nil {
 		o.Listen = func(_, _ string) (net.Listener, error) { return memory, nil }

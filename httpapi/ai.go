@@ -81,7 +81,7 @@ type aiCallers struct {
 
 func (c aiCallers) BindAI(r *request.Context, namespace string) (airegistry.Access, error) {
 	who := airegistry.Caller{Author: r.Origin, ID: c.Address(r), Reserve: r.Reserve}
-	if c.enforce {
+	if r.NeedsLogin() || r.Rights != nil {
 		who.Rights = requestCaller{r, c.authority}
 	}
 	return c.registry.For(who, namespace)

@@ -18,6 +18,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/watch"
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/protocol/contextpath"
+	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
@@ -38,12 +39,14 @@ type authority interface {
 	AuthorizeSome(auth.Identity, auth.Action, auth.Resource) error
 	// Claimed is the name under which credentials go into the audit log.
 	Claimed(c auth.Credentials) string
+	MayHold(c auth.Credentials) bool
 }
 
 // authorizer asks the authority for each request what its route declares. It is safe for
 // concurrent use.
 type authorizer struct {
-	enforce   bool
+	anonymous anonymous.Rule
+	names     anonymous.Names
 	authority authority
 	proxies   auth.Proxies
 	root      contextpath.Path
@@ -64,10 +67,15 @@ func (a *authorizer) authorize(r *request.Context, want request.Access) error {
 		r.Origin.Addr = a.clientAddress(r)
 		r.Origin.Agent, _ = r.AgentHeader()
 	}
-	if !a.enforce || want.Right == request.RightNone {
+	if want.Right == request.RightNone {
 		return nil
 	}
-	err := a.check(r, want)
+	var err error
+	if needsLogin(r, want) {
+		err = a.check(r, want)
+	} else if r.Native {
+		a.recognize(r)
+	}
 	if why := outcome(err); why != nil && auth.Refused(why) && !errors.Is(why, auth.ErrDenied) {
 		if c := a.credentials(r); !c.Empty() {
 			a.record(r, audit.ActionRefused, c, "", why)
@@ -79,12 +87,21 @@ func (a *authorizer) authorize(r *request.Context, want request.Access) error {
 	return err
 }
 
-// check proves the caller and asks for the permission. Open watches repeat it.
-func (a *authorizer) check(r *request.Context, want request.Access) error {
-	if !a.enforce {
+// recheck is for an open watch, whose caller may have lost a permission, or may need a login by now.
+func (a *authorizer) recheck(r *request.Context, want request.Access) error {
+	r.Anonymous = a.allowance(r)
+	if !needsLogin(r, want) {
 		return nil
 	}
+	return a.check(r, want)
+}
+
+// check proves the caller and asks for the permission.
+func (a *authorizer) check(r *request.Context, want request.Access) error {
 	caller, err := a.prove(r, a.credentials(r))
+	if auth.Refused(err) {
+		return r.Anonymous.Advise(err, want.Administration())
+	}
 	if err != nil {
 		return err
 	}
@@ -98,10 +115,19 @@ func (a *authorizer) check(r *request.Context, want request.Access) error {
 // login is prove with a line in the audit log.
 func (a *authorizer) login(r *request.Context, c auth.Credentials) (auth.Identity, error) {
 	c.Login = true
-	id, err := a.prove(r, c)
+	prove := a.prove
+	if !r.NeedsLogin() {
+		prove = a.proveOptional
+	}
+	id, err := prove(r, c)
 	if why := outcome(err); (why == nil || auth.Refused(why)) && !c.Empty() {
-		a.record(r, audit.ActionLogin, c, id.Name, why)
+		if r.NeedsLogin() || a.authority.MayHold(c) { // a fleet with unused credentials must not fill the log
+			a.record(r, audit.ActionLogin, c, id.Name, why)
+		}
 		a.noteLogin(r, c.User, id.Name, why)
+	}
+	if auth.Refused(err) && !r.Native { // a person who logs in knows the remedy
+		err = r.Anonymous.Advise(err, false)
 	}
 	return id, err
 }
@@ -211,14 +237,19 @@ func (a *authorizer) signature(r *request.Context) account.Signature {
 	return account.Signature{AccessKey: get("ak"), Data: get("data"), MAC: get("signature")}
 }
 
-// prove proves a caller and counts a refusal. That tries are slowed is logged once for each
-// place, never with the password.
+// prove proves a caller who needs a login.
 func (a *authorizer) prove(r *request.Context, c auth.Credentials) (auth.Identity, error) {
-	c.Address = a.clientAddress(r)
 	if !c.Login && !r.Native {
-		a.mistakes.Hear(c.Address, r.Start)
+		a.mistakes.Hear(a.clientAddress(r), r.Start)
 	}
-	id, err := a.authority.Authenticate(r.Context(), c)
+	return a.authenticate(r.Context(), r, c)
+}
+
+// authenticate proves a caller and counts a refusal. That tries are slowed is logged once for each
+// place, never with the password.
+func (a *authorizer) authenticate(ctx context.Context, r *request.Context, c auth.Credentials) (auth.Identity, error) {
+	c.Address = a.clientAddress(r)
+	id, err := a.authority.Authenticate(ctx, c)
 	if err != nil {
 		a.metrics.refused(err)
 	}

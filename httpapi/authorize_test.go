@@ -15,6 +15,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -26,7 +27,7 @@ import (
 func newGuardedServer(t testing.TB, change func(*Options)) (*Server, *fake) {
 	t.Helper()
 	s, f := newTestServer(t, func(o *Options) {
-		o.Enforce = true
+		o.Anonymous = everybody(anonymous.Nothing)
 		o.Auth = auth.New(auth.Options{Accounts: o.Reader.Accounts, Cost: bcrypt.MinCost})
 		if change != nil {
 			change(o)
@@ -67,7 +68,7 @@ func tokenOf(t testing.TB, s *Server, name string) string {
 func TestNodeThatIsNotReady_CallsNoTokenInvalid(t *testing.T) {
 	t.Parallel()
 	ahead, _ := newGuardedServer(t, nil)
-	s, f := newTestServer(t, func(o *Options) { o.Enforce = true })
+	s, f := newTestServer(t, func(o *Options) { o.Anonymous = everybody(anonymous.Nothing) })
 	status := "/api/v1/status?accessToken=" + tokenOf(t, ahead, "alice")
 	f.notReady = registry.ErrNotReady
 	if w := do(s, http.MethodGet, status); w.Code != http.StatusServiceUnavailable {

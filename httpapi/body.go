@@ -58,7 +58,7 @@ func hasLargeBody(r *request.Context) bool {
 // caller who can have a use for it, unless the credentials may be inside it.
 func (s *Server) readAndAuthorize(r *request.Context, rt request.Route, read func(*request.Context) error) (refused, err error) {
 	r.BodyLimit = bodyLimit(rt)
-	screened := s.auth.enforce && rt.Access.Right != request.RightNone && r.BodyLimit == 0 && hasLargeBody(r)
+	screened := needsLogin(r, rt.Access) && r.BodyLimit == 0 && hasLargeBody(r)
 	if screened {
 		if err := r.ReadQuery(); err != nil {
 			return nil, err
@@ -88,7 +88,7 @@ func (a *authorizer) screenToken(r *request.Context, rt request.Route) error {
 	if c.Token == "" || c.Token == r.Gin.GetHeader("accessToken") { // that header yields to the body
 		return nil
 	}
-	if err := a.authorize(r, request.Access{Right: request.RightUser, Writes: rt.Access.Writes}); err != nil {
+	if err := a.authorize(r, request.Access{Right: request.RightUser, Writes: rt.Access.Writes, Guarded: rt.Access.Administration()}); err != nil {
 		return err
 	}
 	return a.screen(r, rt)
@@ -126,12 +126,12 @@ func (a *authorizer) drafts(r *request.Context) bool {
 
 // Client implements request.Clients.
 func (a *authorizer) Client(r *request.Context) inflight.Client {
-	return inflight.Client{User: r.Caller.Name, Addr: a.clientAddress(r), Stranger: a.enforce && r.Rights == nil}
+	return inflight.Client{User: r.Caller.Name, Addr: a.clientAddress(r), Stranger: r.NeedsLogin() && r.Rights == nil}
 }
 
 // exemptHeartbeat keeps a known caller's heartbeat from being refused for memory, which would evict a live instance.
 func (a *authorizer) exemptHeartbeat(r *request.Context, rt request.Route) {
-	if rt.Audit == request.AuditNothing && (!a.enforce || r.Rights != nil) {
+	if rt.Audit == request.AuditNothing && (!r.NeedsLogin() || r.Rights != nil) {
 		r.Exempt(largestHeartbeat)
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/observe/problems"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
+	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
@@ -156,8 +157,9 @@ func (s *Server) configCallers() configCallers {
 }
 
 func (c configCallers) Bind(r *request.Context) configservice.Access {
-	if !c.enforce {
-		return c.gate.For(configservice.Principal{Admin: true, Native: r.Native})
+	if !r.NeedsLogin() && r.Rights == nil {
+		admin := r.Anonymous == anonymous.All || c.authority.Administer(r.Caller) == nil
+		return c.gate.For(configservice.Principal{Admin: admin, Native: r.Native})
 	}
 	// Nacos' routes have nothing for administrators, and skip the question.
 	return c.gate.For(configservice.Principal{Caller: draftCaller{requestCaller{r, c.authority}, c.accounts}, Native: r.Native,

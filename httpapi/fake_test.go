@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"context"
+	"net/netip"
 	"sync"
 	"testing"
 
@@ -11,6 +12,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/jsonscan"
+	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -50,12 +52,18 @@ func (f *fake) reset() {
 		settings: fakeSettings{accounts: new(account.Accounts)}}
 }
 
+// everybody is the rule that gives all callers one allowance.
+func everybody(a anonymous.Allowance) anonymous.Rule {
+	return func(netip.Addr, bool) anonymous.Allowance { return a }
+}
+
 // newTestServer is a Server over a new fake; change tunes its options.
 func newTestServer(t testing.TB, change func(*Options)) (*Server, *fake) {
 	t.Helper()
 	f := newFake()
 	opts := DefaultOptions()
 	opts.Reader, opts.Writer, opts.Beater, opts.Cluster = f, f, f, f
+	opts.Anonymous = everybody(anonymous.All)
 	opts.Logger = hclog.NewNullLogger()
 	opts.Metrics = prometheus.NewRegistry()
 	if change != nil {

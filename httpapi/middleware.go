@@ -3,6 +3,7 @@ package httpapi
 import (
 	"net/http"
 	"runtime/debug"
+	"strings"
 	"time"
 
 	"github.com/gin-gonic/gin"
@@ -17,6 +18,9 @@ import (
 // adapt makes a route's handler one of gin's: it runs it and writes the error that it
 // returns. All requests pass here.
 func (s *Server) adapt(rt request.Route) gin.HandlerFunc {
+	if s.opts.GuardNacosAdmin && strings.HasPrefix(rt.Path, request.V3Prefix+"admin/") {
+		rt.Access.Guarded = true
+	}
 	m, run := s.metrics.route(rt), s.run
 	if isConfigPath(rt.Path) {
 		run = s.runConfig
@@ -50,6 +54,7 @@ func (s *Server) admit(r *request.Context, rt request.Route, read func(*request.
 	if s.origins.Check(r.Gin.Request) != nil {
 		return errCrossOrigin
 	}
+	r.Anonymous = s.auth.allowance(r)
 	refused, err := s.readAndAuthorize(r, rt, read)
 	if refused != nil {
 		// A node that has not caught up may not know the account yet: the caller should ask another.
@@ -63,7 +68,7 @@ func (s *Server) admit(r *request.Context, rt request.Route, read func(*request.
 	if err != nil {
 		return err
 	}
-	if s.opts.Mistakes.Rehearses() {
+	if r.Rights == nil && !r.Native && rt.Access.Right != request.RightNone {
 		s.auth.rehearse(r, rt)
 	}
 	if rt.Access.State == request.NeedConsistent {

@@ -13,15 +13,15 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-// errCrossOrigin refuses a change that a page of another site makes a browser send. With accounts
-// off, nothing else would keep such a page from changing the registry.
+// errCrossOrigin refuses a change that a page of another site makes a browser send. Where no login
+// is needed, nothing else would keep such a page from changing the registry.
 var errCrossOrigin = &request.Error{Status: http.StatusForbidden,
 	Text: "changes from a page of another origin are refused; a reverse proxy must pass the Host header on " +
 		"with its port (nginx: proxy_set_header Host $http_host)"}
 
 // nativeRoutes are the routes of /api/v1, watch apart.
 func (s *Server) nativeRoutes() []request.Route {
-	env := &rest.Env{Enforce: s.opts.Enforce, Auth: s.opts.Auth, Prove: s.auth.login, Writer: s.opts.Writer,
+	env := &rest.Env{Auth: s.opts.Auth, Prove: s.auth.login, Writer: s.opts.Writer,
 		Audit: s.opts.Audit, AuditLogin: s.auth.recordOutsideLogin}
 	endpoints := slices.Concat(s.opts.Native, s.configEndpoints(), s.aiEndpoints())
 	return append(rest.Routes(env, endpoints), request.Get(apiv1.Prefix+"/status", request.Figures, s.status).In(request.DialectNative))
@@ -35,7 +35,7 @@ func (s *Server) status(r *request.Context) error {
 	if s.opts.Questions != nil {
 		status.Questions = s.opts.Questions()
 	}
-	if s.opts.Enforce && s.opts.Auth.Authorize(r.Caller, auth.Read, auth.Namespace(auth.Any)) != nil {
+	if r.Rights != nil && s.opts.Auth.Authorize(r.Caller, auth.Read, auth.Namespace(auth.Any)) != nil {
 		status.Leases.Groups = nil // they name services and addresses
 	}
 	return rest.Write(r, http.StatusOK, status)

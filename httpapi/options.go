@@ -17,6 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/observe/tracing"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -99,7 +100,7 @@ type Pusher interface {
 // WatchStream is one watch, for one goroutine.
 type WatchStream = watch.Stream
 
-// Options configure a Server. Reader, Writer, Beater and Cluster are required; for
+// Options configure a Server. Reader, Writer, Beater, Cluster and Anonymous are required; for
 // the rest see DefaultOptions.
 type Options struct {
 	// Reader, Writer, Beater and Cluster are the node that is shown.
@@ -167,12 +168,13 @@ type Options struct {
 	// ProbeTimes are how long the probes of a service take, by cluster; otherwise as LastBeats.
 	ProbeTimes func(context.Context, registry.ServiceKey) map[string]report.ProbeTimes
 
-	// Auth proves callers; nil means one with defaults over Reader's accounts. Enforce asks
-	// every caller for an account with the permission that the route declares.
-	Auth    *auth.Authority
-	Enforce bool
-	// PrepareAccounts makes the Nacos logins issue real tokens without Enforce, so that they stay good with it.
-	PrepareAccounts bool
+	// Auth proves callers; nil means one with defaults over Reader's accounts.
+	Auth *auth.Authority
+	// Anonymous says what a caller may do without a login. A browser must also use one of Names for that.
+	Anonymous anonymous.Rule
+	Names     anonymous.Names
+	// GuardNacosAdmin makes all routes under /v3/admin administration.
+	GuardNacosAdmin bool
 	// StrictPasswordChange makes the Nacos routes ask for the present password when callers
 	// change their own.
 	StrictPasswordChange bool
@@ -251,6 +253,7 @@ func (o Options) validate() error {
 	need(o.Writer != nil, "no Writer")
 	need(o.Beater != nil, "no Beater")
 	need(o.Cluster != nil, "no Cluster")
+	need(o.Anonymous != nil, "no Anonymous")
 	need(o.Balancer == nil || o.Connections != nil, "a Balancer needs Connections")
 	need(o.Logger != nil, "no Logger")
 	need(o.ReadTimeout > 0, "ReadTimeout must be positive")

@@ -51,18 +51,28 @@ func (a *authorizer) noteRefusal(r *request.Context, rt request.Route, err error
 func (a *authorizer) noteLogin(r *request.Context, claimed, proven string, err error) {
 	switch {
 	case r.Native:
-	case err != nil:
+	case err != nil && r.NeedsLogin():
 		a.mistakes.RefuseLogin(a.mistaken(r), claimed, err)
-	default:
+	case err != nil:
+		a.mistakes.RehearseLogin(a.mistaken(r), claimed, err)
+	case r.NeedsLogin(): // requests that need no login are not heard, so their host would look silent
 		a.mistakes.LoggedIn(a.mistaken(r), r.PeerHost(), proven)
 	}
 }
 
-// rehearse remembers an application that will be refused once accounts are on. It passes a password or a signature unchecked.
+// rehearse remembers an application that needs no login, and that --auth would refuse. It passes a password or a signature unchecked.
 func (a *authorizer) rehearse(r *request.Context, rt request.Route) {
+	c := a.credentials(r)
+	if c.Token == "" && !c.Empty() {
+		return
+	}
+	client := a.mistaken(r)
+	// A token that the cluster knows may lack the permission for just one name, so each of its requests counts.
+	known := c.Token != "" && a.authority.Claimed(c) != ""
+	if !known && !a.mistakes.Samples(client, rt.Method, rt.Path, r.Start) {
+		return
+	}
 	for _, s := range subjectsOf(r, rt) {
-		if c := a.credentials(r); c.Token != "" || c.Empty() {
-			a.mistakes.Rehearse(a.mistaken(r), s, c.Token)
-		}
+		a.mistakes.Rehearse(client, s, c.Token)
 	}
 }

@@ -57,10 +57,10 @@ func (s *Server) v1Routes() []request.Route {
 	catalog := &console.Catalog{Reader: o.Reader, LastBeats: o.LastBeats, ProbeTimes: o.ProbeTimes, ReadTimeout: o.ReadTimeout}
 	operators := &operator.Operator{Reader: o.Reader, Writer: o.Writer, Cluster: o.Cluster, Pusher: o.Pusher, CPU: s.cpu.Used, Logger: s.log,
 		CountClients: s.directory().Count}
-	core := &operator.Core{Cluster: o.Cluster, Logger: s.log, Auth: o.Enforce}
+	core := &operator.Core{Cluster: o.Cluster, Logger: s.log}
 	namespaces := &console.Namespaces{Reader: s.namespaceReader(), Writer: o.Writer}
-	users := &accounts.Accounts{Reader: o.Reader, Writer: o.Writer, Auth: o.Auth, Enforce: o.Enforce, Prove: s.auth.login,
-		StrictPasswordChange: o.StrictPasswordChange, Prepare: o.PrepareAccounts}
+	users := &accounts.Accounts{Reader: o.Reader, Writer: o.Writer, Auth: o.Auth, Prove: s.auth.login,
+		StrictPasswordChange: o.StrictPasswordChange}
 	routes := slices.Concat(instances.Routes(), services.Routes(), clusters.Routes(), catalog.Routes(),
 		operators.Routes(), core.Routes(), namespaces.Routes(), users.Routes())
 	if o.V1Compat2 {
@@ -85,7 +85,7 @@ func (s *Server) v2Routes() []request.Route {
 			(&v3.Services{V2: services, ReadTimeout: o.ReadTimeout}).Routes(),
 			(&v3.Clients{V2: clients}).Routes(),
 			(&v3.Namespaces{V2: consoles}).Routes(),
-			(&v3.Node{Console: consoles, Operator: operators, Auth: o.Enforce}).Routes()))
+			(&v3.Node{Console: consoles, Operator: operators}).Routes()))
 }
 
 // loaderRoutes count and move gRPC connections.
@@ -108,7 +108,7 @@ func (s *Server) directory() clients.Directory {
 // watches answer the routes of watches.
 func (s *Server) watches() *watch.Watches {
 	return &watch.Watches{Watcher: s.opts.Watcher, State: s.opts.Reader, ReadTimeout: s.opts.ReadTimeout, Heartbeat: s.opts.Heartbeat,
-		Memory: &s.streams, Authorize: s.auth.check, Consumers: s.opts.Consumers, NameCluster: s.reads.nameCluster}
+		Memory: &s.streams, Authorize: s.auth.recheck, Consumers: s.opts.Consumers, NameCluster: s.reads.nameCluster}
 }
 
 // newEngine builds the router.

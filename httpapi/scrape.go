@@ -34,7 +34,7 @@ func (s *Server) serveScrape(r *request.Context) {
 	visible := prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
 		families, err := s.metrics.all.Gather()
 		for _, f := range families {
-			if s.opts.Enforce && (f.GetName() == "rollcall_service_problems" || f.GetName() == "rollcall_fsm_borrowed_services") {
+			if r.Rights != nil && (f.GetName() == "rollcall_service_problems" || f.GetName() == "rollcall_fsm_borrowed_services") {
 				f.Metric = hideServices(f.Metric, mayRead)
 			}
 		}

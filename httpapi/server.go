@@ -105,7 +105,7 @@ func New(opts Options) (*Server, error) {
 	if opts.HasPeers != nil {
 		s.oneUse = newOneUse(opts.HasPeers)
 	}
-	s.auth = &authorizer{enforce: opts.Enforce, authority: opts.Auth, proxies: opts.Proxies, metrics: m, log: s.log,
+	s.auth = &authorizer{anonymous: opts.Anonymous, names: opts.Names, authority: opts.Auth, proxies: opts.Proxies, metrics: m, log: s.log,
 		audit: opts.Audit, root: root, mistakes: opts.Mistakes}
 	s.env = request.NewEnv(opts.Cluster, opts.Reader.Applied, opts.MaxBody, &s.bodies, &s.answers)
 	s.env.ReserveFrom(opts.requestMemory(), s.auth)

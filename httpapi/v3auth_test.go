@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -135,8 +136,8 @@ func TestV3Auth_Accounts(t *testing.T) {
 
 func TestFirstAdministrator_IsNeverMadeByARequest(t *testing.T) {
 	t.Parallel()
-	for _, enforce := range []bool{true, false} { // neither server has an account yet
-		s, f := newTestServer(t, func(o *Options) { o.Enforce = enforce })
+	for _, allowance := range []anonymous.Allowance{anonymous.Nothing, anonymous.All} { // neither server has an account yet
+		s, f := newTestServer(t, func(o *Options) { o.Anonymous = everybody(allowance) })
 		for _, path := range []string{"v3/auth/user/admin", "v1/auth/users/admin", "v1/auth/admin"} {
 			w := withHeaders(s, "POST", "/nacos/"+path+"?password=mine")
 			if text := w.Body.String(); w.Code != http.StatusOK || len(f.proposed) > 0 ||
@@ -150,7 +151,7 @@ func TestFirstAdministrator_IsNeverMadeByARequest(t *testing.T) {
 func TestConsoleProbes_NeedNoContextPathAndNoLogin(t *testing.T) {
 	t.Parallel()
 	for _, root := range []string{"/nacos", "/registry", ""} {
-		s, f := newTestServer(t, func(o *Options) { o.Enforce, o.ContextPath = true, root+"/" })
+		s, f := newTestServer(t, func(o *Options) { o.Anonymous, o.ContextPath = everybody(anonymous.Nothing), root+"/" })
 		for _, prefix := range []string{root, ""} {
 			for ready, readiness := range map[error]int{nil: http.StatusOK, registry.ErrNotReady: http.StatusServiceUnavailable} {
 				f.notReady = ready

@@ -38,7 +38,8 @@ func (n *Node) newAPI(metrics *prometheus.Registry) (api *httpapi.Server, err er
 	apiOpts.Consumers, apiOpts.CutOff = n.consumers, n.cutOff
 	apiOpts.Mistakes = n.mistakes
 	apiOpts.Salvageable = n.raft.Salvageable
-	apiOpts.Auth, apiOpts.Enforce, apiOpts.PrepareAccounts = n.authority, n.opts.Auth, n.firstPassword != ""
+	apiOpts.Auth, apiOpts.Anonymous = n.authority, n.anonymous
+	apiOpts.Names, apiOpts.GuardNacosAdmin = n.opts.ownNames(), n.opts.GuardNacosAdmin
 	apiOpts.StrictPasswordChange, apiOpts.ContextPath = n.opts.AuthStrictPasswordChange, n.opts.ContextPath
 	if apiOpts.Proxies, err = auth.ParseProxies(n.opts.TrustedProxies); err != nil {
 		return nil, err
@@ -77,6 +78,6 @@ func (n *Node) registryEndpoints() []rest.Endpoint {
 		Mistakes: n.gatherMistakes,
 		Statuses: func(ctx context.Context) []apiv1.Status { return n.statusTopic().All(ctx, struct{}{}) },
 	}
-	users := &accounts.API{Accounts: n.state.Accounts, Auth: n.authority, Now: n.raft.Now, Namespaces: n.state, SignIn: n.signIn}
+	users := &accounts.API{Accounts: n.state.Accounts, Auth: n.authority, Mode: n.authMode.Mode, Now: n.raft.Now, Namespaces: n.state, SignIn: n.signIn}
 	return slices.Concat(resources.Endpoints(), users.Endpoints(), n.signingKey().Endpoints(), n.signInEndpoints(), n.auditEndpoints())
 }

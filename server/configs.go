@@ -81,7 +81,7 @@ func (r configRoster) Registry() (topology.State, problems.Timeline) {
 
 // wideRoles are the roles with a permission that names no kind and so covers configurations too.
 func (n *Node) wideRoles() []string {
-	if !n.opts.Auth {
+	if n.authMode.Mode() == account.AuthOff {
 		return nil
 	}
 	return wideRolesOf(n.state.Accounts().Permissions)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/server/connlimit"
 	"github.com/rollcall-io/rollcall/server/diagnostics"
 )
@@ -21,11 +22,13 @@ func (n *Node) diagnoser() diagnostics.Node {
 			_, port, _ := net.SplitHostPort(n.opts.grpcSettings().Address())
 			grpcPort, _ := strconv.Atoi(port) // 0 when the port is off
 			logAhead := time.UnixMilli(n.state.LastTime()).Sub(n.raft.Now())
+			mode := n.authMode.Mode()
 			return apiv1.NodeDiagnostics{
 				ID: status.ID, Version: n.opts.Version, FreeDisk: status.FreeDisk, LogAhead: apiv1.Duration(max(0, logAhead)),
 				HTTPAddress: n.opts.clientAddress(), PeerAddress: status.Address, GRPCPort: grpcPort,
 				MaxOpenFiles: connlimit.Descriptors(), MaxConnections: n.opts.MaxConnections, FitConnections: n.share.Clients,
-				Certificates: n.certs.Certificates(), Auth: n.opts.Auth, StrictPasswordChange: n.opts.AuthStrictPasswordChange,
+				Certificates: n.certs.Certificates(), StrictPasswordChange: n.opts.AuthStrictPasswordChange,
+				Auth: mode == account.AuthOn, AuthMode: mode.String(), AuthSetting: n.opts.authSetting().String(), AuthStored: n.state.AuthMode().String(),
 				ConfigServiceOff: n.opts.NoConfigService, ConfigHold: n.configs.Holds(), AwaitsImport: n.configs.AwaitsImport(), WideRoles: n.wideRoles(),
 				OversizedLists: n.oversizedLists(), OldMembers: n.raft.OldMembers(), LockedOutListener: n.configs.LockedOutListener(),
 				FoundsAlone: n.raft.WouldFoundAlone(), Memory: n.describeMemory(), OutOfContact: n.raft.OutOfContact(), SignIn: n.signIn.Digest(),

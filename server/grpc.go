@@ -61,9 +61,8 @@ func (n *Node) newGRPC(metrics prometheus.Registerer) (err error) {
 	o.State, o.Writer, o.Pushes, o.Ready = apiState{n.state}, n.grpcWriter(), n.streams, n.raft.Ready
 	o.Condition, o.Configs, o.Memory = n.raft.Condition, n.configs, n.memory
 	o.Mistakes = n.mistakes
-	if n.opts.Auth {
-		o.Access = grpcAccess{auth.Calls{Authority: n.authority, Refused: n.audit.Refused}}
-	}
+	o.Anonymous = n.anonymous
+	o.Access = grpcAccess{auth.Calls{Authority: n.authority, Refused: n.audit.Refused, Advise: n.adviseGRPC}}
 	o.Node, o.Epoch, o.AwaitCurrent = n.raft.ID(), n.epoch, n.catchUp.Await
 	o.CutOff, o.Leaving, o.Conn.Consumers = n.catchUp.Silent, n.departure.SendsAway, n.consumers
 	o.Addr, o.TLS, o.Strict = settings.Address(), n.certs.grpc, settings.Strict()

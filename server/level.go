@@ -49,13 +49,14 @@ func (n *Node) offerLevel(ctx context.Context, question []byte) ([]byte, error) 
 	return o.answerLevel(ctx, question)
 }
 
-// leadUpgrade raises the feature level and then has the member records written at once, so
-// that a new cluster's log is complete as early as possible.
+// leadUpgrade raises the feature level, and then has the member records and the decision on logins written
+// at once, so that a new cluster's log is complete as early as possible.
 func (n *Node) leadUpgrade(ctx context.Context, term uint64) {
 	raiseLevel(ctx, term, n.raft, n.state.FeatureLevel, n.opts.featureLevel(), n.log)
 	if err := n.raft.Membership().Reconcile(ctx); err != nil {
 		n.log.Debug("member records are written later", "err", err)
 	}
+	n.authMode.Lead(ctx, term)
 }
 
 // raiseLevel is a leader's job: it raises the cluster's feature level to the highest that

@@ -37,16 +37,14 @@ func (n *Node) Start(ctx context.Context) error {
 	n.state.Listen(n.pusher)
 	n.group.Go(n.serveHTTP)
 	n.group.Go(func() error { return n.certs.Run(n.base) })
-	if n.opts.Auth || n.firstPassword != "" {
-		n.group.Go(func() error { return n.setUpAccounts(n.base) })
-	}
-	if !n.opts.Auth {
-		n.log.Warn("accounts are off: whoever reaches the HTTP port may read and change everything (--auth turns them on)")
-		n.group.Go(func() error {
-			n.signingKey().MarkExposed(n.base)
-			return nil
-		})
-	}
+	n.group.Go(func() error {
+		n.setUpAccounts(n.base)
+		return nil
+	})
+	n.group.Go(func() error {
+		n.authMode.Run(n.base)
+		return nil
+	})
 	n.group.Go(func() error { return n.budgets.Run(n.base) })
 	n.group.Go(func() error {
 		logRefusals(n.base, n.memory, n.log)

@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"net/netip"
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
@@ -28,8 +29,10 @@ func (n *Node) claims(q mistakes.Claims) []mistakes.Claim {
 // isProxy returns the test of whether a host is a trusted proxy.
 func (o Options) isProxy() func(host string) bool {
 	proxies, _ := auth.ParseProxies(o.TrustedProxies) // the node would not have started
-	// Only a trusted proxy is believed when it names another client.
-	return func(host string) bool { return proxies.Client(host, []string{"0.0.0.1"}) != host }
+	return func(host string) bool {
+		ip, _ := netip.ParseAddr(host) // what is no address is in no network
+		return proxies.Trusts(ip.Unmap().WithZone(""))
+	}
 }
 
 // windows are those of the sessions behind the instances of a service, which may be nil.

@@ -70,7 +70,7 @@ func (o Options) effective() []any {
 		"push_budget_mib", o.pushBudget() >> 20, "push_at_once", o.PushAtOnce, "grpc_max_list_mib", o.GRPCMaxListMiB,
 		"empty_service_ttl", o.EmptyServiceTTL, "python_negotiation", !o.NoPythonNegotiation, "java_short_connections", !o.NoJavaShortConnections,
 		"state_budget", o.stateBudget(), "memory_limit", memlimit.Detect().Bytes, "memory_limit_source", memlimit.Detect().Source,
-		"auth", o.Auth, "auth_token_ttl", o.AuthTokenTTL, "auth_strict_password_change", o.AuthStrictPasswordChange,
+		"auth", o.authSettingText(), "auth_token_ttl", o.AuthTokenTTL, "auth_strict_password_change", o.AuthStrictPasswordChange,
 		"auth_min_password_length", o.AuthMinPasswordLength, "ldap_url", strings.Join(o.LDAP.URLs, ","), "oidc_issuer", o.OIDC.Issuer,
 		"trusted_proxies", strings.Join(o.TrustedProxies, ","),
 		"backup_dir", o.Backup.Dir, "backup_s3_url", o.Backup.S3URL,

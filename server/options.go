@@ -124,11 +124,15 @@ type Options struct {
 	// can be undone; 0 means the highest that this build knows.
 	MaxFeatureLevel uint32
 
-	// Auth asks every caller for an account; AuthTokenTTL is how long a login is good.
-	Auth         bool
+	// Auth is --auth, which asks every caller for a login. AuthOff is --auth=false, which asks only for administration from
+	// another machine. With neither, the node follows its cluster, and a new cluster asks all callers on other machines.
+	Auth, AuthOff bool
+	// GuardNacosAdmin makes all routes under /v3/admin administration, as NACOS_AUTH_ADMIN_ENABLE=true does.
+	GuardNacosAdmin bool
+	// AuthTokenTTL is how long a login is good.
 	AuthTokenTTL time.Duration
-	// AuthAdminPasswordFile holds the first password of admin; without it one is printed. It sets accounts up without
-	// Auth too, so that clients hold valid tokens by the time that Auth is turned on.
+	// AuthAdminPasswordFile holds the first password of admin; without it one is generated and printed. It also replaces
+	// a generated password that nobody has changed.
 	AuthAdminPasswordFile string
 	// AuthStrictPasswordChange makes the Nacos routes ask for the present password when callers
 	// change their own.
@@ -161,6 +165,7 @@ type Options struct {
 	// Webhooks are off unless there are any.
 	Webhooks webhook.Settings
 	// ExternalURL is the URL under which people reach the cluster, such as https://rollcall.example.com.
+	// A browser may use its host name without a login.
 	ExternalURL string
 
 	// DNS is off unless it has an address.

@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry/liveness"
 	"github.com/rollcall-io/rollcall/server/diagnostics"
 	"github.com/rollcall-io/rollcall/server/gather"
+	"github.com/rollcall-io/rollcall/server/internal/authmode"
 	"github.com/rollcall-io/rollcall/server/internal/budgets"
 	"github.com/rollcall-io/rollcall/server/internal/checks"
 	"github.com/rollcall-io/rollcall/server/internal/handover"
@@ -40,6 +41,7 @@ func (n *Node) queryHandlers() map[string]raftnode.QueryHandler {
 		budgets.RoomTopic:  answerRoom,
 		quotaedit.Topic:    func(ctx context.Context, q []byte) ([]byte, error) { return n.quotas.Answer(ctx, q) },
 		signingkey.Topic:   func(ctx context.Context, q []byte) ([]byte, error) { return n.signingKey().Answer(ctx, q) },
+		authmode.Topic:     func(ctx context.Context, q []byte) ([]byte, error) { return n.authMode.Answer(ctx, q) },
 		levelTopic:         n.offerLevel,
 		diagnostics.Topic:  func(ctx context.Context, q []byte) ([]byte, error) { return n.diagnoser().Answer(ctx, q) },
 		peers.TopicSilent:  peers.AnswerSilent(func() liveness.SilentNotes { return n.monitor.Silent() }),

@@ -7,14 +7,25 @@ import (
 	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
-// ready is what the readiness probes report. A node that fails it only for the reasons added here still votes, and
-// serves the requests that reach it.
-func (n *Node) ready() error {
+// Started is nil once the node has caught up, admin can log in, and a lone node's --auth is in force.
+func (n *Node) Started() error {
 	if err := n.raft.Ready(); err != nil {
 		return err
 	}
-	if n.opts.Auth && n.state.Accounts().Key == "" {
+	if !n.accountsSetUp.Load() && n.lacksFirstAccount() {
 		return registry.ErrNotReady.Because("node is not ready: the first account is being made")
+	}
+	if n.authMode.Pending() {
+		return registry.ErrNotReady.Because("node is not ready: it is storing who needs a login")
+	}
+	return nil
+}
+
+// ready is what the readiness probes report. A node that fails it only for the reasons added here still votes, and
+// serves the requests that reach it.
+func (n *Node) ready() error {
+	if err := n.Started(); err != nil {
+		return err
 	}
 	if n.departure.Announced() {
 		return registry.ErrNotReady.Because("node is about to be removed, and hands its clients over")

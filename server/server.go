@@ -38,10 +38,12 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/observe/tracing"
 	"github.com/rollcall-io/rollcall/internal/protocol/proxyhint"
+	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 	"github.com/rollcall-io/rollcall/internal/security/signin"
 	"github.com/rollcall-io/rollcall/push"
 	"github.com/rollcall-io/rollcall/raftnode"
 	"github.com/rollcall-io/rollcall/server/connlimit"
+	"github.com/rollcall-io/rollcall/server/internal/authmode"
 	"github.com/rollcall-io/rollcall/server/internal/budgets"
 	"github.com/rollcall-io/rollcall/server/internal/catchup"
 	"github.com/rollcall-io/rollcall/server/internal/handover"
@@ -81,6 +83,8 @@ type Node struct {
 	balancer  *rebalance.Balancer
 	api       *httpapi.Server
 	authority *auth.Authority
+	authMode  *authmode.Keeper
+	anonymous anonymous.Rule
 	tokens    *tokenwatch.Watch
 	signIn    *signin.Service
 	audit     *audit.Log // nil, as the next, when off
@@ -94,6 +98,8 @@ type Node struct {
 	wasCutOff atomic.Bool // what cutOff said when followCondition last asked
 	// firstPassword is that of AuthAdminPasswordFile, empty without one.
 	firstPassword string
+	// accountsSetUp says that setUpAccounts has done its work.
+	accountsSetUp atomic.Bool
 
 	// epoch is that of this start: milliseconds since 1970.
 	epoch    uint64
@@ -160,6 +166,9 @@ func (n *Node) assemble() (err error) {
 	if n.raft, err = raftnode.Open(raftOpts, n.state); err != nil {
 		return err
 	}
+	if err = n.openAuthMode(); err != nil {
+		return err
+	}
 	n.quotas = quotaedit.New(n.raft, n.state)
 	n.budgets = n.newBudgets(raftOpts.Gate)
 	n.consumers = n.opts.newConsumerMemory()
@@ -172,7 +181,7 @@ func (n *Node) assemble() (err error) {
 	n.tokens = tokenwatch.New(n.state.Accounts)
 	metrics.MustRegister(n.tokens)
 	n.authority = auth.New(n.authOptions())
-	n.mistakes = mistakes.NewLog(mistakeAccounts{n.authority}, !n.opts.Auth && n.firstPassword != "")
+	n.mistakes = mistakes.NewLog(mistakeAccounts{n.authority})
 	if err = n.newBackups(metrics); err != nil {
 		return err
 	}

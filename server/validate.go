@@ -166,6 +166,9 @@ func (o Options) validateNumbers(add complain) {
 	if o.EmptyServiceTTL < 0 {
 		add("--empty-service-ttl %s: must not be negative", o.EmptyServiceTTL)
 	}
+	if o.Auth && o.AuthOff {
+		add("Auth and AuthOff are both set")
+	}
 	if o.AuthTokenTTL < time.Minute {
 		add("--auth-token-ttl %s: must be at least a minute", o.AuthTokenTTL)
 	}

@@ -84,9 +84,8 @@ type webhookRef struct {
 }
 
 func (n *Node) webhookEndpoints() []rest.Endpoint {
-	anyTime := request.Access{State: request.NeedNothing, Right: request.RightAdmin}
 	return rest.Tagged("cluster",
-		rest.JSON(rest.Get("/webhooks", "listWebhooks", "Show the state of the webhooks", anyTime),
+		rest.JSON(rest.Get("/webhooks", "listWebhooks", "Show the state of the webhooks", request.RoutineFigures),
 			func(c *rest.Call, _ *struct{}) (apiv1.Webhooks, error) { return n.webhooks.Status(c), nil }),
 		rest.JSON(rest.Post("/webhook/test", "testWebhook", "Have the leader send a test message", request.AdminWrite), n.testWebhook),
 		rest.JSON(rest.Post("/webhook/skip", "skipWebhookMessage", "Pass over the message that a receiver refuses", request.AdminWrite), n.skipWebhookMessage),

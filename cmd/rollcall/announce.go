@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -30,19 +29,6 @@ func newAnnouncer(stderr io.Writer, o server.Options) hclog.Logger {
 		level = hclog.Off
 	}
 	return hclog.New(&hclog.LoggerOptions{Name: "rollcall", Level: level, JSONFormat: o.LogFormat == "json", Output: stderr})
-}
-
-// readiness returns the check of whether a node has started. With --auth that takes the first account, or no login would succeed.
-func readiness(node *server.Node, o server.Options) func() error {
-	return func() error {
-		if err := node.Raft().Ready(); err != nil {
-			return err
-		}
-		if o.Auth && node.State().Accounts().Key == "" {
-			return errors.New("the first account is being made")
-		}
-		return nil
-	}
 }
 
 // awaitReady is false if ctx ends first.
@@ -84,26 +70,6 @@ func localAddress(o server.Options, bound string) string {
 	return net.JoinHostPort(host, port)
 }
 
-// accountsOff begins the node's own warning, which exposureWarnings replace with a more exact one.
-const accountsOff = "accounts are off"
-
-// exposureWarnings names the first port that is open to other machines without accounts, if there is one.
-func exposureWarnings(o server.Options) (warnings []string) {
-	open := func(flag, address, clientCA string) {
-		if !o.Auth && clientCA == "" && !isLoopback(address) {
-			warnings = append(warnings, fmt.Sprintf("%s %s listens beyond loopback without accounts: "+
-				"whoever reaches it can change the registry; set --auth", flag, address))
-		}
-	}
-	open("--http-addr", o.HTTPAddr, o.HTTPS.ClientCA)
-	if len(warnings) == 0 && o.GRPCAddr == "" {
-		open("gRPC beside --http-addr", o.HTTPAddr, o.GRPCTLSClientCAFile)
-	} else if len(warnings) == 0 && o.GRPCAddr != "off" {
-		open("--grpc-addr", o.GRPCAddr, o.GRPCTLSClientCAFile)
-	}
-	return warnings
-}
-
 // settingWarnings lists what is valid and probably not meant.
 func settingWarnings(flags *pflag.FlagSet, o server.Options) (warnings []string) {
 	flags.VisitAll(func(f *pflag.Flag) {
@@ -116,10 +82,4 @@ func settingWarnings(flags *pflag.FlagSet, o server.Options) (warnings []string)
 		warnings = append(warnings, err.Error())
 	}
 	return warnings
-}
-
-func isLoopback(address string) bool {
-	host, _, _ := net.SplitHostPort(address)
-	ip, err := netip.ParseAddr(host)
-	return host == "localhost" || err == nil && ip.IsLoopback()
 }

@@ -58,6 +58,8 @@ func shownValue(f *pflag.Flag) string {
 	switch list, isList := f.Value.(pflag.SliceValue); {
 	case isList:
 		return strings.Join(list.GetSlice(), ",")
+	case f.Name == "auth" && sourceOf(f) == "default": // which is neither true nor false
+		return ""
 	case value != "" && f.Value.Type() == "string" && secretName.MatchString(f.Name):
 		return "(hidden)"
 	case strings.Contains(value, "://"):

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"path/filepath"
@@ -36,6 +37,7 @@ register, subscribe and listen as Nacos SDKs do. It reads no settings and keeps 
 		if !cmd.Flags().Changed("port") && !(isFree(o.HTTPAddr) && isFree(grpcAddress(o.HTTPAddr))) {
 			o.HTTPAddr = "127.0.0.1:0"
 		}
+		o.AuthOff, o.Stdout = true, io.Discard // it listens on loopback, so nobody needs the password of admin
 		o.Logger = briefLogger(cmd.ErrOrStderr(), o)
 		defer setUpProcess(&o)()
 		// Unlike --dev it has no first run: after a restart, drain --wait would wait 90 s for earlier consumers.

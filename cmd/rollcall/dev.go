@@ -17,6 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/configs"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/devnode"
+	"github.com/rollcall-io/rollcall/internal/system/sockets"
 	"github.com/rollcall-io/rollcall/server"
 )
 
@@ -51,6 +52,9 @@ func confineToDev(flags *pflag.FlagSet, opts *server.Options) (err error) {
 		opts.Audit.Path = ""
 		annotate(audit, sourceKey, devSource)
 	}
+	if auth := flags.Lookup("auth"); !auth.Changed {
+		annotate(auth, sourceKey, devSource)
+	}
 	if level := flags.Lookup("log-level"); !level.Changed {
 		opts.LogLevel = "warn"
 		annotate(level, sourceKey, devSource)
@@ -65,7 +69,7 @@ func confineAddress(f *pflag.Flag) error {
 	case host == "":
 		annotate(f, sourceKey, devSource)
 		return f.Value.Set(net.JoinHostPort("127.0.0.1", port))
-	case !isLoopback(f.Value.String()) && sourceOf(f) != "flag":
+	case !sockets.OnLoopback(f.Value.String()) && sourceOf(f) != "flag":
 		return fmt.Errorf("--dev listens on loopback, but %s says %s: if that is meant, pass --%s on the command line", sourceOf(f), f.Value, f.Name)
 	}
 	return nil

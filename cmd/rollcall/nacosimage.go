@@ -50,6 +50,11 @@ func followNacosImage(flags *pflag.FlagSet, opts *server.Options, dev bool) (d n
 		opts.Auth = true
 		annotate(flags.Lookup("auth"), sourceKey, d.AuthBy)
 	}
+	if d.OpenBy != "" {
+		annotate(flags.Lookup("auth"), sourceKey, d.OpenBy)
+	}
+	opts.AuthOff = !opts.Auth && (flags.Changed("auth") || d.OpenBy != "" || dev)
+	opts.GuardNacosAdmin = d.GuardAdmin
 	if opts.AwaitConfigImport && opts.MaxFeatureLevel == levelWithoutHold && !opts.NoConfigService {
 		problem := cli.Usagef("--max-feature-level %d has no empty-cluster protection, so a new cluster cannot wait for an import: "+
 			"remove the setting, or set --config-service=false", levelWithoutHold)

@@ -74,7 +74,7 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.BoolVar(&o.PlainSockets, "plain-sockets", o.PlainSockets, "read and write client connections through Go's standard library instead of raw system calls; takes more CPU")
 	f.StringVar(&o.ContextPath, "context-path", o.ContextPath, "URL `path` of the Nacos routes, as the clients' contextPath; / for none; the same on all nodes")
 	f.StringVar(&o.ExternalURL, "external-url", o.ExternalURL,
-		"`URL` under which people reach the cluster, without /ui/; for OpenID Connect and the links in webhooks")
+		"`URL` under which people reach the cluster, without /ui/; for OpenID Connect, the links in webhooks, and a console that is used without a login")
 	f.StringVar(&o.V1Compat, "v1-compat", o.V1Compat, "Nacos `release` whose v1 API to follow where they differ: 1.4 or 2; the same on all nodes")
 	f.IntVar(&o.MaxConnections, "max-connections", o.MaxConnections, "client `connections` at a time, of HTTP and of gRPC each; more are refused")
 	f.StringVar(&o.PeerAddr, "peer-addr", o.PeerAddr, "`host:port` for the other nodes")
@@ -116,9 +116,10 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.StringVar(&o.SubscriptionMemory, "subscription-memory", o.SubscriptionMemory,
 		"memory that listeners, subscriptions and fuzzy watches may take: a `size`, or auto for a seventh of the memory limit")
 	f.DurationVar(&o.EmptyServiceTTL, "empty-service-ttl", o.EmptyServiceTTL, "how long a service made by a registration stays without instances; 0 keeps it")
-	f.BoolVar(&o.Auth, "auth", o.Auth, "ask every client for an account; the first start prints the password of the account admin")
+	f.BoolVar(&o.Auth, "auth", o.Auth, "ask every caller for a login; false asks only for administration from other machines "+
+		"(default: as the cluster has stored it; a new cluster asks all callers on other machines)")
 	f.StringVar(&o.AuthAdminPasswordFile, "auth-admin-password-file", o.AuthAdminPasswordFile,
-		"`file` with the first password of admin; without --auth, this is permissive mode: accounts exist and Nacos clients get tokens, but nobody is refused")
+		"`file` with the first password of admin, in place of the generated one that a node prints")
 	f.BoolVar(&o.AuthStrictPasswordChange, "auth-strict-password-change", o.AuthStrictPasswordChange,
 		"ask for the present password when users change their own through the Nacos routes")
 	f.IntVar(&o.AuthMinPasswordLength, "auth-min-password-length", o.AuthMinPasswordLength, "`characters` that a new password needs at least; present ones keep working")
@@ -231,12 +232,11 @@ func serve(ctx context.Context, opts server.Options, onceReady nodeStep) error {
 	}
 	err = node.Start(ctx)
 	if err == nil {
-		ready := readiness(node, opts)
-		stopping := systemd.Notify(ready)
+		stopping := systemd.Notify(node.Started)
 		group, running := errgroup.WithContext(ctx)
 		group.Go(func() error { return node.Wait(running) })
 		group.Go(func() error {
-			if !awaitReady(running, ready) {
+			if !awaitReady(running, node.Started) {
 				return nil
 			}
 			return onceReady(running, node)

@@ -94,9 +94,6 @@ func checkSignInFiles(o server.Options) error {
 }
 
 func signInWarnings(o server.Options) (warnings []string) {
-	if !o.Auth && (o.LDAP.On() || o.OIDC.On()) {
-		warnings = append(warnings, "company sign-in is set, but without --auth nobody is asked to sign in")
-	}
 	for _, warning := range o.LDAP.Roles.Warnings() {
 		warnings = append(warnings, "--ldap-roles: "+warning)
 	}

@@ -5,7 +5,6 @@ import (
 	"os"
 	"slices"
 
-	"github.com/hashicorp/go-hclog"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -33,8 +32,7 @@ func (s *start) run(cmd *cobra.Command, _ []string) error {
 		return cli.Usagef("%w", err)
 	}
 	image, refusal := followNacosImage(flags, &s.opts, s.dev)
-	exposure := exposureWarnings(s.opts)
-	warnings = slices.Concat(warnings, image.Warnings, exposure, settingWarnings(flags, s.opts), signInWarnings(s.opts))
+	warnings = slices.Concat(warnings, image.Warnings, settingWarnings(flags, s.opts), signInWarnings(s.opts))
 	for _, name := range strayEnv(flags, os.Environ()) {
 		cmd.PrintErrf("rollcall: environment variable %s is no setting and does nothing (rollcall serve --help lists the flags)\n", name)
 	}
@@ -53,9 +51,6 @@ func (s *start) run(cmd *cobra.Command, _ []string) error {
 	}
 	defer setUpProcess(&s.opts)()
 	onceReady := logReady(log, s.opts)
-	if len(exposure) > 0 {
-		s.opts.Logger = loggerWithout(stderr, hclog.LevelFromString(s.opts.LogLevel), s.opts, accountsOff)
-	}
 	if cli.IsTerminal(stderr) && !s.dev && startsBriefly(flags, s.opts) { // --dev is short already, and tests read its port from the log
 		s.opts.Logger, onceReady = briefLogger(stderr, s.opts), welcome(stderr, s.opts)
 	}

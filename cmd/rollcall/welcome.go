@@ -23,20 +23,15 @@ func startsBriefly(flags *pflag.FlagSet, o server.Options) bool {
 }
 
 // briefLogger passes the warnings and errors that somebody who has started one node should act on. A recovered node
-// elects itself after a timeout, a laptop's sleep makes a scan late, and exposureWarnings has said already if it is open to other machines.
+// elects itself after a timeout, and a laptop's sleep makes a scan late.
 func briefLogger(to io.Writer, o server.Options) hclog.Logger {
-	routine := []string{"heartbeat timeout reached", accountsOff, "scan came late"}
+	routine := []string{"heartbeat timeout reached", "scan came late"}
 	if o.MaxConnections == server.DefaultOptions().MaxConnections { // nobody has asked for that many
 		routine = append(routine, "the limit on open files allows fewer connections")
 	}
-	return loggerWithout(to, hclog.Warn, o, routine...)
-}
-
-// loggerWithout is a node's logger, less the messages that begin with one of routine.
-func loggerWithout(to io.Writer, level hclog.Level, o server.Options, routine ...string) hclog.Logger {
 	repeated := transport.LogFilter()
 	return hclog.New(&hclog.LoggerOptions{
-		Name: "rollcall", Level: level, JSONFormat: o.LogFormat == "json", Output: to,
+		Name: "rollcall", Level: hclog.Warn, JSONFormat: o.LogFormat == "json", Output: to,
 		Exclude: func(level hclog.Level, message string, args ...any) bool {
 			return slices.ContainsFunc(routine, func(start string) bool { return strings.HasPrefix(message, start) }) || repeated(level, message, args...)
 		},

@@ -18,7 +18,7 @@ import (
 type fallbacks struct{ *API }
 
 func (h fallbacks) endpoints() []rest.Endpoint {
-	read, write := request.AdminReads, request.AdminWrite
+	read, write := request.RoutineReads, request.AdminWrite
 	return rest.Tagged("namespaces",
 		rest.JSON(rest.Put("/fallback", "putFallback", "Set the sources to which a namespace or group falls back", write), h.put),
 		rest.JSON(rest.Delete("/fallback", "deleteFallback", "Remove a fallback", write), h.delete),

@@ -34,10 +34,9 @@ func (h links) endpoints() []rest.Endpoint {
 	if h.Links == nil {
 		return nil
 	}
-	anyTime := request.Access{State: request.NeedNothing, Right: request.RightAdmin}
 	return rest.Tagged("cluster",
 		rest.JSON(rest.Get("/links", "listLinks", "Show what this cluster mirrors and exports", request.Shared), h.list),
-		rest.JSON(rest.Get("/links/check", "checkLinks", "Have every member try its links", anyTime),
+		rest.JSON(rest.Get("/links/check", "checkLinks", "Have every member try its links", request.RoutineFigures),
 			func(c *rest.Call, _ *struct{}) (apiv1.LinkFindings, error) { return h.Links.Check(c), nil }),
 		rest.JSON(rest.Put("/mirror/keep", "keepMirror", "Keep a mirror beyond its TTL", request.AdminWrite), h.keep),
 		rest.JSON(rest.Get("/link", "getLinkEnd", "For a linked cluster: show this side of the link", request.Shared), h.end),

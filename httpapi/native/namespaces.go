@@ -21,11 +21,10 @@ import (
 type namespaces struct{ *API }
 
 func (h namespaces) endpoints() []rest.Endpoint {
-	write := request.AdminWrite
 	return rest.Tagged("namespaces",
 		rest.JSON(rest.Get("/namespaces", "listNamespaces", "List namespaces", request.Shared), h.list),
-		rest.JSON(rest.Put("/namespace", "putNamespace", "Create or rename a namespace", write), h.put),
-		rest.JSON(rest.Delete("/namespace", "deleteNamespace", "Delete a namespace without services or configurations", write), h.delete),
+		rest.JSON(rest.Put("/namespace", "putNamespace", "Create or rename a namespace", request.NamespaceWrite), h.put),
+		rest.JSON(rest.Delete("/namespace", "deleteNamespace", "Delete a namespace without services or configurations", request.AdminWrite), h.delete),
 	)
 }
 

@@ -79,7 +79,7 @@ type troubles struct{ *API }
 func (h troubles) endpoints() []rest.Endpoint {
 	return rest.Tagged("problems",
 		rest.JSON(rest.Get("/problems", "listProblems", "List the services that are down, misdirected, degraded or behind, or would not fail over, and the mirrors that are not live", request.Shared), h.list),
-		rest.JSON(rest.Get("/failover/check", "checkFailover", "Name what would not fail over to a linked site, by cause", request.AdminReads), h.checkFailover),
+		rest.JSON(rest.Get("/failover/check", "checkFailover", "Name what would not fail over to a linked site, by cause", request.RoutineReads), h.checkFailover),
 		rest.JSON(rest.Get("/mistakes", "listMistakes", "List the clients that are set up wrongly, with the cause and the setting to change", request.Shared), h.listMistakes),
 		rest.JSON(rest.Get("/weak-spots", "listWeakSpots", "List single instances, services on one host or in one zone, and old SDKs", request.Shared), h.weakSpots),
 	)

@@ -42,7 +42,7 @@ func RebalanceEndpoints(b Rebalancer) []rest.Endpoint {
 	}
 	return rest.Tagged("clients",
 		rest.JSON(rest.Post(path, "startRebalance", "Begin to spread the gRPC connections over the nodes", request.AdminWrite), start),
-		rest.JSON(rest.Get(path, "getRebalance", "Show how far a rebalance has come", request.AdminReads), status),
+		rest.JSON(rest.Get(path, "getRebalance", "Show how far a rebalance has come", request.RoutineReads), status),
 		rest.JSON(rest.Delete(path, "stopRebalance", "Stop every rebalance that runs", request.AdminWrite), stop),
 	)
 }

@@ -11,6 +11,16 @@ type Access struct {
 	Right Right
 	// Writes tells that the right must be one to write.
 	Writes bool
+	// Routine is for a route with RightAdmin that is no administration, and so needs no login under --auth=false.
+	Routine bool
+	// Guarded makes any route administration, without changing the permission that it asks for.
+	Guarded bool
+}
+
+// Administration reports whether another machine needs a login for the route in every mode.
+func (a Access) Administration() bool {
+	forAdministrators := a.Right == RightAdmin || a.Right == RightOwner || a.Right == RightUndeclared
+	return a.Guarded || forAdministrators && !a.Routine
 }
 
 // Need is what a route needs of the node.
@@ -44,20 +54,25 @@ const (
 
 // The declarations of routes.
 var (
-	Probe       = Access{NeedNothing, RightNone, false}
-	Login       = Access{NeedReady, RightNone, false}
-	Reads       = Access{NeedConsistent, RightService, false}
-	Write       = Access{NeedReady, RightService, true}
-	Scans       = Access{NeedConsistent, RightNamespace, false}
-	NativeReads = Access{NeedConsistent, RightNative, false}
-	DomReads    = Access{NeedConsistent, RightDom, false}
-	StatusReads = Access{NeedConsistent, RightStatusKey, false}
-	Everywhere  = Access{NeedConsistent, RightEverywhere, false}
-	AllNames    = Access{NeedConsistent, RightAllNamespaces, false}
-	Shared      = Access{NeedConsistent, RightUser, false}
-	UserWrite   = Access{NeedReady, RightUser, true}
-	OwnWrite    = Access{NeedReady, RightOwner, true}
-	Figures     = Access{NeedNothing, RightUser, false}
-	AdminReads  = Access{NeedConsistent, RightAdmin, false}
-	AdminWrite  = Access{NeedReady, RightAdmin, true}
+	Probe       = Access{State: NeedNothing, Right: RightNone}
+	Login       = Access{State: NeedReady, Right: RightNone}
+	Reads       = Access{State: NeedConsistent, Right: RightService}
+	Write       = Access{State: NeedReady, Right: RightService, Writes: true}
+	Scans       = Access{State: NeedConsistent, Right: RightNamespace}
+	NativeReads = Access{State: NeedConsistent, Right: RightNative}
+	DomReads    = Access{State: NeedConsistent, Right: RightDom}
+	StatusReads = Access{State: NeedConsistent, Right: RightStatusKey}
+	Everywhere  = Access{State: NeedConsistent, Right: RightEverywhere}
+	AllNames    = Access{State: NeedConsistent, Right: RightAllNamespaces}
+	Shared      = Access{State: NeedConsistent, Right: RightUser}
+	UserWrite   = Access{State: NeedReady, Right: RightUser, Writes: true}
+	OwnWrite    = Access{State: NeedReady, Right: RightOwner, Writes: true}
+	Figures     = Access{State: NeedNothing, Right: RightUser}
+	AdminReads  = Access{State: NeedConsistent, Right: RightAdmin}
+	AdminWrite  = Access{State: NeedReady, Right: RightAdmin, Writes: true}
+
+	// These are for administrators too, but are no administration.
+	RoutineReads   = Access{State: NeedConsistent, Right: RightAdmin, Routine: true}
+	RoutineFigures = Access{State: NeedNothing, Right: RightAdmin, Routine: true}
+	NamespaceWrite = Access{State: NeedReady, Right: RightAdmin, Writes: true, Routine: true}
 )

@@ -18,6 +18,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/internal/observe/note"
+	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -118,9 +119,11 @@ type Context struct {
 	// Native tells that the route is one of the native API: errors have its format, and the
 	// handler reads the body.
 	Native bool
-	// Caller is who proved to send the request; nobody when accounts are off.
+	// Anonymous is what the sender may do without a login.
+	Anonymous anonymous.Allowance
+	// Caller is who proved to send the request. It may be nobody if the request needs no login.
 	Caller auth.Identity
-	// Rights decides what Caller may do; nil when accounts are off.
+	// Rights decides what Caller may do; nil if the request needs no login.
 	Rights Rights
 	// BodyLimit, unless 0, lowers the server's limit for the body that ReadParams and ReadBody take.
 	BodyLimit int64
@@ -152,11 +155,15 @@ func (r *Context) Release() {
 	r.Params.reset()
 	r.letGo()
 	r.Base, r.Caller, r.Rights = nil, auth.Identity{}, nil
+	r.Anonymous = anonymous.Nothing
 	r.Gin, r.Index, r.HangUp, r.Native, r.BodyLimit = nil, 0, false, false, 0
 	if cap(r.Out) > maxPooled {
 		r.Out = nil
 	}
 }
+
+// NeedsLogin reports whether the sender needs one even for what is no administration.
+func (r *Context) NeedsLogin() bool { return !r.Anonymous.Covers(false) }
 
 // Context ends when the client leaves or the server stops. It carries Origin to the timeline.
 func (r *Context) Context() context.Context {

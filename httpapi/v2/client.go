@@ -21,10 +21,10 @@ func (h *Clients) Routes() []request.Route {
 	const path = request.V2NamingPrefix + "/client"
 	unbound := envelope.Unbound("serviceName")
 	return []request.Route{
-		request.Get(path+"/list", request.AdminReads, h.List),
-		request.Get(path, request.AdminReads, h.Named(clients.Client.Exists, showClient)),
-		request.Get(path+"/publish/list", request.AdminReads, h.Named(clients.Client.Exists, showPublished)),
-		request.Get(path+"/subscribe/list", request.AdminReads, h.Named(clients.Client.Exists, showSubscribed)),
+		request.Get(path+"/list", request.RoutineReads, h.List),
+		request.Get(path, request.RoutineReads, h.Named(clients.Client.Exists, showClient)),
+		request.Get(path+"/publish/list", request.RoutineReads, h.Named(clients.Client.Exists, showPublished)),
+		request.Get(path+"/subscribe/list", request.RoutineReads, h.Named(clients.Client.Exists, showSubscribed)),
 		request.Get(path+"/service/publisher/list", request.Reads, named(unbound, h.publishers)),
 		request.Get(path+"/service/subscriber/list", request.Reads, named(unbound, h.subscribers)),
 	}

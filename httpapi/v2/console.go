@@ -48,8 +48,8 @@ func (h *Console) Routes() []request.Route {
 	return []request.Route{
 		request.Get(namespacePath, request.Shared, h.namespace),
 		request.Get(namespacePath+"/list", request.Shared, h.namespaces),
-		request.Post(namespacePath, request.AdminWrite, h.createNamespace),
-		request.Put(namespacePath, request.AdminWrite, h.updateNamespace),
+		request.Post(namespacePath, request.NamespaceWrite, h.createNamespace),
+		request.Put(namespacePath, request.NamespaceWrite, h.updateNamespace),
 		request.Delete(namespacePath, request.AdminWrite, h.DeleteNamespace),
 		request.Get(request.V2ConsolePrefix+"/health/liveness", request.Probe, h.liveness),
 		request.Get(request.V2ConsolePrefix+"/health/readiness", request.Probe, h.readiness),

@@ -22,10 +22,10 @@ func (h *Clients) Routes() []request.Route {
 	// An HTTP client is only an address. Its lists are empty after its last instance has left.
 	listable := func(c clients.Client) bool { return c.Exists() || c.HTTP() }
 	return []request.Route{
-		request.Get(path+"/list", request.AdminReads, h.V2.List),
-		request.Get(path, request.AdminReads, h.V2.Named(clients.Client.Exists, showClient)),
-		request.Get(path+"/publish/list", request.AdminReads, h.V2.Named(listable, showPublished)),
-		request.Get(path+"/subscribe/list", request.AdminReads, h.V2.Named(listable, showSubscribed)),
+		request.Get(path+"/list", request.RoutineReads, h.V2.List),
+		request.Get(path, request.RoutineReads, h.V2.Named(clients.Client.Exists, showClient)),
+		request.Get(path+"/publish/list", request.RoutineReads, h.V2.Named(listable, showPublished)),
+		request.Get(path+"/subscribe/list", request.RoutineReads, h.V2.Named(listable, showSubscribed)),
 		request.Get(path+"/service/publisher/list", request.Reads, ofService(h.publishers, checkIP, port("port"))),
 		request.Get(path+"/service/subscriber/list", request.Reads, ofService(h.subscribers, checkIP, port("port"))),
 		request.Get(adminPath+"/service/subscribers", request.Reads, ofService(h.subscriberPage)),

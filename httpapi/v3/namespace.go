@@ -26,8 +26,8 @@ func (h *Namespaces) Routes() []request.Route {
 	const path = corePath + "/namespace"
 	return []request.Route{
 		request.Get(path, request.Shared, h.detail),
-		request.Post(path, request.AdminWrite, h.create),
-		request.Put(path, request.AdminWrite, h.update),
+		request.Post(path, request.NamespaceWrite, h.create),
+		request.Put(path, request.NamespaceWrite, h.update),
 		request.Delete(path, request.AdminWrite, h.V2.DeleteNamespace),
 		request.Get(path+"/list", request.Shared, h.list),
 		request.Get(path+"/check", request.Shared, h.count),

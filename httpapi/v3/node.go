@@ -26,8 +26,6 @@ var memberStates = []string{
 type Node struct {
 	Console  *v2.Console
 	Operator *v2.Operator
-	// Auth tells that callers need an account.
-	Auth bool
 }
 
 // Routes are the routes of the node.
@@ -56,7 +54,7 @@ func (h *Node) state(r *request.Context) error {
 	}
 	return envelope.Data(r, map[string]any{
 		"version": nacosVersion, "startup_mode": mode, "function_mode": nil, // null means naming and configurations
-		"auth_enabled": strconv.FormatBool(h.Auth),
+		"auth_enabled": strconv.FormatBool(r.NeedsLogin()),
 	})
 }
 

@@ -20,7 +20,7 @@ var ownPaths = []string{
 	"snapshots", snapshotPattern, snapshotPattern + "/" + metaFile, snapshotPattern + "/" + stateFile,
 	"node.json", "second-cluster", "applied", "replaced", "recovered", "recovery.log",
 	"audit", "audit/audit*.log*", "consumers", "restore.tmp", "restore.tmp/*",
-	"nacos-env.json", "created-after-1.0.0",
+	"auth-mode", "nacos-env.json", "created-after-1.0.0",
 }
 
 func isOwn(name string) bool {

@@ -10,6 +10,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"os"
@@ -24,6 +25,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
 	"github.com/rollcall-io/rollcall/raftnode"
+	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/freeport"
 	"github.com/rollcall-io/rollcall/test/internal/retry"
@@ -100,9 +102,11 @@ func form(t testing.TB, first, n int, election time.Duration, tweak func(*server
 		m.Start()
 	}
 	c.WaitReady()
-	c.Until("cluster id and member records, the last entries of a cluster's formation", func() bool {
+	c.Until("cluster id, member records and the decision on logins, the last entries of a cluster's formation", func() bool {
 		return !slices.ContainsFunc(c.nodes, func(m *Member) bool {
-			return m.Node.Raft().Status().ClusterID == "" || !m.held && len(m.Node.State().Members()) < n
+			state := m.Node.State()
+			complete := len(state.Members()) >= n && state.AuthMode() != account.AuthUnset
+			return m.Node.Raft().Status().ClusterID == "" || !m.held && !complete
 		})
 	})
 	for _, m := range c.nodes {
@@ -157,7 +161,7 @@ func (c *Cluster) WaitReady() {
 	}
 	c.Until("all running nodes ready", func() bool {
 		for _, m := range c.Running() {
-			if m.Node.Raft().Ready() != nil {
+			if m.Node.Started() != nil {
 				return false
 			}
 		}
@@ -229,6 +233,7 @@ func (m *Member) Start() {
 	o.NodeID, o.DataDir, o.Advertise = m.ID, m.Dir, m.Peer
 	o.PeerAddr, o.HTTPAddr = m.Peer, "127.0.0.1:0"
 	o.ElectionTimeout = m.c.election
+	o.Stdout = io.Discard
 	o.Logger = hclog.New(&hclog.LoggerOptions{Name: m.ID, Level: hclog.Warn, Output: testWriter{m.c.t}})
 	if len(m.c.nodes) > 1 {
 		o.BootstrapExpect = m.c.size

@@ -26,28 +26,27 @@ type Gate struct {
 	patterns *fuzzy.Configs
 }
 
-// New makes a gate. With nil accounts everybody may read and write everything.
+// New makes a gate.
 func New(s *configservice.Service, via configservice.Proposer, accounts Accounts, o fuzzy.Options) *Gate {
 	return &Gate{s, s.Gate(via, nil), accounts, fuzzy.NewConfigs(o, s)}
 }
 
-// Enforced reports whether Prove looks at its proof.
-func (g *Gate) Enforced() bool { return g.accounts != nil }
+// Anonymous binds the service to a caller who needs no login.
+func (g *Gate) Anonymous(from *conn.Conn) configservice.Access {
+	return g.gate.For(configservice.Principal{Connection: from})
+}
 
 // Prove binds the service to the caller of a request. The connection ends when a permission that it has
 // used is revoked. The error is a *configservice.Denied.
 func (g *Gate) Prove(from *conn.Conn, p account.Proof) (configservice.Access, error) {
-	who := configservice.Principal{Connection: from}
-	if g.accounts != nil {
-		var err error
-		if who.Caller, err = g.accounts.Caller(p); err != nil {
-			return configservice.Access{}, &configservice.Denied{Cause: err}
-		}
-		if memory := from.Memory(); !memory.Identified() {
-			memory.Identify(who.Caller.Name())
-		}
+	caller, err := g.accounts.Caller(p)
+	if err != nil {
+		return configservice.Access{}, &configservice.Denied{Cause: err}
 	}
-	return g.gate.For(who), nil
+	if memory := from.Memory(); !memory.Identified() {
+		memory.Identify(caller.Name())
+	}
+	return g.gate.For(configservice.Principal{Connection: from, Caller: caller}), nil
 }
 
 // Available is configservice.Service.Available.

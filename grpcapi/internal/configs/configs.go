@@ -77,7 +77,7 @@ func (h *Handler) Serve(
 	if c.Request, err = configmsg.Decode(in.Body); err != nil {
 		return nil, err
 	}
-	if witness.Rehearses() {
+	if !witness.NeedsLogin() {
 		for _, s := range c.subjects() {
 			witness.Rehearse(s)
 		}

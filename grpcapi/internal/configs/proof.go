@@ -8,9 +8,12 @@ import (
 
 // prove binds the service to the caller. tenant and group are what a signature must name.
 func (c *call) prove(tenant, group string) (configservice.Access, error) {
+	if !c.witness.NeedsLogin() {
+		return c.opts.Gate.Anonymous(c.client.conn), nil
+	}
 	proof := c.shown
 	proof.Address = c.client.gray.Address
-	if proof.Token == "" && c.opts.Gate.Enforced() {
+	if proof.Token == "" {
 		proof.Signature = account.ConfigSignature(configmsg.Headers(c.in.Headers).Get, tenant, group)
 	}
 	return c.opts.Gate.Prove(c.client.conn, proof)

@@ -8,10 +8,10 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 )
 
-// Witness remembers what the client of one request is refused, or while it Rehearses, what it asks for.
+// Witness remembers what the client of one request is refused, or if it needs no login, what it asks for.
 type Witness interface {
 	Refused(mistakes.Subject, error)
-	Rehearses() bool
+	NeedsLogin() bool
 	Rehearse(mistakes.Subject)
 }
 

@@ -63,7 +63,7 @@ func (c *call) write(op config.Op) (*payload.Payload, error) {
 	info, _ := c.client.conn.Info()
 	origin := registry.Origin{Addr: c.client.gray.Address, Agent: info.Version}
 	author := origin
-	if c.opts.Gate.Enforced() {
+	if c.witness.NeedsLogin() {
 		origin.User, author.User = who.Name(), who.Name()
 	} else {
 		author.User = c.Additions["src_user"] // unproven, so the audit log does not name it

@@ -24,7 +24,7 @@ type State struct {
 	Exited atomic.Bool
 	// Arrival dates its lists.
 	Arrival stamps.Arrival
-	// Rehearsal stays empty unless accounts are only prepared.
+	// Rehearsal stays empty if the client needs a login.
 	Rehearsal mistakes.Rehearsal
 	// Reads are those of configurations.
 	Reads mistakes.Reads

@@ -51,12 +51,12 @@ type Loader struct {
 func (h *Loader) Routes() []request.Route {
 	const v2, v3 = request.V2CorePrefix + "/loader/", request.V3Prefix + "admin/core/loader/"
 	v2Routes := []request.Route{
-		request.Get(v2+"current", request.AdminReads, func(r *request.Context) error { return request.Answer(r, h.current(r)) }),
-		request.Get(v2+"cluster", request.AdminReads, func(r *request.Context) error { return request.Answer(r, h.cluster(r).v2()) }),
+		request.Get(v2+"current", request.RoutineReads, func(r *request.Context) error { return request.Answer(r, h.current(r)) }),
+		request.Get(v2+"cluster", request.RoutineReads, func(r *request.Context) error { return request.Answer(r, h.cluster(r).v2()) }),
 	}
 	v3Routes := []request.Route{
-		request.Get(v3+"current", request.AdminReads, func(r *request.Context) error { return envelope.Data(r, h.current(r)) }),
-		request.Get(v3+"cluster", request.AdminReads, func(r *request.Context) error { return envelope.Data(r, h.cluster(r)) }),
+		request.Get(v3+"current", request.RoutineReads, func(r *request.Context) error { return envelope.Data(r, h.current(r)) }),
+		request.Get(v3+"cluster", request.RoutineReads, func(r *request.Context) error { return envelope.Data(r, h.cluster(r)) }),
 	}
 	for _, change := range []struct {
 		name, text string

@@ -77,7 +77,7 @@ type passwordReset struct {
 var errOwnPassword = rest.Errorf(apiv1.CodeForbidden, "changing your own password needs the old one: use PUT %s/whoami/password", apiv1.Prefix)
 
 func (a *API) resetPassword(c *rest.Call, in *passwordReset) (apiv1.PasswordResult, error) {
-	if in.User == c.Request.Caller.Name {
+	if in.User == c.Request.Caller.Name && c.Enforced() {
 		return apiv1.PasswordResult{}, errOwnPassword
 	}
 	return a.setPassword(c, in.User, in.Body.Password, in.DryRun)

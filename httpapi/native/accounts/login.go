@@ -19,6 +19,8 @@ type API struct {
 	// Accounts returns the present accounts, an immutable value.
 	Accounts func() *account.Accounts
 	Auth     *auth.Authority
+	// Mode is the one in force on this node.
+	Mode func() account.AuthMode
 	// Now is the clock that Auth uses.
 	Now func() time.Time
 	// Namespaces lets a new permission be checked against the namespaces; it may be nil.
@@ -56,10 +58,10 @@ func (a *API) Endpoints() []rest.Endpoint {
 type credentials struct{ Body apiv1.Credentials }
 
 func (a *API) login(c *rest.Call, in *credentials) (apiv1.Token, error) {
-	if !c.Enforced() {
+	id, err := c.Prove(in.Body.User, in.Body.Password)
+	if auth.Refused(err) && !c.Enforced() { // wrong credentials count as none, so there is no token
 		return apiv1.Token{Identity: a.identity(c, auth.Identity{})}, nil
 	}
-	id, err := c.Prove(in.Body.User, in.Body.Password)
 	if err != nil {
 		return apiv1.Token{}, err
 	}
@@ -81,13 +83,17 @@ func (a *API) whoami(c *rest.Call, _ *struct{}) (apiv1.Identity, error) {
 
 func (a *API) identity(c *rest.Call, id auth.Identity) apiv1.Identity {
 	accounts, name := a.Accounts(), id.Name
+	out := apiv1.Identity{Auth: c.Enforced(), AuthMode: a.Mode().String(), User: name, Admin: c.Request.Anonymous.Covers(true), Roles: []string{}}
 	if id.APIToken() != "" {
-		return apiv1.Identity{Auth: true, User: name, Roles: []string{},
-			Permissions: view.TokenPermissions(accounts.Token(id.APIToken()))}
+		out.Permissions = view.TokenPermissions(accounts.Token(id.APIToken()))
+		return out
 	}
-	user, roles := view.User(accounts, name), append([]string{}, accounts.RolesOf(name)...)
-	return apiv1.Identity{Auth: c.Enforced(), User: name, Source: user.Source, Admin: user.Admin || !c.Enforced(), Roles: roles,
-		Permissions: view.Permissions(accounts, roles...)}
+	user := view.User(accounts, name)
+	out.Source = user.Source
+	out.Admin = out.Admin || user.Admin
+	out.Roles = append(out.Roles, accounts.RolesOf(name)...)
+	out.Permissions = view.Permissions(accounts, out.Roles...)
+	return out
 }
 
 type passwordChange struct {
@@ -97,10 +103,10 @@ type passwordChange struct {
 
 // changePassword asks for the old password: a token alone does not show that its owner is present.
 func (a *API) changePassword(c *rest.Call, in *passwordChange) (apiv1.PasswordResult, error) {
-	if !c.Enforced() {
-		return apiv1.PasswordResult{}, rest.Errorf(apiv1.CodeConflict, "accounts are off, so you are not logged in")
-	}
 	name := c.Request.Caller.Name
+	if name == "" {
+		return apiv1.PasswordResult{}, rest.Errorf(apiv1.CodeConflict, "you are not logged in: log in, or name the user whose password you want to set")
+	}
 	if a.Accounts().Person(name) != nil {
 		return apiv1.PasswordResult{}, rest.Errorf(apiv1.CodeConflict, "%s is a company account: change its password where the company keeps it", name)
 	}

@@ -46,12 +46,7 @@ func (a *API) explain(c *rest.Call, in *explained) (apiv1.RoleExplanation, error
 	return a.SignIn.Explain(c, in.User, in.Groups)
 }
 
-var errAccountsOff = rest.Errorf(apiv1.CodeConflict, "accounts are off, so nobody needs to sign in")
-
 func (a *API) startOIDC(c *rest.Call, in *struct{ Body apiv1.OIDCStart }) (apiv1.OIDCFlow, error) {
-	if !c.Enforced() {
-		return apiv1.OIDCFlow{}, errAccountsOff
-	}
 	return a.SignIn.Start(c, in.Body.Port)
 }
 
@@ -89,9 +84,6 @@ func (a *API) callback(c *rest.Call, in *providerResponse) error {
 }
 
 func (a *API) finishOIDC(c *rest.Call, in *struct{ Body apiv1.OIDCFinish }) (apiv1.Token, error) {
-	if !c.Enforced() {
-		return apiv1.Token{}, errAccountsOff
-	}
 	user, err := a.SignIn.Finish(c, in.Body)
 	if err == nil || errors.As(err, new(*outside.Refusal)) {
 		c.AuditLogin(user, err)

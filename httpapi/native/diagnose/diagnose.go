@@ -17,18 +17,34 @@ type Source interface {
 }
 
 type diagnosticsInput struct {
-	Details bool `query:"details" doc:"Add the settings, metrics and goroutines of each member."`
+	Details bool `query:"details" doc:"Add the settings, metrics and goroutines of each member. From another machine, this always needs a login."`
 }
 
 // Endpoints returns the endpoints.
 func Endpoints(source Source) []rest.Endpoint {
-	admins := request.Access{State: request.NeedNothing, Right: request.RightAdmin}
 	return rest.Tagged("cluster",
-		rest.JSON(rest.Get("/verification", "verify", "Compare the state of all members at one index", admins),
+		rest.JSON(rest.Get("/verification", "verify", "Compare the state of all members at one index", request.RoutineFigures),
 			func(c *rest.Call, _ *struct{}) (apiv1.Verification, error) { return source.Verify(c), nil }),
-		rest.JSON(rest.Get("/diagnostics", "diagnose", "Measure disks, clocks and peer ports of all members", admins),
+		rest.JSON(rest.Get("/diagnostics", "diagnose", "Measure disks, clocks and peer ports of all members", request.RoutineFigures),
 			func(c *rest.Call, in *diagnosticsInput) (apiv1.Diagnostics, error) {
-				return source.Diagnose(c, in.Details), nil
+				return diagnose(c, source, in.Details)
 			}),
 	)
+}
+
+// diagnose keeps the details, and the names of tokens and roles, for those who may administer.
+func diagnose(c *rest.Call, source Source, details bool) (apiv1.Diagnostics, error) {
+	refusal := c.Administer()
+	if refusal != nil && details {
+		return apiv1.Diagnostics{}, refusal
+	}
+	all := source.Diagnose(c, details)
+	if refusal == nil {
+		return all, nil
+	}
+	for i := range all.Nodes {
+		all.Nodes[i].Tokens = nil
+		all.Nodes[i].WideRoles = nil
+	}
+	return all, nil
 }

@@ -16,9 +16,7 @@ const maxReason = 1024
 
 // Env is what the calls of one server share. All of it is safe for concurrent use.
 type Env struct {
-	// Enforce tells that accounts are on.
-	Enforce bool
-	Auth    *auth.Authority
+	Auth *auth.Authority
 	// Prove checks credentials, and slows those who guess.
 	Prove  func(*request.Context, auth.Credentials) (auth.Identity, error)
 	Writer request.Proposer
@@ -35,15 +33,27 @@ type Call struct {
 	env     *Env
 }
 
-// Enforced reports whether accounts are on.
-func (c *Call) Enforced() bool { return c.env.Enforce }
+// Enforced reports whether the caller's permissions are checked. They are not if the request needs no login.
+func (c *Call) Enforced() bool { return c.Request.NeedsLogin() || c.Request.Rights != nil }
 
-// Admin reports whether the caller may do everything.
-func (c *Call) Admin() bool { return !c.env.Enforce || c.env.Auth.Administer(c.Request.Caller) == nil }
+// Admin reports whether the caller may see and use every service and configuration.
+func (c *Call) Admin() bool { return !c.Enforced() || c.Administer() == nil }
+
+// Administer is nil if the caller may do administration, and else the refusal.
+func (c *Call) Administer() error {
+	r := c.Request
+	if r.Anonymous.Covers(true) {
+		return nil
+	}
+	if r.Caller.Name == "" {
+		return r.Anonymous.Advise(auth.ErrUnknownUser, true)
+	}
+	return c.env.Auth.Administer(r.Caller)
+}
 
 // May reports whether the caller may act on a resource.
 func (c *Call) May(action auth.Action, r auth.Resource) bool {
-	return !c.env.Enforce || c.env.Auth.Authorize(c.Request.Caller, action, r) == nil
+	return !c.Enforced() || c.env.Auth.Authorize(c.Request.Caller, action, r) == nil
 }
 
 // MayRead reports whether the caller may read a service.

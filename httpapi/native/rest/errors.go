@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -98,9 +99,14 @@ func Translate(err error) apiv1.Error {
 	if e, ok := errors.AsType[*request.Error](err); ok && middlewareCodes[e.Status] != "" {
 		return apiv1.Error{Code: middlewareCodes[e.Status], Message: e.Text}
 	}
+	advised, hasAdvice := errors.AsType[*anonymous.Advised](err)
 	switch {
 	case errors.As(err, new(*outside.Refusal)):
 		return apiv1.Error{Code: apiv1.CodeForbidden, Message: err.Error()}
+	case hasAdvice:
+		e := Translate(advised.Refusal)
+		e.Message += ". " + advised.Advice
+		return e
 	case errors.As(err, new(*outside.Unavailable)):
 		return apiv1.Error{Code: apiv1.CodeUnavailable, Message: err.Error()}
 	case errors.Is(err, auth.ErrDenied):

@@ -11,7 +11,7 @@ import (
 // password unless the request holds the present one: as oldPassword, or as its credentials.
 // A wrong one is slowed and audited like a login.
 func (h *Accounts) provePresentPassword(r *request.Context, user string) error {
-	if !h.StrictPasswordChange || !h.Enforce || user != r.Caller.Name {
+	if !h.StrictPasswordChange || user != r.Caller.Name {
 		return nil
 	}
 	password, _ := r.Params.Get("oldPassword")

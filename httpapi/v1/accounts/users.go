@@ -25,10 +25,6 @@ type Accounts struct {
 	Writer request.Proposer
 	// Auth makes tokens and hashes.
 	Auth Authority
-	// Enforce asks every caller for an account: without it every login succeeds.
-	Enforce bool
-	// Prepare gives a right password a real token without Enforce too.
-	Prepare bool
 	// StrictPasswordChange asks callers who change their own password for the present one.
 	StrictPasswordChange bool
 	// Prove proves a caller, as the request that shows the credentials. It counts refusals.
@@ -71,14 +67,14 @@ func (h *Accounts) userRoutesUnder(prefix string) []request.Route {
 	}
 }
 
-// tokenWhenOff is what clients get for a token where nothing is checked.
+// tokenWhenOff is what a client with wrong credentials gets for a token where it needs no login.
 const tokenWhenOff = "AUTH_DISABLED"
 
-// unprovenTTL makes a client log in again soon while accounts are prepared: its account may not be made yet.
+// unprovenTTL makes such a client log in again soon: its account may be made in the meantime.
 const unprovenTTL = time.Minute
 
-// login is POST /auth/login. Where no accounts are asked for, every login succeeds, so
-// that clients that are configured with one work.
+// login is POST /auth/login. Where no login is needed, every one succeeds, so that clients that are
+// configured with credentials work. A right password gets a real token, which stays good under --auth.
 func (h *Accounts) login(r *request.Context) error {
 	user, err := r.Bound("username")
 	if err != nil {
@@ -88,9 +84,6 @@ func (h *Accounts) login(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	if !h.Enforce && !h.Prepare {
-		return h.session(r, user, tokenWhenOff, true, h.Auth.TokenTTL())
-	}
 	var token string
 	var admin bool
 	id, err := h.Prove(r, auth.Credentials{User: user, Password: password})
@@ -98,7 +91,7 @@ func (h *Accounts) login(r *request.Context) error {
 		token, admin, err = h.Auth.Issue(id)
 	}
 	switch {
-	case !h.Enforce && token == "":
+	case !r.NeedsLogin() && token == "":
 		return h.session(r, user, tokenWhenOff, true, unprovenTTL)
 	case err != nil:
 		return loginRefused(err)
@@ -108,12 +101,8 @@ func (h *Accounts) login(r *request.Context) error {
 
 // refuseFirstAdmin responds as a Nacos that has its administrator. Before that, Nacos lets anybody set the first password.
 func (h *Accounts) refuseFirstAdmin(r *request.Context) error {
-	text := "have admin user cannot use it. Nothing was changed: "
-	if !h.Enforce {
-		text += "accounts are off. With --auth, "
-	}
-	return request.Answer(r, result{Code: http.StatusConflict,
-		Message: text + "rollcall makes the account admin itself, and one node prints its password once on standard output"})
+	return request.Answer(r, result{Code: http.StatusConflict, Message: "have admin user cannot use it. Nothing was changed: " +
+		"rollcall makes the account admin itself, and one node prints its password once on standard output"})
 }
 
 // loginRefused is a text, not the page that other refusals are.

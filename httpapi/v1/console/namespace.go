@@ -30,8 +30,8 @@ type NamespaceReader interface {
 func (h *Namespaces) Routes() []request.Route {
 	return []request.Route{
 		request.Get(namespacesPath, request.Shared, h.namespaces),
-		request.Post(namespacesPath, request.AdminWrite, h.createNamespace),
-		request.Put(namespacesPath, request.AdminWrite, h.updateNamespace),
+		request.Post(namespacesPath, request.NamespaceWrite, h.createNamespace),
+		request.Put(namespacesPath, request.NamespaceWrite, h.updateNamespace),
 		request.Delete(namespacesPath, request.AdminWrite, h.deleteNamespace),
 	}
 }

@@ -21,8 +21,6 @@ type Core struct {
 	Cluster CoreCluster
 	// Logger is the log of this node.
 	Logger hclog.Logger
-	// Auth tells that callers need an account.
-	Auth bool
 }
 
 // CoreCluster tells of this node and its cluster. It is safe for concurrent use.
@@ -54,7 +52,7 @@ func (h *Core) serverState(r *request.Context) error {
 		mode = "cluster"
 	}
 	if r.V1Compat2 {
-		return request.Answer(r, h.nacos2State(mode, r.LocalPort()))
+		return request.Answer(r, h.nacos2State(mode, r.LocalPort(), r.NeedsLogin()))
 	}
 	b := encode.AppendString(append(r.Buffer(), `{"version":"`+nacosVersion+`","standalone_mode":`...), mode)
 	return r.JSON(append(b, `,"function_mode":null}`...))

@@ -38,8 +38,8 @@ func (h *Core) responsibleForClient(r *request.Context) error {
 }
 
 // nacos2State is the server state of Nacos 2, in which every value is a string or null.
-func (h *Core) nacos2State(mode string, port int) map[string]any {
-	auth := strconv.FormatBool(h.Auth)
+func (h *Core) nacos2State(mode string, port int, needsLogin bool) map[string]any {
+	auth := strconv.FormatBool(needsLogin)
 	return map[string]any{
 		"version": "2.5.1", "startup_mode": mode, "standalone_mode": mode, "function_mode": nil,
 		"server_port": strconv.Itoa(port), "maxContent": strconv.Itoa(config.MaxContent), "console_ui_enabled": "true",

@@ -16,7 +16,7 @@ func (h *Operator) nodeRoutesUnder(prefix string) []request.Route {
 		request.Get(prefix+"/distro/status", request.Shared, h.distroStatus),
 		request.Get(prefix+"/server/status", request.Shared, h.reportStatus),
 		request.Put(prefix+"/log", request.AdminWrite, h.operatorLog),
-		request.Get(prefix+"/push/state", request.AdminReads, h.pushState),
+		request.Get(prefix+"/push/state", request.RoutineReads, h.pushState),
 	}
 }
 

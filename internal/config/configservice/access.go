@@ -21,7 +21,7 @@ func (s *Service) Gate(via Proposer, roster Roster) *Gate { return &Gate{s, via,
 
 // Principal is a proven caller.
 type Principal struct {
-	// Caller is nil on a node without accounts, where everybody may read and write every key.
+	// Caller is nil for one who needs no login, and may read and write every key.
 	Caller account.Caller
 	// Connection, unless nil, is told of each permission that the caller makes use of.
 	Connection Connection
@@ -57,7 +57,7 @@ func (d *Denied) Unwrap() error { return d.Cause }
 
 // The causes of a Denied for what only administrators may.
 var (
-	ErrPurge = errors.New("only an administrator may erase the history of a configuration")
+	ErrPurge = errors.New("only an administrator may erase the history of a configuration: log in as one")
 	ErrHold  = errors.New("only an administrator may see or turn off empty-cluster protection")
 )
 

@@ -89,9 +89,9 @@ type Held struct {
 	Unanswered []string
 }
 
-// Held is for administrators. The error is a *Denied.
+// Held is for administrators, and for callers who need no login. The error is a *Denied.
 func (a Access) Held(ctx context.Context) (h Held, err error) {
-	if !a.who.Admin {
+	if !a.who.Admin && a.who.Caller != nil {
 		return h, &Denied{Cause: ErrHold}
 	}
 	h.AwaitsImport = a.gate.service.AwaitsImport()

@@ -22,7 +22,7 @@ func TestFind_AMemberWithoutAReportIsNamedAndMakesNoHostSilent(t *testing.T) {
 }
 
 func TestHear_AllocatesNothing(t *testing.T) {
-	log := NewLog(nil, false)
+	log := NewLog(nil)
 	if n := testing.AllocsPerRun(100, func() { log.Hear("10.0.0.1", time.Now()) }); n != 0 {
 		t.Errorf("%v allocations", n)
 	}
@@ -30,7 +30,7 @@ func TestHear_AllocatesNothing(t *testing.T) {
 
 // BenchmarkHear is all that a permitted HTTP request pays.
 func BenchmarkHear(b *testing.B) {
-	log, now := NewLog(nil, false), time.Now()
+	log, now := NewLog(nil), time.Now()
 	for b.Loop() {
 		log.Hear("10.12.134.201", now)
 	}

@@ -38,31 +38,30 @@ type Refusal struct {
 	Subject
 	Cause, User string
 	Last        time.Time
-	// Rehearsed says that they were served, since accounts are only prepared.
+	// Rehearsed says that they were served, since they needed no login.
 	Rehearsed bool `json:",omitempty"`
 }
 
 // Log is one node's memory of refused clients. It is safe for concurrent use. Nil records nothing.
 type Log struct {
-	accounts  Accounts
-	rehearses bool
-	seed      maphash.Seed
-	port      Port // nil without gRPC
+	accounts Accounts
+	seed     maphash.Seed
+	port     Port // nil without gRPC
 	// Tokens have a table of their own, since a correct fleet has many that are about to be renewed.
 	refusals, tokens *table
 	logins, reads    *table
+	// rehearsed are the requests that needed no login, and that --auth would refuse.
+	rehearsed *table
+	// sampled has the last anonymous request that was rehearsed, by its hash.
+	sampled [sampleSlots]atomic.Uint64
 	// heard is the second in which a host was last heard, by its hash.
 	heard [heardSlots]atomic.Uint32
 }
 
-// NewLog makes an empty one. rehearses says that accounts are prepared, but not on.
-func NewLog(accounts Accounts, rehearses bool) *Log {
-	keep := keepRefused
-	if rehearses {
-		keep = keepRehearsed
-	}
-	return &Log{accounts: accounts, rehearses: rehearses, seed: maphash.MakeSeed(), refusals: newTable(keep), tokens: newTable(keep),
-		logins: newTable(keep), reads: newTable(keepRefused)}
+// NewLog makes an empty one.
+func NewLog(accounts Accounts) *Log {
+	return &Log{accounts: accounts, seed: maphash.MakeSeed(), refusals: newTable(keepRefused), tokens: newTable(keepRefused),
+		logins: newTable(keepRefused), reads: newTable(keepRefused), rehearsed: newTable(keepRehearsed)}
 }
 
 // Attach adds the node's gRPC port. It must precede any other use.
@@ -75,26 +74,32 @@ func (l *Log) Attach(port Port) {
 // IsOpen reports whether this node has a gRPC connection.
 func (l *Log) IsOpen(connection string) bool { return l.port != nil && l.port.IsOpen(connection) }
 
-// Rehearses reports whether calls should be noted although nobody checks them.
-func (l *Log) Rehearses() bool { return l != nil && l.rehearses }
-
 // Refuse records a request. It ignores an error that is no refusal.
 func (l *Log) Refuse(c Client, s Subject, shown Shown, err error) {
+	r, refused := l.recordOf(c, s, shown, err)
+	switch {
+	case !refused:
+	case r.token != 0:
+		l.tokens.add(r)
+	default:
+		l.refusals.add(r)
+	}
+}
+
+func (l *Log) recordOf(c Client, s Subject, shown Shown, err error) (r record, refused bool) {
 	if l == nil {
-		return
+		return r, false
 	}
 	cause, user := l.judgeError(shown, err)
 	if cause == "" {
-		return
+		return r, false
 	}
-	r := record{Client: c.kept(), Subject: s.kept(), Cause: cause, User: user}
+	r = record{Client: c.kept(), Subject: s.kept(), Cause: cause, User: user}
 	isLoginToken := strings.Count(shown.Token, ".") == 2
 	if isLoginToken && r.Cause != apiv1.CauseForbidden {
 		r.token = maphash.String(l.seed, shown.Token)
-		l.tokens.add(r)
-		return
 	}
-	l.refusals.add(r)
+	return r, true
 }
 
 // RefuseLogin is Refuse for a login on a route of Nacos.
@@ -115,15 +120,19 @@ func (l *Log) judgeError(shown Shown, err error) (cause, user string) {
 
 // Report is this node's.
 func (l *Log) Report(q Question) (out Report) {
-	for _, t := range []*table{l.refusals, l.tokens} {
+	tables := []*table{l.refusals, l.tokens}
+	if q.Rehearsal {
+		tables = append(tables, l.rehearsed)
+	}
+	for _, t := range tables {
 		cut := t.each(func(r record, seen span) {
 			if r.token == 0 || seen.last.Sub(seen.first) >= renewal {
-				out.Refusals = append(out.Refusals, Refusal{r.Client, r.Subject, r.Cause, r.User, seen.last, l.rehearses})
+				out.Refusals = append(out.Refusals, Refusal{r.Client, r.Subject, r.Cause, r.User, seen.last, t == l.rehearsed})
 			}
 		})
-		out.Cut = out.Cut || cut && t == l.refusals
+		out.Cut = out.Cut || cut && t != l.tokens
 	}
-	if q.Rehearsal && l.rehearses && l.port != nil {
+	if q.Rehearsal && l.port != nil {
 		l.port.Connections(func(c Client, r *Rehearsal) { l.judge(c, r, &out) })
 	}
 	if q.Reads != nil {

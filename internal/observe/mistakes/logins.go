@@ -25,7 +25,7 @@ type Login struct {
 
 // LoggedIn records a successful login on a route of Nacos, which has come from peer.
 func (l *Log) LoggedIn(c Client, peer, user string) {
-	if l == nil || l.rehearses { // nothing is heard then
+	if l == nil {
 		return
 	}
 	if peer != c.Host {

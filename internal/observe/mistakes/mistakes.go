@@ -16,7 +16,7 @@ import (
 
 // Question selects what the members report. It is JSON, as Report is, so that different releases understand each other.
 type Question struct {
-	// Rehearsal asks for the connections that would be refused once accounts are on.
+	// Rehearsal asks for the clients that --auth would refuse.
 	Rehearsal bool `json:",omitempty"`
 	// Watches, unless nil, asks for those of keys that do not exist.
 	Watches *Watches `json:",omitempty"`

@@ -12,7 +12,7 @@ func numbered(i int) config.Key {
 }
 
 func TestReads_AreBounded(t *testing.T) {
-	log := NewLog(nil, false)
+	log := NewLog(nil)
 	for host := range 2 * maxRecords / MaxSubjects {
 		var r Reads
 		for i := range 2 * MaxSubjects {

@@ -1,6 +1,7 @@
 package mistakes
 
 import (
+	"hash/maphash"
 	"slices"
 	"strings"
 	"sync"
@@ -9,7 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-// Rehearsal is what a connection has asked for while accounts are only prepared. Its client may not call again for days,
+// Rehearsal is what a connection has asked for while it needed no login. Its client may not call again for days,
 // so it lasts as long as the connection, and is judged by the accounts as they are when somebody asks.
 // It is safe for concurrent use.
 type Rehearsal struct {
@@ -33,9 +34,36 @@ func (r *Rehearsal) Note(s Subject, token string) {
 	}
 }
 
-// Rehearse records an HTTP request if it would be refused.
+// An open cluster gets most requests without credentials, so only one for each client and route is rehearsed in each period.
+const sampleSlots, samplePeriod = 1 << 14, 10 * time.Second
+
+// Samples reports whether a request without credentials should be rehearsed. It takes no lock and allocates nothing.
+func (l *Log) Samples(c Client, method, path string, at time.Time) bool {
+	if l == nil {
+		return false
+	}
+	hash := maphash.Comparable(l.seed, [...]string{c.Host, c.App, c.Agent, method, path})
+	mark := hash + uint64(at.UnixNano()/int64(samplePeriod))
+	slot := &l.sampled[hash%sampleSlots]
+	return slot.Load() != mark && slot.Swap(mark) != mark
+}
+
+// Rehearse records an HTTP request that needed no login, if --auth would refuse it.
 func (l *Log) Rehearse(c Client, s Subject, token string) {
-	l.Refuse(c, s, Shown{Token: token}, l.accounts.Permits(token, s))
+	if l != nil {
+		l.rehearse(c, s, Shown{Token: token}, l.accounts.Permits(token, s))
+	}
+}
+
+// RehearseLogin records a login with wrong credentials that was not needed.
+func (l *Log) RehearseLogin(c Client, user string, err error) {
+	l.rehearse(c, Subject{Action: apiv1.ActionLogin}, Shown{User: user}, err)
+}
+
+func (l *Log) rehearse(c Client, s Subject, shown Shown, err error) {
+	if r, refused := l.recordOf(c, s, shown, err); refused {
+		l.rehearsed.add(r)
+	}
 }
 
 // judge adds what a connection would be refused. An idle client has renewed its token without showing the new one.

@@ -17,10 +17,11 @@ type Token struct {
 
 // Identity tells callers who they are and what they may do.
 type Identity struct {
-	Auth        bool         `json:"auth" doc:"False when accounts are off: everybody may do everything."`
+	Auth        bool         `json:"auth" doc:"False if this caller needs no login, except perhaps for administration: see admin."`
+	AuthMode    string       `json:"authMode,omitempty" enum:"off,remote,on" doc:"Who needs a login at this node. on: everybody. remote: other machines. off: only administration from other machines."`
 	User        string       `json:"user,omitempty"`
 	Source      string       `json:"source,omitempty" enum:"ldap,oidc" doc:"Where the user signs in. Absent for a local account."`
-	Admin       bool         `json:"admin"`
+	Admin       bool         `json:"admin" doc:"The caller may do administration."`
 	Roles       []string     `json:"roles"`
 	Permissions []Permission `json:"permissions"`
 }

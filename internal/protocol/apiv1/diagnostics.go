@@ -45,7 +45,10 @@ type NodeDiagnostics struct {
 	Details        *NodeDetails `json:"details,omitempty"`
 
 	Certificates         []Certificate `json:"certificates,omitempty" doc:"One for each port with TLS."`
-	Auth                 bool          `json:"auth,omitempty" doc:"Accounts are on."`
+	Auth                 bool          `json:"auth,omitempty" doc:"Everybody needs a login: authMode is on."`
+	AuthMode             string        `json:"authMode,omitempty" enum:"off,remote,on" doc:"Who needs a login at this node, as in Identity."`
+	AuthSetting          string        `json:"authSetting,omitempty" enum:"off,on" doc:"The node's own --auth. Absent if it has none."`
+	AuthStored           string        `json:"authStored,omitempty" enum:"off,remote,on" doc:"The cluster's stored decision. Absent until there is one."`
 	StrictPasswordChange bool          `json:"strictPasswordChange,omitempty" doc:"The flag --auth-strict-password-change."`
 
 	Tokens []TokenUse `json:"tokens,omitempty" doc:"The API tokens that were used on it in the last 8 days, since its start. At most 1000."`

@@ -1,5 +1,5 @@
 // Package signingkey is a node's part in replacing the key that signs login tokens: the routes that plan and carry out a
-// rotation, and the mark that a node without authentication leaves on the key. Package rotation has the rules of Apply.
+// rotation. Package rotation has the rules of Apply.
 package signingkey
 
 import (
@@ -18,7 +18,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/internal/security/keyring"
 	"github.com/rollcall-io/rollcall/internal/security/rotation"
-	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/report"
@@ -32,8 +31,6 @@ const (
 	margin = time.Minute
 	// patience bounds the wait for the other members.
 	patience = 2 * time.Second
-	// markEvery is how often a node without authentication looks for a key that is not marked.
-	markEvery = 200 * time.Millisecond
 )
 
 // State is the applied state of this node.
@@ -46,15 +43,14 @@ type State interface {
 // Cluster is this node among its members.
 type Cluster interface {
 	ID() string
-	Ready() error
 	Now() time.Time
 	Members() []report.Member
-	Propose(ctx context.Context, c command.Command) (command.Result, error)
 	QueryPeers(ctx context.Context, topic string, payload []byte) map[string][]byte
 }
 
 // Settings are those of one member.
 type Settings struct {
+	// Auth says that no other machine gets a backup without a login. It is false only for a node of 1.4.0 without --auth.
 	Auth     bool
 	TokenTTL time.Duration
 	MaxLevel uint32
@@ -169,16 +165,4 @@ func (s Service) Answer(ctx context.Context, question []byte) ([]byte, error) {
 		return nil, err
 	}
 	return json.Marshal(s.Own)
-}
-
-// MarkExposed marks each signing key that the cluster has until ctx ends. A node without authentication runs it, since
-// it hands a backup to anybody.
-func (s Service) MarkExposed(ctx context.Context) {
-	for clock.Sleep(ctx, markEvery) {
-		a := s.State.Accounts()
-		if a.Key != "" && !a.Keys.Exposed && s.State.FeatureLevel() >= command.LevelKeyRotation && s.Cluster.Ready() == nil {
-			// The outcome shows in the state, and a repeat changes nothing.
-			_, _ = s.Cluster.Propose(ctx, rotation.Change{Of: keyring.PrintOf(a.Key)})
-		}
-	}
 }

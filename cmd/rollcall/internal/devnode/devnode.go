@@ -23,6 +23,7 @@ func Prepare(ctx context.Context, o server.Options, fill func(address string) er
 	first.StateBudget, first.RequestMemory, first.Version, first.Fatal = o.StateBudget, o.RequestMemory, o.Version, o.Fatal
 	first.HTTPAddr, first.PushAddr, first.GRPCAddr, first.Audit.Path = "127.0.0.1:0", "127.0.0.1:0", "off", "off"
 	first.LogLevel, first.LogFormat = "error", o.LogFormat
+	first.AuthAdminPasswordFile, first.AuthMinPasswordLength, first.Stdout = o.AuthAdminPasswordFile, o.AuthMinPasswordLength, o.Stdout
 	node, err := server.New(first)
 	if err != nil {
 		return err
@@ -45,7 +46,7 @@ func Prepare(ctx context.Context, o server.Options, fill func(address string) er
 func AwaitFeatures(ctx context.Context, node *server.Node) error {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	for node.Raft().Ready() != nil || node.State().FeatureLevel() != fsm.Level {
+	for node.Started() != nil || node.State().FeatureLevel() != fsm.Level {
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("wait for the node to start: %w", ctx.Err())

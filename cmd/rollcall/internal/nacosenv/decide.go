@@ -35,6 +35,10 @@ type Decision struct {
 	Mark bool
 	// AuthBy, unless empty, is what turns accounts on in the absence of rollcall's own setting.
 	AuthBy string
+	// OpenBy is the same for --auth=false.
+	OpenBy string
+	// GuardAdmin says that Nacos' admin API needs a login from other machines.
+	GuardAdmin bool
 	// WaitBy is the same for the wait for an import.
 	WaitBy string
 	// Questions are what the variables leave open. Each is among the warnings too.
@@ -51,6 +55,7 @@ func Decide(env Env, n Node) (d Decision, err error) {
 		d.Record = *n.Kept
 	}
 	err = d.decideAuth(env, n)
+	d.GuardAdmin = env.guardsAdmin()
 	if !n.Dev {
 		err = errors.Join(err, d.decideCluster(env, n))
 		d.decideDatabase(env, n)
@@ -83,7 +88,10 @@ func (d *Decision) decideAuth(env Env, n Node) error {
 	d.Save = follows && by != ""
 	switch {
 	case n.Auth != nil && *n.Auth:
-		d.Auth = d.Auth || on && follows
+		// A leftover NACOS_AUTH_ENABLE=false must not open the cluster on the day when --auth is forgotten.
+		leftover := by != "" && !on && !n.Dev
+		d.Auth = d.Auth || on && follows || leftover
+		d.Save = d.Save || leftover
 	case n.Auth != nil && on:
 		d.warn("%s asks for accounts, but they are off: rollcall's own setting auth is false, and wins", by)
 	case n.Auth != nil:
@@ -93,21 +101,16 @@ func (d *Decision) decideAuth(env Env, n Node) error {
 			"Nacos' tokens are not accepted: restart the applications then, or some stay locked out for hours", by)
 	case d.Auth:
 		d.AuthBy = FileName
-		d.warn("accounts stay on, since NACOS_AUTH_ENABLE turned them on at an earlier start; only --auth=false (ROLLCALL_AUTH) turns them off")
+		d.warn("accounts stay on, since they were on at an earlier start with NACOS_AUTH_ENABLE; only --auth=false (ROLLCALL_AUTH) turns them off")
 	case on:
-		d.ask(apiv1.AboutAccounts, by+" is ignored and accounts stay OFF, since this data directory was set up without them; "+
-			"an empty node would turn them on", setAuth)
-	case by == "" && env.guard() != "" && !n.Dev:
-		advice := setAuth
-		if follows {
-			advice = "set NACOS_AUTH_ENABLE or --auth (ROLLCALL_AUTH) to true or false on all nodes"
-		}
-		d.ask(apiv1.AboutAccounts, env.guard()+" is set without NACOS_AUTH_ENABLE, so accounts are OFF and anyone can change everything, "+
-			"while Nacos 3 would guard its console and admin API, and from 3.3 on every API", advice)
-	case follows:
+		d.ask(apiv1.AboutAccounts, by+" is ignored, since this data directory was set up without it; "+
+			"an empty node would turn accounts on", setAuth)
+	case err != nil && follows:
 		return err
 	case err != nil:
-		d.warn("accounts stay off: %v", err)
+		d.warn("a variable is ignored: %v", err)
+	default:
+		d.OpenBy = by
 	}
 	return nil
 }

@@ -43,14 +43,17 @@ func (e Env) property(property string, ofImage ...string) iter.Seq2[string, stri
 	}
 }
 
+// Spring's spellings of the truth values.
+var springTrue, springFalse = []string{"true", "on", "yes", "1"}, []string{"false", "off", "no", "0"}
+
 // auth reads the image's variable and the other ways to set the property behind it; any that is true wins.
 // by names the deciding one, and is empty if none is set.
 func (e Env) auth() (on bool, by string, err error) {
 	for name, text := range e.property("nacos.core.auth.enabled", "NACOS_AUTH_ENABLE") {
-		switch strings.ToLower(text) { // Spring's spellings
-		case "true", "on", "yes", "1":
+		switch word := strings.ToLower(text); {
+		case slices.Contains(springTrue, word):
 			return true, name, nil
-		case "false", "off", "no", "0":
+		case slices.Contains(springFalse, word):
 			by = name
 		default:
 			by, err = name, fmt.Errorf("%s: %.40q is neither true nor false: correct it, or set --auth (ROLLCALL_AUTH)", name, text)
@@ -69,15 +72,14 @@ func (e Env) first(names ...string) string {
 	return ""
 }
 
-// guard names a variable that a Nacos with accounts may have had without NACOS_AUTH_ENABLE, or is empty.
-// The image of Nacos 3 does not start without the token and the identity; that of Nacos 2 takes them too.
-func (e Env) guard() string {
-	for _, name := range []string{"NACOS_AUTH_ADMIN_ENABLE", "NACOS_AUTH_CONSOLE_ENABLE"} {
-		if strings.EqualFold(e.value(name), "true") {
-			return name
+// guardsAdmin reports whether Nacos 3 was told to ask for a login on its admin API.
+func (e Env) guardsAdmin() bool {
+	for _, text := range e.property("nacos.core.auth.admin.enabled", "NACOS_AUTH_ADMIN_ENABLE") {
+		if slices.Contains(springTrue, strings.ToLower(text)) {
+			return true
 		}
 	}
-	return e.first("NACOS_AUTH_TOKEN", "NACOS_AUTH_IDENTITY_KEY", "NACOS_AUTH_IDENTITY_VALUE")
+	return false
 }
 
 // cluster is what a variable says about the members of the Nacos cluster.
@@ -173,7 +175,6 @@ var withoutEffect = []struct{ name, harmless, instead string }{
 	{"NACOS_SERVER_IP", "", "--advertise (ROLLCALL_ADVERTISE) sets the node's own address"},
 	{"SERVER_SERVLET_CONTEXTPATH", "/nacos", "--context-path (ROLLCALL_CONTEXT_PATH) sets the path"},
 	{"NACOS_AUTH_TOKEN_EXPIRE_SECONDS", "18000", "--auth-token-ttl (ROLLCALL_AUTH_TOKEN_TTL) sets how long a login is good"},
-	{"NACOS_AUTH_ADMIN_ENABLE", "false", "--auth (ROLLCALL_AUTH) guards all routes, and without it none is guarded"},
 	{"NACOS_AUTH_CONSOLE_ENABLE", "false", "--auth (ROLLCALL_AUTH) guards the console together with all routes"},
 	{"NACOS_AUTH_SYSTEM_TYPE", "nacos", "--ldap-url (ROLLCALL_LDAP_URL) and --oidc-issuer (ROLLCALL_OIDC_ISSUER) turn company sign-in on"},
 	{"NACOS_CONSOLE_PORT", "", "the console is at /ui/ on the HTTP port"},

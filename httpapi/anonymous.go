@@ -1,0 +1,55 @@
+package httpapi
+
+import (
+	"context"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/security/anonymous"
+)
+
+// optionalWait bounds the wait for a password's turn where no login is needed. SDKs give up on a login after 3 s.
+const optionalWait = time.Second
+
+// allowance is what the sender of a request may do without a login.
+func (a *authorizer) allowance(r *request.Context) anonymous.Allowance {
+	req := r.Gin.Request
+	peer, _ := netip.ParseAddrPort(req.RemoteAddr) // what is no address is not the node's own machine
+	forwarded := slices.ContainsFunc(anonymous.ForwardingHeaders, func(name string) bool { return req.Header[name] != nil })
+	allowance := a.anonymous(peer.Addr(), forwarded)
+	if allowance >= anonymous.Use && a.names.Foreign(req) {
+		return anonymous.ForeignPage
+	}
+	return allowance
+}
+
+// needsLogin reports whether the sender of a request must prove who it is.
+func needsLogin(r *request.Context, want request.Access) bool {
+	return want.Right != request.RightNone && !r.Anonymous.Covers(want.Administration())
+}
+
+// proveOptional checks credentials that the caller can do without. Many applications have a user and a password that
+// no account matches, so an unknown user costs no hash, and a known one waits only briefly.
+func (a *authorizer) proveOptional(r *request.Context, c auth.Credentials) (auth.Identity, error) {
+	if !a.authority.MayHold(c) {
+		return auth.Identity{}, auth.ErrUnknownUser
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), optionalWait)
+	defer cancel()
+	return a.authenticate(ctx, r, c)
+}
+
+// recognize sets the caller of a request to /api/v1 that needs no login, so that the audit log names the person.
+// Wrong credentials count as none.
+func (a *authorizer) recognize(r *request.Context) {
+	c := a.credentials(r)
+	if c.Empty() {
+		return
+	}
+	if caller, err := a.proveOptional(r, c); err == nil {
+		r.Caller = caller
+	}
+}

@@ -1,0 +1,35 @@
+package anonymous
+
+// The texts stand in SDKs' logs, so each is one line.
+const (
+	adviceStranger = "Other machines need an account in this cluster. Either give this client a username and password " +
+		"(to make them, run on a node: rollcall accounts create app; rollcall accounts bind app apps; rollcall accounts grant apps 'public:*:*' rw), " +
+		"or let every machine in: set ROLLCALL_AUTH=false on all nodes and restart them."
+	adviceAdministration = "Administration from another machine needs a login: rollcall login --user admin. " +
+		"One node has printed the first password of admin. To set another, run on a node: rollcall accounts password admin"
+	adviceForeignPage = "Without a login, a browser may reach this cluster only by an IP address or by a name that the node knows. " +
+		"Log in, or set --external-url (ROLLCALL_EXTERNAL_URL) on the nodes to the URL in the address bar."
+)
+
+// Advised is a refusal of credentials, with what the caller can do about it.
+type Advised struct {
+	Refusal error
+	Advice  string
+}
+
+func (e *Advised) Error() string { return e.Refusal.Error() + " " + e.Advice }
+
+func (e *Advised) Unwrap() error { return e.Refusal }
+
+// Advise adds the remedies to a refusal of missing or wrong credentials. Under --auth the refusal stays as Nacos words it.
+func (a Allowance) Advise(refusal error, administration bool) error {
+	switch {
+	case a == Nothing, a == All:
+		return refusal
+	case a == ForeignPage:
+		return &Advised{refusal, adviceForeignPage}
+	case a == Use, administration:
+		return &Advised{refusal, adviceAdministration}
+	}
+	return &Advised{refusal, adviceStranger}
+}

@@ -59,12 +59,8 @@ func (o Options) plan(ctx context.Context, file *archive.File, want RestoreOptio
 		return nil, Result{}, err
 	}
 	plan.KeepsAccounts = plan.KeepsAccounts || want.KeepAccounts
-	revived, err := plan.Revived(o.Now())
-	if err != nil {
-		return nil, Result{}, registry.ErrInvalid.Because("the backup holds no valid accounts: " + err.Error())
-	}
 	result := Result{
-		Restored: file.Manifest, Replaced: plan.Replaces, KeptAccounts: plan.KeepsAccounts, Revived: revived,
+		Restored: file.Manifest, Replaced: plan.Replaces, KeptAccounts: plan.KeepsAccounts, Revived: plan.Revived(o.Now()),
 		KeptLive: !want.Exact && plan.Replaces.Level >= command.LevelLiveClients,
 	}
 	if !want.IgnoreMemory {

@@ -64,11 +64,11 @@ func CheckOrigin(backup, live Contents) error {
 // survey is what one pass over the records of a snapshot finds.
 type survey struct {
 	Contents
-	sum     state.Sum
-	globals codec.Globals
-	stamp   int64 // the highest change stamp
-	authKey bool
-	config  *keySurvey // whose versions are being read
+	sum      state.Sum
+	globals  codec.Globals
+	stamp    int64 // the highest change stamp
+	accounts accountSet
+	config   *keySurvey // whose versions are being read
 }
 
 // keySurvey is the names of the contents that a configuration has so far.
@@ -77,7 +77,12 @@ type keySurvey struct {
 	contents map[string]bool
 }
 
+func (s *survey) side() Side { return Side{&s.accounts.Accounts, s.globals} }
+
 func (s *survey) add(r record) error {
+	if err := s.accounts.add(r); err != nil {
+		return err
+	}
 	switch r.kind {
 	case codec.RecordGlobals:
 		decoded, err := r.decode()
@@ -104,8 +109,6 @@ func (s *survey) add(r record) error {
 			return err
 		}
 		s.addConfigVersion(decoded.Config)
-	case codec.RecordAuthKey:
-		s.authKey = true
 	case codec.RecordKeyRing: // a restore merges it with the cluster's
 		return nil
 	}

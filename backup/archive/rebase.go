@@ -11,7 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 const (
@@ -43,6 +43,7 @@ type Plan struct {
 	globals codec.Globals
 	// members and accounts are those of the cluster, in order.
 	members, accounts []record
+	live              *account.Accounts
 }
 
 // Plan rebases the backup onto the live state of a cluster, which keeps its id, members and
@@ -75,19 +76,14 @@ func (f *File) Plan(live *state.Capture, now time.Time) (*Plan, error) {
 		return nil, fmt.Errorf("read the present state: %w", err)
 	}
 	found.finish(live.Header)
-	p.KeepsAccounts = found.authKey && !f.found.authKey && !p.takesUsers(found)
+	p.KeepsAccounts = KeepsAccounts(f.found.side(), found.side())
+	p.live = &found.accounts.Accounts
 	p.Replaces, p.globals = found.Contents, found.globals
 	p.globals.IndexOffset = 0 // Raft's own index jumps
 	p.globals.ConfigRevision = max(p.globals.ConfigRevision, f.found.globals.ConfigRevision)
 	p.globals.LastTime = max(p.globals.LastTime, now.UnixMilli())
 	p.globals.DeletedStamp = max(p.globals.LastTime, found.stamp, f.found.stamp) + StampLead.Milliseconds()
 	return p, nil
-}
-
-// takesUsers reports whether the cluster has no accounts but its first, and so can take the users of a backup that has no signing key.
-func (p *Plan) takesUsers(live survey) bool {
-	const firstRecords = 3 // the user, its role and the key
-	return live.Level >= command.LevelAuthMode && len(p.accounts) <= firstRecords && p.file.found.Users > 0
 }
 
 func isAccount(k codec.RecordKind) bool { return k.Info().Domain == codec.DomainAccounts }

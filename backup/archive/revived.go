@@ -14,20 +14,12 @@ type Revived = apiv1.RevivedAccounts
 
 // Revived compares the accounts of the backup with those of the cluster. It is nil when the restore
 // gives nobody more access. What has expired at now does not count.
-func (p *Plan) Revived(now time.Time) (*Revived, error) {
-	if p.KeepsAccounts || !p.file.found.authKey {
-		return nil, nil
+func (p *Plan) Revived(now time.Time) *Revived {
+	restored := &p.file.found.accounts.Accounts
+	if p.KeepsAccounts || restored.Key == "" {
+		return nil
 	}
-	var live, restored accountSet
-	for _, r := range p.accounts {
-		if err := live.add(r); err != nil {
-			return nil, err
-		}
-	}
-	if _, err := eachRecord(p.file.Snapshot(), restored.add); err != nil {
-		return nil, err
-	}
-	return revived(&live.Accounts, &restored.Accounts, now), nil
+	return revived(p.live, restored, now)
 }
 
 // accountSet collects the accounts among the records of a snapshot.
@@ -39,6 +31,8 @@ func (a *accountSet) add(r record) error {
 	}
 	decoded, err := r.decode()
 	switch decoded.Kind {
+	case codec.RecordAuthKey:
+		a.Key = decoded.AuthKey
 	case codec.RecordUser:
 		a.Users = append(a.Users, decoded.User)
 	case codec.RecordBinding:

@@ -238,3 +238,23 @@ func TestSchedule_LeaderWritesBackupsThatRestore(t *testing.T) {
 		r.holds(file)
 	})
 }
+
+// Releases up to 1.4.0 stored users without a signing key while accounts were off.
+func TestRestore_OfUsersWithoutASigningKeyLeavesANewClusterItsAdministrator(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		r := start(t, 1, nil)
+		m := r.Members()[0]
+		before := m.Node.State().Accounts()
+		file, err := os.ReadFile("testdata/keyless-1.4.0.rcbak")
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.restore(m, file)
+		after := m.Node.State().Accounts()
+		_, restored := after.User("ann")
+		admin, _ := after.User("admin")
+		if !restored || after.Key != before.Key || admin != before.Users[0] || !auth.Admin(after, "admin") {
+			t.Errorf("the users are %v, and the roles %v", after.Users, after.Bindings)
+		}
+	})
+}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/backup/archive"
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/security/keyring"
@@ -46,6 +47,10 @@ func (o *Outline) addAccount(r *codec.Record, text string) {
 		a.Tokens = append(a.Tokens, r.APIToken.Clone())
 	}
 	o.accounts.Add(state.HashOf([]byte(text)))
+}
+
+func (o *Outline) side() archive.Side {
+	return archive.Side{Accounts: &o.credentials, Globals: o.globals}
 }
 
 func (c *comparison) accounts() {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/backup/archive"
 	"github.com/rollcall-io/rollcall/internal/codec/lineage"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
@@ -100,7 +101,8 @@ func Compare(live, backup *Outline, r Restore) Changes {
 		c.KeepsHold = hold.AfterRestore(backup.globals.ConfigRevision) == config.HoldSet
 		c.EndsHold = hold == config.HoldSet && !c.KeepsHold
 	}
-	if !r.KeepAccounts && backup.credentials.Key != "" {
+	keepsAccounts := r.KeepAccounts || archive.KeepsAccounts(backup.side(), live.side())
+	if !keepsAccounts && backup.credentials.Key != "" {
 		c.accounts()
 	}
 	c.other("namespaces, quotas or switches", live.settings != backup.settings)

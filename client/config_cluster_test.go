@@ -76,7 +76,7 @@ func TestWatchConfig_SurvivesTheLossOfItsNode(t *testing.T) {
 // A load balancer sends the long polls to the leader, and the reads to a node that is cut off.
 func TestWatchConfig_ANodeThatIsBehindTakesNobodyBack(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		nodes := cluster.StartCalm(t, 3, nil)
+		nodes := cluster.StartCalm(t, 3, func(o *server.Options) { o.AuthOff = true }) // the balancer counts as another machine
 		awaitConfigService(nodes)
 		leader, behind := nodes.Leader(), nodes.Followers()[0]
 		writer := newClient(t, nil, leader.HTTP)

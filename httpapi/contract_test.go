@@ -10,6 +10,9 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 var updateContract = flag.Bool("update", false, "write what the server answers into testdata/contract")
@@ -30,7 +33,9 @@ func TestContract(t *testing.T) {
 	for _, file := range contractFiles(t) {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) {
 			t.Parallel()
-			s, _ := newTestServer(t, nil)
+			s, f := newTestServer(t, nil)
+			admin := account.User{Name: account.FirstUser, Hash: auth.HashGenerated("as every cluster has it")}
+			f.settings.accounts, _ = f.settings.accounts.Init(auth.NewKey(), admin)
 			var out []string
 			for i, step := range readContract(t, file) {
 				got := step.run(s)

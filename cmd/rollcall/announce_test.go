@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-func TestServe_SaysReadyInTheLogsFormatAndLeavesStandardOutputAlone(t *testing.T) {
+func TestServe_SaysReadyInTheLogsFormatAndPrintsOnlyTheFirstPassword(t *testing.T) {
 	for _, name := range strayEnv(newServe().Flags(), os.Environ()) { // those of CI, each of which is a line of text
 		t.Setenv(name, "")
 		os.Unsetenv(name)
@@ -24,7 +24,8 @@ func TestServe_SaysReadyInTheLogsFormatAndLeavesStandardOutputAlone(t *testing.T
 			t.Errorf("not JSON: %q", line)
 		}
 	}
-	if out := read("out"); out != "" {
+	p.until(t, "printed the first password", func() bool { return strings.HasSuffix(read("out"), "\n") })
+	if out := read("out"); !strings.HasPrefix(out, "rollcall made the account admin.") || strings.Count(out, "\n") != 1 {
 		t.Errorf("standard output: %q", out)
 	}
 }

@@ -125,11 +125,9 @@ func TestCheck_NeedsNoPortAndMakesNoFile(t *testing.T) {
 	}
 }
 
-func TestCheck_WarnsOfAnOpenPortWithoutAccounts(t *testing.T) {
-	for file, warns := range map[string]bool{
-		"": true, "auth: true": false, "http-addr: 127.0.0.1:8848": false, "http-addr: '[::1]:8848'\ngrpc-addr: :9848": true,
-	} {
-		if text := (checkCase{file: file}).run(t); strings.Contains(text, "beyond loopback") != warns {
+func TestCheck_TellsAnAbsentAuthFromFalse(t *testing.T) {
+	for file, row := range map[string]string{"": "auth - default", "auth: true": "auth true rc.yaml", "auth: false": "auth false rc.yaml"} {
+		if text := (checkCase{file: file}).run(t); !strings.Contains(text, row) {
 			t.Errorf("%q:\n%s", file, text)
 		}
 	}

@@ -160,7 +160,7 @@ func TestDev_FailsOnABadSeed(t *testing.T) {
 func TestDev_Settings(t *testing.T) {
 	for name, c := range map[string]checkCase{
 		"loopback": {args: []string{"--dev", "--dns-addr", ":53"}, says: []string{"http-addr 127.0.0.1:8848 --dev", "dns-addr 127.0.0.1:53", "push-addr 127.0.0.1:0"}},
-		"meant":    {args: []string{"--dev", "--http-addr", "0.0.0.0:8848"}, says: []string{"beyond loopback"}},
+		"meant":    {args: []string{"--dev", "--http-addr", "0.0.0.0:8848"}, says: []string{"http-addr 0.0.0.0:8848 flag", "auth false --dev"}},
 		"leftover": {args: []string{"--dev"}, file: "grpc-addr: 0.0.0.0:9848", code: 2, says: []string{"listens on loopback, but rc.yaml"}},
 		"cluster":  {args: []string{"--dev", "--join", "a:1", "--data-dir", "d"}, code: 2, says: []string{"no --join", "no --data-dir"}},
 		"seed":     {args: []string{"--seed", "."}, code: 2, says: []string{"--seed needs --dev"}},

@@ -3,7 +3,6 @@
 package main
 
 import (
-	"net"
 	"net/http"
 	"strings"
 	"syscall"
@@ -43,24 +42,6 @@ func TestLoneNode_TakesItsFirstWriteWithoutAnElectionTimeout(t *testing.T) {
 	}
 	if _, text := p.ask(http.MethodPost, readConfig+"a&content=after"); text != "true" {
 		t.Errorf("the first write after a kill: %s", text)
-	}
-}
-
-func TestServe_WarnsOnceThatAccountsAreOff(t *testing.T) {
-	for name, host := range map[string]string{"on loopback": "127.0.0.1", "beyond loopback": "0.0.0.0"} {
-		t.Run(name, func(t *testing.T) {
-			address := freeport.FreeAddress(t)
-			_, port, _ := net.SplitHostPort(address)
-			p, log := launch(t, address, nil, "--data-dir", t.TempDir(), "--grpc-addr", "off", "--log-format", "json",
-				"--http-addr", net.JoinHostPort(host, port))
-			p.until(t, "has logged its start", func() bool { return strings.Contains(log.String(), "node is ready") })
-			if count := strings.Count(log.String(), "whoever reaches"); count != 1 {
-				t.Errorf("%d warnings", count)
-			}
-			if !strings.Contains(log.String(), `"@message":"leading"`) {
-				t.Error("the rest of the log is missing, or is not JSON")
-			}
-		})
 	}
 }
 

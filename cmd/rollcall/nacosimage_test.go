@@ -95,7 +95,7 @@ func TestNacosImage_RefusesALevelThatCannotWait(t *testing.T) {
 }
 
 func TestNacosImage_DoctorFailsUntilASettingDecides(t *testing.T) {
-	open := []string{"NACOS_AUTH_TOKEN=x", "MODE=cluster"}
+	open := []string{"MODE=cluster"}
 	doctor := func(dir string, code int, result string, env ...string) {
 		t.Helper()
 		address := freeport.FreeAddress(t)
@@ -105,14 +105,14 @@ func TestNacosImage_DoctorFailsUntilASettingDecides(t *testing.T) {
 		var out strings.Builder
 		got := run(t.Context(), []string{"doctor", "--addr", address}, &out, &out)
 		rows := regexp.MustCompile(`Nacos' variables +\S+ +`+result).FindAllString(out.String(), -1)
-		asked := strings.Count(log.String(), "accounts are OFF") + strings.Count(log.String(), "may mean several servers")
-		if want := 2 * min(len(result), 1); got != code || len(rows) != want || asked != want {
+		asked := strings.Count(log.String(), "may mean several servers")
+		if want := min(len(result), 1); got != code || len(rows) != want || asked != want {
 			t.Errorf("%v: %d warnings in the log, and exit code %d after\n%s", env, asked, got, &out)
 		}
 	}
 	ours, older := failFirstStart(t, open...), t.TempDir()
 	doctor(ours, 1, "FAIL", open...)
-	doctor(ours, 0, "", "NACOS_AUTH_TOKEN=x", "NACOS_AUTH_ENABLE=false", "MODE=standalone")
+	doctor(ours, 0, "", "MODE=standalone")
 	doctor(older, 0, "")
 	doctor(older, 1, "FAIL", open...)
 	if err := os.Remove(filepath.Join(older, nacosenv.MarkName)); err != nil { // as 1.0.0 leaves it
@@ -134,5 +134,30 @@ func TestNacosImage_AnEmbeddedDatabaseWaitsOnlyIfAsked(t *testing.T) {
 
 func TestNacosImage_CheckAsksTheSame(t *testing.T) {
 	checkCase{env: map[string]string{"NACOS_AUTH_TOKEN": "x", "MODE": "cluster", "EMBEDDED_STORAGE": "embedded"},
-		says: []string{"set NACOS_AUTH_ENABLE or --auth", "set --join", "--await-import"}}.run(t)
+		says: []string{"set --join", "--await-import"}}.run(t)
+}
+
+func TestServe_LetsOtherMachinesInOnlyByADecision(t *testing.T) {
+	for name, c := range map[string]struct {
+		env         []string
+		list, admin int
+	}{
+		"nothing set":             {nil, http.StatusForbidden, http.StatusForbidden},
+		"Nacos 3.3's variables":   {[]string{"NACOS_AUTH_TOKEN=x"}, http.StatusForbidden, http.StatusForbidden},
+		"ROLLCALL_AUTH=false":     {[]string{"ROLLCALL_AUTH=false"}, http.StatusOK, http.StatusOK},
+		"NACOS_AUTH_ENABLE=false": {[]string{"NACOS_AUTH_ENABLE=false"}, http.StatusOK, http.StatusOK},
+		"a guarded admin API":     {[]string{"NACOS_AUTH_ENABLE=false", "NACOS_AUTH_ADMIN_ENABLE=true"}, http.StatusOK, http.StatusForbidden},
+	} {
+		t.Run(name, func(t *testing.T) {
+			// A trusted proxy never counts as the node's own machine.
+			p, _ := inImage(t, freeport.FreeAddress(t), t.TempDir(), append(c.env, "ROLLCALL_TRUSTED_PROXIES=127.0.0.1")...)
+			p.until(t, "is ready", func() bool { status, _ := p.ask(http.MethodGet, "/readyz"); return status == http.StatusOK })
+			for target, want := range map[string]int{"/nacos/v1/ns/service/list?pageNo=1&pageSize=1": c.list,
+				"/nacos/v3/admin/ns/service/list?pageNo=1&pageSize=1": c.admin, "/api/v1/backup": http.StatusUnauthorized} {
+				if status, body := p.ask(http.MethodGet, target); status != want {
+					t.Errorf("%s: %d %.200s, want %d", target, status, body, want)
+				}
+			}
+		})
+	}
 }

@@ -13,7 +13,6 @@ func TestSettings_OfSignIn(t *testing.T) {
 		"a DN in braces":    {file: ldap + "ldap-roles: {cn=a,dc=a: x}\n", code: 2, says: []string{`line 5: group "cn=a": has no role; in braces, a DN needs quotes`}},
 		"a list":            {file: ldap + "ldap-roles: [a=x]\n", code: 2, says: []string{"line 5: must map each group"}},
 		"a missing secret":  {file: ldap + "ldap-bind-dn: cn=a\nldap-bind-password-file: none\n", code: 1, says: []string{"--ldap-bind-password-file"}},
-		"without accounts":  {file: ldap, args: []string{"--auth=false"}, says: []string{"without --auth nobody is asked to sign in"}},
 		"mistyped roles": {file: ldap + "ldap-roles:\n  a: dev，ops\n  b: role_admin\n  cn=c，dc=a: x\n",
 			says: []string{"if that is a list, write [dev, ops]", `the ordinary role "role_admin"`, "full-width comma"}},
 		"no way back":        {file: "oidc-issuer: https://a\noidc-client-id: a\n", code: 2, says: []string{"--external-url: is needed"}},

@@ -282,4 +282,7 @@ func scenarios[T any](t *testing.T, setUp func(*testing.T) T, all map[string]fun
 }
 
 // oneNode is the client of a new cluster of one node.
-func oneNode(t *testing.T) client { return newClient(t, start(t, 1, nil).Leader()) }
+// oneNode is open, since a request with X-Forwarded-For counts as one from another machine.
+func oneNode(t *testing.T) client {
+	return newClient(t, start(t, 1, func(o *server.Options) { o.AuthOff = true }).Leader())
+}

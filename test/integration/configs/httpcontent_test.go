@@ -261,7 +261,7 @@ func version3(c client) {
 func TestHTTP_BelievesATrustedProxy(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		const address = "2001:db8:1234:5678:9abc:def0:1234:5678"
-		direct := newClient(t, start(t, 1, func(o *server.Options) { o.TrustedProxies = []string{"127.0.0.1"} }).Leader())
+		direct := newClient(t, start(t, 1, func(o *server.Options) { o.AuthOff, o.TrustedProxies = true, []string{"127.0.0.1"} }).Leader())
 		behind := direct.with("X-Forwarded-For: " + address)
 		behind.put("a", "formal")
 		direct.history("a").shows("pageItems.0.srcIp", address)

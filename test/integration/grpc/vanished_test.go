@@ -34,7 +34,7 @@ func inShopWithHosts(t *testing.T, test func(*testing.T, *shop), trustedProxies 
 		test(t, openShop(t, 3, func(o *server.Options) {
 			host, _, _ := net.SplitHostPort(o.PeerAddr)
 			o.HTTPAddr = net.JoinHostPort(host, "8848")
-			o.TrustedProxies = trustedProxies
+			o.AuthOff, o.TrustedProxies = true, trustedProxies
 			cluster.Idle(o)
 		}))
 	})

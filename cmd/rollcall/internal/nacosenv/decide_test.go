@@ -38,6 +38,11 @@ func TestDecide(t *testing.T) {
 		does, says string
 	}{
 		"no variables":            {"SERVICE_NAME=shop;DOMAIN_NAME=shop.example;JVM_XMX=1g;JAVA_OPT=1", empty, "", ""},
+		"open":                    {"NACOS_AUTH_ENABLE=false", empty, "save open", ""},
+		"open, old node":          {"NACOS_AUTH_ENABLE=false", Node{}, "open", ""},
+		"open and own setting":    {"NACOS_AUTH_ENABLE=false", Node{Auth: new(true)}, "save", ""},
+		"a guarded admin API":     {"NACOS_AUTH_ENABLE=false;NACOS_AUTH_ADMIN_ENABLE=true", empty, "save open guard", ""},
+		"an open admin API":       {"NACOS_AUTH_ADMIN_ENABLE=false", empty, "", ""},
 		"the default port":        {"JVM_XMX=1g;JAVA_OPT=1;NACOS_APPLICATION_PORT=8848", empty, "", ""},
 		"accounts":                {auth, empty, "auth save", "turns accounts on"},
 		"old tokens":              {auth, empty, "auth save", "restart the applications"},
@@ -47,13 +52,13 @@ func TestDecide(t *testing.T) {
 		"a quoted option":         {`JAVA_TOOL_OPTIONS=-Dnacos.core.auth.enabled="true" -Xss1m`, empty, "auth save", "JAVA_TOOL_OPTIONS"},
 		"other options":           {"JDK_JAVA_OPTIONS=-Xss1m", empty, "", ""},
 		"a slip":                  {"NACOS_AUTH_ENABLE=ture", empty, "save refuse", `"ture" is neither`},
-		"a slip, old node":        {"NACOS_AUTH_ENABLE=ture", Node{}, "", "stay off"},
+		"a slip, old node":        {"NACOS_AUTH_ENABLE=ture", Node{}, "", "is ignored"},
 		"own setting":             {auth, Node{Empty: true, Auth: new(false)}, "save", "wins"},
 		"own setting removed":     {auth, Node{Kept: &Record{}}, "auth save", "turns accounts on"},
 		"own setting later":       {"", Node{Kept: &Record{Auth: true}, Auth: new(false)}, "", ""},
 		"variables removed":       {"", Node{Kept: &Record{Auth: true, AwaitImport: true}}, "auth wait", "stay on"},
 		"variable false later":    {"NACOS_AUTH_ENABLE=false", Node{Kept: &Record{Auth: true}}, "auth", "--auth=false"},
-		"earlier release":         {auth + servers + database, Node{}, "", "accounts stay OFF"},
+		"earlier release":         {auth + servers + database, Node{}, "", "set up without it"},
 		"servers":                 {servers, empty, "refuse", "ROLLCALL_JOIN=a:7848,b:7848,b:7849 "},
 		"servers and --join":      {servers, Node{Empty: true, Joins: true}, "", ""},
 		"replicas":                {"NACOS_REPLICAS=3", empty, "refuse", "ROLLCALL_BOOTSTRAP_EXPECT=3 "},
@@ -81,13 +86,13 @@ func TestDecide(t *testing.T) {
 		"database, own wait":      {database, Node{Empty: true, AwaitImport: new(true)}, "save", ""},
 		"database, no wait":       {database, Node{Kept: &Record{AwaitImport: true}, AwaitImport: new(false)}, "", ""},
 		"development":             {servers + database, Node{Empty: true, Dev: true}, "", ""},
-		"no counterpart":          {"NACOS_AUTH_TOKEN=hunter2;NACOS_APPLICATION_PORT=80", empty, "save", "--http-addr"},
+		"no counterpart":          {"NACOS_AUTH_TOKEN=hunter2;NACOS_APPLICATION_PORT=80", empty, "", "--http-addr"},
 	} {
 		d, err := Decide(envOf(c.env), c.node)
 		var does []string
-		for i, holds := range []bool{d.AuthBy != "", d.WaitBy != "", d.Save, err != nil} {
+		for i, holds := range []bool{d.AuthBy != "", d.WaitBy != "", d.Save, err != nil, d.OpenBy != "", d.GuardAdmin} {
 			if holds {
-				does = append(does, []string{"auth", "wait", "save", "refuse"}[i])
+				does = append(does, []string{"auth", "wait", "save", "refuse", "open", "guard"}[i])
 			}
 		}
 		said := fmt.Sprint(d.Warnings, err)
@@ -106,14 +111,9 @@ func TestDecide_AsksWhatTheVariablesLeaveOpen(t *testing.T) {
 		node         Node
 		asks, advice string
 	}{
-		"a token":                 {token + "MODE=standalone", empty, "accounts strict", "set NACOS_AUTH_ENABLE or --auth (ROLLCALL_AUTH)"},
-		"a token, restarted":      {token, ours, "accounts strict", "NACOS_AUTH_ENABLE"},
-		"a token, older record":   {token, Node{Kept: &Record{AwaitImport: true}}, "accounts", "NACOS_AUTH_ENABLE"},
-		"a token, added later":    {token, Node{Marked: true}, "accounts strict", "set --auth"},
+		"a token":                 {token + "MODE=standalone", empty, "", ""},
 		"a variable, added later": {"NACOS_AUTH_ENABLE=true", Node{Marked: true}, "accounts strict", "set --auth"},
-		"a token, no record":      {token, Node{}, "accounts", "set --auth"},
 		"an ignored variable":     {token + "NACOS_AUTH_ENABLE=true", Node{}, "accounts", "set --auth"},
-		"a guarded console":       {"NACOS_AUTH_CONSOLE_ENABLE=true", empty, "accounts strict", "ROLLCALL_AUTH"},
 		"decided against":         {token + "NACOS_AUTH_ENABLE=false", ours, "", ""},
 		"decided for":             {token + "NACOS_AUTH_ENABLE=true", ours, "", ""},
 		"own setting":             {token, Node{Empty: true, Auth: new(false)}, "", ""},
@@ -150,5 +150,14 @@ func TestDecide_TellsNoFounderToEmptyADirectory(t *testing.T) {
 		if said := strings.Join(d.Warnings, "\n"); !strings.HasPrefix(said, "if `rollcall members` shows only this node") || strings.Contains(said, "empty") {
 			t.Errorf("%s: %s", env, said)
 		}
+	}
+}
+
+func TestDecide_ALeftoverFalseDoesNotReplaceAForgottenAuth(t *testing.T) {
+	env := envOf("NACOS_AUTH_ENABLE=false")
+	first, _ := Decide(env, Node{Auth: new(true)})
+	later, err := Decide(env, Node{Kept: &first.Record})
+	if err != nil || later.OpenBy != "" || later.AuthBy == "" {
+		t.Errorf("%+v, %v", later, err)
 	}
 }

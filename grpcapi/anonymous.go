@@ -32,17 +32,15 @@ func (s *Server) originOf(ctx context.Context, c *conn.Conn) origin {
 // Holds reports whether the caller needs no login. No call on this port is administration.
 func (o origin) Holds() bool { return o.server.opts.Anonymous(o.peer, o.forwarded).Covers(false) }
 
-// accessFor is nil for a call that needs no login.
+// accessFor is nil for a caller who needs no login. Its connection then ends once it needs one.
 func (s *Server) accessFor(ctx context.Context, c *conn.Conn) Access {
-	if s.originOf(ctx, c).Holds() {
-		return nil
+	from := s.originOf(ctx, c)
+	if !from.Holds() {
+		return s.opts.Access
 	}
-	return s.opts.Access
-}
-
-// admitAnonymous notes a new connection that needs no login, so that it ends once it needs one.
-func (s *Server) admitAnonymous(ctx context.Context, c *conn.Conn) {
-	if from := s.originOf(ctx, c); from.Holds() {
+	if state := c.State(); !state.Anonymous.Load() {
+		state.Anonymous.Store(true)
 		c.Proven(from)
 	}
+	return nil
 }

@@ -147,7 +147,6 @@ func (s *Server) assemble() {
 	}
 	s.conns = conn.New(c)
 	o.Mistakes.Attach(evidence{s})
-	s.conns.AskAccounts()
 	s.metrics = newMetrics(o.Metrics, s)
 }
 

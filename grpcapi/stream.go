@@ -63,7 +63,7 @@ func (s *Server) serveStream(stream payload.Stream, loan *inflight.Loan) error {
 		c.Close(conn.NotReady) // without a word, as Nacos does
 		return status.Error(codes.Unavailable, starting)
 	}
-	s.admitAnonymous(stream.Context(), c)
+	s.accessFor(stream.Context(), c) // an idle connection that needs no login must not count against Conn.MaxAnonymous
 	info := conn.NewInfo(setup, first.ClientIP)
 	if s.configs != nil {
 		defer s.configs.Join(c, info, setup.Labels)()

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 )
@@ -37,6 +38,9 @@ func (a *authorizer) proveOptional(r *request.Context, c auth.Credentials) (auth
 	if !a.authority.MayHold(c) {
 		return auth.Identity{}, auth.ErrUnknownUser
 	}
+	if c.Login && r.Native { // a person wants the token
+		return a.authenticate(r.Context(), r, c)
+	}
 	ctx, cancel := context.WithTimeout(r.Context(), optionalWait)
 	defer cancel()
 	return a.authenticate(ctx, r, c)
@@ -49,7 +53,10 @@ func (a *authorizer) recognize(r *request.Context) {
 	if c.Empty() {
 		return
 	}
-	if caller, err := a.proveOptional(r, c); err == nil {
+	caller, err := a.proveOptional(r, c)
+	if err == nil {
 		r.Caller = caller
+	} else if why := outcome(err); auth.Refused(why) && c.Token == "" && a.authority.MayHold(c) { // it may be a guess
+		a.record(r, audit.ActionRefused, c, "", why)
 	}
 }

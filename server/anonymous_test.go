@@ -159,7 +159,7 @@ func TestBrowser_NeedsALoginUnderAForeignName(t *testing.T) {
 		refused := func(host string, headers ...string) bool {
 			return place{"127.0.0.1:1", host, headers}.refused(t, node, http.MethodGet, target)
 		}
-		for _, host := range []string{"127.0.0.1:8848", "[::1]:8848", "192.0.2.1", "localhost:8848", "app.localhost", "n1:8848",
+		for _, host := range []string{"127.0.0.1:8848", "[::1]:8848", "192.0.2.1", "localhost:8848", "app.localhost", "n1:8848", "nacos.prod.svc.cluster.local",
 			"registry.example.com", "REGISTRY.example.com.:443", must(os.Hostname())} {
 			if refused(host, firefox) {
 				t.Errorf("a browser at %s is refused", host)

@@ -68,6 +68,9 @@ func (n *Node) openAuthMode() (err error) {
 	return err
 }
 
+// AuthMode says who needs a login at this node now.
+func (n *Node) AuthMode() account.AuthMode { return n.authMode.Mode() }
+
 // adviseGRPC adds the remedies to the refusal of a gRPC call. Unless everybody needs a login, only other machines are refused.
 func (n *Node) adviseGRPC(refusal error) error {
 	return n.anonymous(netip.Addr{}, true).Advise(refusal, false)

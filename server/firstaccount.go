@@ -19,6 +19,9 @@ import (
 // readyPoll is how often a starting node looks whether it has caught up, and setUpRetry how soon it repeats a failed step.
 const readyPoll, setUpRetry = 10 * time.Millisecond, 200 * time.Millisecond
 
+// setUpPatience is how long refused writes keep a node unready, as on a low disk. It goes on trying afterwards.
+const setUpPatience = 10 * time.Second
+
 // filePassword is that of AuthAdminPasswordFile if it can become a new password, and else empty.
 func (n *Node) filePassword() string {
 	if utf8.RuneCountInString(n.firstPassword) < n.authority.MinPassword() {
@@ -51,14 +54,16 @@ func (n *Node) setUpAccounts(ctx context.Context) {
 	}
 	password, hash := n.firstCredentials(ctx)
 	first := command.AuthInit{Key: auth.NewKey(), Admin: account.User{Name: account.FirstUser, Hash: hash}}
-	for ctx.Err() == nil && n.lacksFirstAccount() {
+	for began := time.Now(); ctx.Err() == nil && n.lacksFirstAccount(); {
 		var change command.Command = first
 		if n.state.Accounts().Key != "" {
 			change = command.UserUpdate{User: first.Admin}
 		}
 		// The outcome shows in the state: a refusal is another node's success, and an uncertain write is repeated as the same.
 		if _, err := n.raft.Propose(ctx, change); err != nil && n.lacksFirstAccount() {
-			n.log.Debug("accounts are not set up yet", "err", err)
+			if time.Since(began) > setUpPatience && !n.accountsSetUp.Swap(true) {
+				n.log.Warn("the password of admin cannot be stored yet", "err", err)
+			}
 			clock.Sleep(ctx, setUpRetry)
 		}
 	}

@@ -98,7 +98,7 @@ type Node struct {
 	wasCutOff atomic.Bool // what cutOff said when followCondition last asked
 	// firstPassword is that of AuthAdminPasswordFile, empty without one.
 	firstPassword string
-	// accountsSetUp says that setUpAccounts has done its work.
+	// accountsSetUp says that readiness no longer waits for setUpAccounts.
 	accountsSetUp atomic.Bool
 
 	// epoch is that of this start: milliseconds since 1970.

@@ -21,7 +21,8 @@ func (s Side) unused() bool {
 }
 
 // KeepsAccounts reports whether a restore leaves the cluster its accounts without being asked to. It does so if
-// the backup is from before anybody used accounts, since the operators would be locked out.
+// the backup is from before anybody used accounts, since the operators would be locked out. A rebuilt cluster, whose own
+// accounts are unused too, takes the backup's: running clients may have logged in with them.
 func KeepsAccounts(backup, live Side) bool {
 	switch {
 	case live.Accounts.Key == "":

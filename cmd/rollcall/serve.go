@@ -118,6 +118,7 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.DurationVar(&o.EmptyServiceTTL, "empty-service-ttl", o.EmptyServiceTTL, "how long a service made by a registration stays without instances; 0 keeps it")
 	f.BoolVar(&o.Auth, "auth", o.Auth, "ask every caller for a login; false asks only for administration from other machines "+
 		"(default: as the cluster has stored it; a new cluster asks all callers on other machines)")
+	f.Lookup("auth").DefValue = "" // which is neither true nor false
 	f.StringVar(&o.AuthAdminPasswordFile, "auth-admin-password-file", o.AuthAdminPasswordFile,
 		"`file` with the first password of admin, in place of the generated one that a node prints")
 	f.BoolVar(&o.AuthStrictPasswordChange, "auth-strict-password-change", o.AuthStrictPasswordChange,

@@ -50,7 +50,7 @@ func readSettings(path string) (file settingsFile, err error) {
 }
 
 func parseSettings(raw []byte) (settings []setting, err error) {
-	// A failed template or a full disk leaves such a file, and the defaults would open the node.
+	// A failed template or a full disk leaves such a file, and the defaults would drop its protections.
 	if text, err := input.Text(raw); err == nil && input.Trim(string(text)) == "" {
 		return nil, errors.New("is empty; for no settings, write {} or a comment into it")
 	}

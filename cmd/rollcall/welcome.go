@@ -12,6 +12,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/console"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
+	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/server"
 )
 
@@ -43,7 +44,7 @@ func welcome(to io.Writer, o server.Options) nodeStep {
 	return func(_ context.Context, node *server.Node) error {
 		address, url := localAddress(o, node.HTTPAddr()), consoleURL(o, node.HTTPAddr())
 		next, target := "register orders 127.0.0.1:8080 --keep", address
-		if o.Auth {
+		if node.AuthMode() == account.AuthOn {
 			next = "login --user admin"
 		}
 		if o.HTTPS.Cert != "" {

@@ -40,7 +40,7 @@ type Table struct {
 	conns     map[*Conn]struct{}
 	byID      map[string]*Conn
 	versions  map[string]int     // of those in byID
-	anonymous map[*Conn]struct{} // those that have shown no account; nil when none is asked for
+	anonymous map[*Conn]struct{} // those that have shown no account, although they need one
 	lastMs    int64
 
 	// watchMu guards watched: connections with something that time decides about.
@@ -53,6 +53,7 @@ var _ stats.Handler = (*Table)(nil)
 // New makes an empty Table.
 func New(o Options) *Table {
 	t := &Table{opts: o, conns: make(map[*Conn]struct{}), byID: make(map[string]*Conn), versions: make(map[string]int), watched: make(map[*Conn]struct{})}
+	t.anonymous = make(map[*Conn]struct{})
 	t.pauses.Shortest = longPause
 	t.lists, t.holds, t.memory = bounded(o.Lists), newHolds(), inflight.NewPort(o.Memory.Requests)
 	t.changes, t.postponed = changesOf(o.Pushes), newPostponed(o.Load)
@@ -114,7 +115,7 @@ func (t *Table) setUp(c *Conn, info Info) bool {
 	t.byID[c.id] = c
 	t.countVersion(c, 1)
 	var oldest *Conn
-	if t.anonymous != nil && !c.proven.Load() {
+	if !c.proven.Load() {
 		oldest = t.crowdedOut()
 		t.anonymous[c] = struct{}{}
 	}
@@ -132,13 +133,6 @@ func (t *Table) countVersion(c *Conn, n int) {
 	if t.versions[version] += n; t.versions[version] == 0 {
 		delete(t.versions, version)
 	}
-}
-
-// AskAccounts has connections that show no account bounded in number.
-func (t *Table) AskAccounts() {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.anonymous = make(map[*Conn]struct{})
 }
 
 // crowdedOut is the oldest connection without an account when there is no room for one

@@ -89,5 +89,7 @@ func request(ctx context.Context, address string, settings registry.Checker) (*h
 			req.Header.Set(name, value)
 		}
 	}
+	// Others choose the address and the path, so a node that gets this request must not take it for one from its own machine.
+	req.Header.Add("Via", "1.1 rollcall")
 	return req, nil
 }

@@ -1,7 +1,7 @@
 package request
 
 // Access says what must hold before the handler of a route runs: what it needs of the
-// node, and the permission that it asks for when the server runs with accounts. Every
+// node, and the permission that it asks for of a caller who needs a login. Every
 // route declares one of the values below; the zero value is no declaration, and a test
 // fails on it.
 type Access struct {

@@ -49,7 +49,7 @@ func (h *Instances) override(ctx context.Context, key registry.InstanceKey, edit
 	return err
 }
 
-// author is the caller's account or, without accounts, its address.
+// author is the caller's account or, without a login, its address.
 func author(r *request.Context) string { return cmp.Or(r.Origin.User, r.Origin.Addr) }
 
 // overrideEach edits the overrides of some instances, each with a command of its own: after an error

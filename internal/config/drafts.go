@@ -13,7 +13,7 @@ type Draft struct {
 	ID uint64
 	// Time is in milliseconds since 1970.
 	Time int64
-	// Owner identifies the author's account, whatever its name. It is empty on a node without accounts.
+	// Owner identifies the author's account, whatever its name. It is empty if the author needed no login.
 	Owner  string
 	Author registry.Origin
 	Reason string

@@ -24,6 +24,8 @@ type State struct {
 	Exited atomic.Bool
 	// Arrival dates its lists.
 	Arrival stamps.Arrival
+	// Anonymous says that the connection has been served without a login.
+	Anonymous atomic.Bool
 	// Rehearsal stays empty if the client needs a login.
 	Rehearsal mistakes.Rehearsal
 	// Reads are those of configurations.

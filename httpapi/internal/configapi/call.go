@@ -102,7 +102,7 @@ func (c call) client() config.Client {
 	return config.Client{Address: c.api.Callers.Address(c.exchange), Tag: cmp.Or(c.param("tag"), c.header("Vipserver-Tag"))}
 }
 
-// author is who writes. The name that a request claims counts only without accounts.
+// author is who writes. The name that a request claims counts only without a login.
 func (c call) author() registry.Origin {
 	author := c.Origin
 	author.User = cmp.Or(author.User, c.param("src_user"), c.param("srcUser"))

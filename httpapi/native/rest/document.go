@@ -31,7 +31,7 @@ func document(endpoints []Endpoint) *huma.OpenAPI {
 	doc := &huma.OpenAPI{
 		Info: &huma.Info{Title: "rollcall", Version: "1", Description: "The native API of the service registry."},
 		Components: &huma.Components{Parameters: sharedParams(), SecuritySchemes: map[string]*huma.SecurityScheme{
-			"token": {Type: "http", Scheme: "bearer", Description: "From POST /api/v1/login, when accounts are on."},
+			"token": {Type: "http", Scheme: "bearer", Description: "From POST /api/v1/login."},
 			"basic": {Type: "http", Scheme: "basic"},
 		}},
 		Security: []map[string][]string{{"token": {}}, {"basic": {}}},

@@ -64,7 +64,7 @@ type Rights interface {
 
 // Caller is who makes one request.
 type Caller struct {
-	// Rights is nil on a node without accounts.
+	// Rights is nil for a caller who needs no login.
 	Rights Rights
 	// Connection, unless nil, is told of each permission that the caller makes use of.
 	Connection configservice.Connection

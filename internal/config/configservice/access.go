@@ -81,7 +81,7 @@ func (a Access) permit(k config.Key, write bool) error {
 	return nil
 }
 
-// Name is the caller's, "" on a node without accounts.
+// Name is the caller's, "" for one who needs no login.
 func (a Access) Name() string {
 	if a.who.Caller == nil {
 		return ""

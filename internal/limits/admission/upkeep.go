@@ -23,7 +23,7 @@ func (g *Gate) Upkeep(c command.Command) (upkeep bool) {
 		return true
 	case rotation.Change: // without which a leaked key stays valid
 		return true
-	case command.AuthInit: // without which a node with accounts never becomes ready
+	case command.AuthInit: // without which a new cluster has no administrator
 		return true
 	case command.SessionPublish:
 		if len(opened.Specs) == 0 {

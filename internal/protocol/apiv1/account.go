@@ -10,7 +10,7 @@ type Credentials struct {
 
 // Token is the answer to a login. Send it as `Authorization: Bearer TOKEN` to any node.
 type Token struct {
-	Token     string    `json:"token" doc:"Empty when accounts are off."`
+	Token     string    `json:"token" doc:"Empty for wrong credentials where no login is needed."`
 	ExpiresAt time.Time `json:"expiresAt,omitzero"`
 	Identity
 }

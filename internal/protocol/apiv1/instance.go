@@ -110,7 +110,7 @@ type OverrideSpec struct {
 type Override struct {
 	InstanceKey
 	OverrideValues
-	Author   string    `json:"author,omitempty" doc:"The user or, with accounts off, the address."`
+	Author   string    `json:"author,omitempty" doc:"The user or, without a login, the address."`
 	Since    time.Time `json:"since,omitzero"`
 	Drain    *Drain    `json:"drain,omitempty" doc:"Present for a drain from feature level 14 on."`
 	Revision uint64    `json:"revision" doc:"For If-Match."`

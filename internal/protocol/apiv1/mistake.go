@@ -33,7 +33,7 @@ const (
 
 // Mistake is a client that is set up wrongly.
 type Mistake struct {
-	Kind  string `json:"kind" enum:"refused,unprepared,missing_config,namespace_name,unconnected,unwatched" doc:"unconnected: it has logged in and done nothing since, as when its gRPC port is blocked; for administrators. unprepared: permissive mode lets it in, but it would be refused with --auth. missing_config: it listens to a configuration that does not exist, and a similar one does; with last, it has only read it. unwatched: it has read a configuration, and does not listen to it. namespace_name: it gives a namespace's name as an id; only this kind is a problem."`
+	Kind  string `json:"kind" enum:"refused,unprepared,missing_config,namespace_name,unconnected,unwatched" doc:"unconnected: it has logged in and done nothing since, as when its gRPC port is blocked; for administrators. unprepared: it needs no login now, but --auth would refuse it. missing_config: it listens to a configuration that does not exist, and a similar one does; with last, it has only read it. unwatched: it has read a configuration, and does not listen to it. namespace_name: it gives a namespace's name as an id; only this kind is a problem."`
 	Cause string `json:"cause,omitempty" doc:"no_credentials, login_refused, bad_credentials, expired, clock or forbidden."`
 
 	Address string `json:"address" doc:"As the client gives it, or else that of its connection."`

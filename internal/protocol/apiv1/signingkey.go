@@ -11,7 +11,7 @@ type SigningKey struct {
 
 	TokenTTL    Duration `json:"tokenTtl" doc:"The longest --auth-token-ttl among the members that responded."`
 	Grace       Duration `json:"grace" doc:"How long a rotation would still accept this key."`
-	Open        []string `json:"open,omitempty" doc:"Members that run without --auth."`
+	Open        []string `json:"open,omitempty" doc:"Members that run 1.4.0 without --auth, and so give anybody a backup."`
 	Unreachable []string `json:"unreachable,omitempty" doc:"Members that did not respond."`
 	Refusal     string   `json:"refusal,omitempty" doc:"Why the key cannot be replaced now."`
 }

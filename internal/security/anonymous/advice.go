@@ -7,8 +7,8 @@ const (
 		"or let every machine in: set ROLLCALL_AUTH=false on all nodes and restart them."
 	adviceAdministration = "Administration from another machine needs a login: rollcall login --user admin. " +
 		"One node has printed the first password of admin. To set another, run on a node: rollcall accounts password admin"
-	adviceForeignPage = "Without a login, a browser may reach this cluster only by an IP address or by a name that the node knows. " +
-		"Log in, or set --external-url (ROLLCALL_EXTERNAL_URL) on the nodes to the URL in the address bar."
+	adviceForeignPage = "Without a login, a browser, or a client that sends a browser's headers, may reach this cluster only by an IP address or by a name that the node knows. " +
+		"Log in, or set --external-url (ROLLCALL_EXTERNAL_URL) on the nodes to the URL that it uses."
 )
 
 // Advised is a refusal of credentials, with what the caller can do about it.

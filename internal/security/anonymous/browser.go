@@ -12,6 +12,9 @@ import (
 // and a browser then lets that owner's page read the node's responses.
 type Names []string
 
+// privateZones are those in which no outsider can have a name: loopback's, and those of Kubernetes' Services.
+var privateZones = []string{".localhost", ".svc", ".svc.cluster.local"}
+
 // Foreign reports whether a browser has sent a request under a name that is not the node's. SDKs may use any name.
 func (n Names) Foreign(r *http.Request) bool { return fromBrowser(r.Header) && !n.own(r.Host) }
 
@@ -22,7 +25,7 @@ func (n Names) own(hostPort string) bool {
 		return true
 	}
 	host = strings.TrimSuffix(host, ".")
-	if host == "localhost" || strings.HasSuffix(host, ".localhost") { // browsers do not ask DNS for these
+	if slices.ContainsFunc(privateZones, func(zone string) bool { return strings.HasSuffix("."+host, zone) }) {
 		return true
 	}
 	return slices.ContainsFunc(n, func(name string) bool { return strings.EqualFold(strings.TrimSuffix(name, "."), host) })

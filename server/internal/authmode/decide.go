@@ -94,6 +94,7 @@ func (k *Keeper) settle(ctx context.Context, term uint64) bool {
 		k.opts.Log.Debug("the decision on --auth is stored later", "err", err)
 		return false
 	}
+	_ = k.note() // Run repeats it, and reports a failure
 	k.opts.Log.Info("the cluster has stored who needs a login", "auth", next)
 	return k.agrees()
 }

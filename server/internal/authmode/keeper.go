@@ -4,6 +4,7 @@ package authmode
 
 import (
 	"context"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -23,7 +24,6 @@ const followEvery, retryEvery = 200 * time.Millisecond, 10 * time.Second
 type State interface {
 	AuthMode() account.AuthMode
 	FeatureLevel() uint32
-	Applied() uint64
 }
 
 // Cluster is this node among its members.
@@ -57,7 +57,8 @@ type Keeper struct {
 	// upgraded says that an earlier release wrote the data directory, and that it had no decision at this start.
 	upgraded bool
 	// noted is the account.AuthMode in the data directory's file.
-	noted atomic.Uint32
+	noted  atomic.Uint32
+	noting sync.Mutex
 }
 
 // Open reads the data directory's file. It must precede Raft's first start, because it marks a new directory as this release's.
@@ -88,11 +89,11 @@ func (k *Keeper) Mode() account.AuthMode {
 }
 
 // overrides reports whether the node obeys its own --auth=false, whatever the cluster has decided. That is the way
-// back from a lost password. No other machine can reach such a node.
+// back from a lost password. Only a proxy on its machine can let others reach such a node.
 func (k *Keeper) overrides() bool { return k.opts.Setting == account.AuthOff && k.opts.LoopbackOnly }
 
 // decision is the cluster's, as far as this node knows. Until the node has caught up, its state may be from before the
-// decision. The file then stands in for it, and a new member, which has no such knowledge, assumes the default.
+// decision. The file then stands in for it. A new member has nothing in the file, so it assumes the worst.
 func (k *Keeper) decision() account.AuthMode {
 	stored := k.opts.State.AuthMode()
 	noted := account.AuthMode(k.noted.Load())
@@ -104,15 +105,24 @@ func (k *Keeper) decision() account.AuthMode {
 	switch {
 	case condition == roster.Serving:
 		return stored
-	case isNew && !condition.Serves() && k.opts.State.Applied() > 0:
+	case !isNew || condition.Serves():
+		return max(stored, noted)
+	case stored != account.AuthUnset:
 		return max(stored, account.AuthRemote)
+	case len(k.opts.Cluster.Members()) > 1:
+		return account.AuthOn
 	}
-	return max(stored, noted)
+	return account.AuthUnset // it knows nothing of a cluster yet, so it has nothing to show
 }
 
 // Run copies the cluster's decision into the data directory, and logs the mode. It returns when ctx ends.
 func (k *Keeper) Run(ctx context.Context) {
 	var logged account.AuthMode
+	defer func() {
+		if k.opts.State.AuthMode() > account.AuthMode(k.noted.Load()) && k.opts.Cluster.Condition().Serves() {
+			_ = k.note() // the log has the decision too
+		}
+	}()
 	for pause := followEvery; clock.Sleep(ctx, pause); {
 		pause = followEvery
 		if k.opts.Cluster.Condition() != roster.Serving {
@@ -131,6 +141,8 @@ func (k *Keeper) Run(ctx context.Context) {
 
 // note copies the cluster's decision into the data directory. The node must have caught up.
 func (k *Keeper) note() error {
+	k.noting.Lock()
+	defer k.noting.Unlock()
 	stored := k.opts.State.AuthMode()
 	if stored == account.AuthUnset || uint32(stored) == k.noted.Load() {
 		return nil

@@ -180,9 +180,15 @@ func TestAuthMode_ANewMemberFollowsTheCluster(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := startSite(t, 0, on, on, on)
 		s.settings["n5"] = off
-		s.Add()
-		s.Add()
-		s.WaitReady()
+		for _, m := range []*cluster.Member{s.Add(), s.Add()} {
+			for m.Node.Started() != nil {
+				isMember := len(m.Node.Raft().Members()) > 1
+				if mode := m.Node.AuthMode(); isMember && mode != on {
+					t.Fatalf("%s is in mode %q while it catches up", m.ID, mode)
+				}
+				time.Sleep(100 * time.Microsecond)
+			}
+		}
 		s.want(on, on, on, on, on, on)
 	})
 }

@@ -7,8 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/health/probe"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
@@ -127,4 +129,15 @@ func TestOpenCluster_NamesTheClientsThatAuthWouldRefuse(t *testing.T) {
 			t.Errorf("these count as refused now: %v", got)
 		}
 	})
+}
+
+func TestProbe_CannotAdministerTheNodeThatSendsIt(t *testing.T) {
+	m := cluster.StartCalm(t, 1, nil).Leader()
+	address := strings.TrimPrefix(m.HTTP, "http://")
+	check := func(path string) probe.Outcome {
+		return probe.NewHTTP().Check(t.Context(), address, registry.Checker{Path: path})
+	}
+	if check("/livez") != probe.Up || check("/api/v1/users") != probe.Refused {
+		t.Error("a probe should reach the node, and be refused its accounts")
+	}
 }

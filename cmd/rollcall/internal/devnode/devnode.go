@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/fsm"
+	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 )
 
@@ -38,6 +40,11 @@ func Prepare(ctx context.Context, o server.Options, fill func(address string) er
 	}
 	if err := AwaitFeatures(ctx, node); err != nil {
 		return err
+	}
+	if o.AuthOff { // this run is on loopback, and so has not said that
+		if _, err := node.Raft().Propose(ctx, command.AuthModeSet{Mode: account.AuthOff}); err != nil {
+			return err
+		}
 	}
 	return fill(node.HTTPAddr())
 }

@@ -48,8 +48,8 @@ type Decision struct {
 	Reminder string
 }
 
-// Decide fails if the node must not start; the decision is complete all the same. The variables never change or
-// stop a node that was set up without any of them, as all nodes of earlier releases were.
+// Decide fails if the node must not start; the decision is complete all the same. The variables never stop
+// a node that was set up without any of them, and never turn its accounts on.
 func Decide(env Env, n Node) (d Decision, err error) {
 	if n.Kept != nil {
 		d.Record = *n.Kept
@@ -111,6 +111,7 @@ func (d *Decision) decideAuth(env Env, n Node) error {
 		d.warn("a variable is ignored: %v", err)
 	default:
 		d.OpenBy = by
+		d.Save = by != "" && !n.Dev // so that a later true closes what this has opened
 	}
 	return nil
 }

@@ -39,7 +39,7 @@ func TestDecide(t *testing.T) {
 	}{
 		"no variables":            {"SERVICE_NAME=shop;DOMAIN_NAME=shop.example;JVM_XMX=1g;JAVA_OPT=1", empty, "", ""},
 		"open":                    {"NACOS_AUTH_ENABLE=false", empty, "save open", ""},
-		"open, old node":          {"NACOS_AUTH_ENABLE=false", Node{}, "open", ""},
+		"open, old node":          {"NACOS_AUTH_ENABLE=false", Node{}, "save open", ""},
 		"open and own setting":    {"NACOS_AUTH_ENABLE=false", Node{Auth: new(true)}, "save", ""},
 		"a guarded admin API":     {"NACOS_AUTH_ENABLE=false;NACOS_AUTH_ADMIN_ENABLE=true", empty, "save open guard", ""},
 		"an open admin API":       {"NACOS_AUTH_ADMIN_ENABLE=false", empty, "", ""},

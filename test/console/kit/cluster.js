@@ -111,10 +111,15 @@ export class Cluster {
     await this.sync();
   }
 
-  async #logIn() {
+  /** The credentials of admin, once a node has printed them. */
+  async firstAccount() {
     const printed = () => this.nodes.map((node) => node.output.match(/only this once: (\S+)\n/)?.[1]).find(Boolean);
     await expect.poll(printed).toBeDefined();
-    this.admin = { user: 'admin', password: printed() };
+    return { user: 'admin', password: printed() };
+  }
+
+  async #logIn() {
+    this.admin = await this.firstAccount();
     await expect(async () => (this.token = (await this.call('POST /login', {}, this.admin)).token)).toPass();
   }
 

@@ -393,8 +393,10 @@ test('on a phone and in Chinese, a row has two lines and a plan fits', async ({ 
 
 test('a swapped image says what is undecided, and an administrator ends the wait', async ({ page, ui }) => {
   const main = page.getByRole('main');
-  const env = { NACOS_AUTH_TOKEN: 'x', MODE: 'cluster' };
-  await withCluster({ size: 1, flags: { join: undefined }, env }, async ({ nodes: [node] }) => {
+  await withCluster({ size: 1, flags: { join: undefined } }, async ({ nodes: [node] }) => {
+    await node.kill();
+    Object.assign(node.env, { NACOS_AUTH_ENABLE: 'true', MODE: 'cluster' }); // too late: only an empty node follows them
+    await node.start();
     await page.goto(`${node.url}/nacos/index.html`);
     await expect(main).toContainText('Set ROLLCALL_AUTH to true or false');
     await expect(main).toContainText('This node runs alone');

@@ -4,7 +4,7 @@ import { api, bodyOf, consoleHeader, hasStatus, type Schemas } from './client';
 import { prefix } from './paths';
 
 export const CallerContext = createContext<
-  Pick<Schemas['Identity'], 'auth' | 'user' | 'source' | 'admin' | 'permissions'>
+  Pick<Schemas['Identity'], 'auth' | 'authMode' | 'user' | 'source' | 'admin' | 'permissions'>
 >({
   auth: true,
   admin: false,
@@ -13,10 +13,22 @@ export const CallerContext = createContext<
 
 export const useCaller = () => use(CallerContext);
 
-/** Whether the caller may change namespaces, accounts, switches and members. */
-export function useIsAdmin() {
+/** Whether the caller may use every service and configuration, and create and edit namespaces. */
+export function useIsUnrestricted() {
   const { auth, admin } = useCaller();
   return admin || !auth;
+}
+
+/** Whether the caller is an anonymous visitor of an open cluster, who must log in for administration. */
+export function useAdministrationNeedsLogin() {
+  const { auth, admin, user } = useCaller();
+  return !auth && !admin && !user;
+}
+
+/** Whether to show the pages and buttons of administration. They may lead to the login. */
+export function useOffersAdministration() {
+  const { admin } = useCaller();
+  return useAdministrationNeedsLogin() || admin;
 }
 
 export const matches = (pattern: string, text: string) =>
@@ -27,7 +39,7 @@ export const matches = (pattern: string, text: string) =>
  * Which names exactly is for the server to say.
  */
 function useMayUse(kind: 'naming' | 'config' | 'ai', wanted: 'r' | 'w' | 'd', namespace?: string) {
-  const admin = useIsAdmin();
+  const unrestricted = useIsUnrestricted();
   const covers = ({ resource, action }: Schemas['Permission']) => {
     const [scope, group = '*', name = ''] = resource.split(':');
     const inScope = namespace === undefined || matches(scope || 'public', namespace);
@@ -35,7 +47,7 @@ function useMayUse(kind: 'naming' | 'config' | 'ai', wanted: 'r' | 'w' | 'd', na
     const ofKind = (/^(naming|config|ai)\//.exec(name)?.[1] ?? kind) === kind;
     return action.includes(wanted) && ofKind && inScope && inGroup;
   };
-  return useCaller().permissions.some(covers) || admin;
+  return useCaller().permissions.some(covers) || unrestricted;
 }
 
 export const useMayUseServices = (wanted: 'r' | 'w', namespace?: string) => useMayUse('naming', wanted, namespace);
@@ -66,7 +78,12 @@ async function setCookie(token?: string) {
   if (!response.ok) throw new Error(await response.text());
 }
 
-const tokenFor = (body: Schemas['Credentials']) => bodyOf(api.POST('/login', { body }));
+/** Where no login is needed, a wrong password gets a response without a token. */
+async function tokenFor(body: Schemas['Credentials']) {
+  const login = await bodyOf(api.POST('/login', { body }));
+  if (!login.token) throw new Error(t('Wrong user name or password.'));
+  return login;
+}
 
 /** The change revokes the caller's tokens, so this logs in again. */
 export async function changePassword(user: string, body: Schemas['PasswordChange']) {

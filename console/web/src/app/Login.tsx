@@ -8,10 +8,17 @@ import { t } from '../i18n';
 import { ErrorNotice, Notice } from '../ui/status';
 import { Hint } from '../ui/text';
 import { Brand, Preferences } from './controls';
-import { storedEdits } from './unsaved';
+
+interface Props {
+  /** Why the page is shown. */
+  reason?: string;
+  failure?: Error | null;
+  /** Goes on without a login, where that is possible. */
+  onLeave?: () => void;
+}
 
 /** Stands in for any page, so that a deep link still leads to its target after the login. */
-export function Login({ ended, failure = null }: { ended: boolean; failure?: Error | null }) {
+export function Login({ reason, failure = null, onLeave }: Props) {
   const [credentials, bind] = useFields({ user: '', password: '' });
   const login = useMutation({ mutationFn: logIn });
   const signIn = useSignIn();
@@ -29,11 +36,7 @@ export function Login({ ended, failure = null }: { ended: boolean; failure?: Err
           <Preferences />
         </Group>
         <Title mt="sm">{t('Log in')}</Title>
-        {storedEdits().length > 0 ? (
-          <Notice tone="plain">{t('Your login has ended. Your unpublished text is kept: log in to go on.')}</Notice>
-        ) : (
-          ended && <Notice tone="plain">{t('Your login has ended. Log in to go on.')}</Notice>
-        )}
+        {reason && <Notice tone="plain">{reason}</Notice>}
         <ErrorNotice error={oidc.isIdle && login.isIdle ? failure : oidc.error} />
         {signIn?.oidc && (
           <>
@@ -62,10 +65,15 @@ export function Login({ ended, failure = null }: { ended: boolean; failure?: Err
         <Button type="submit" variant={signIn?.oidc ? 'default' : 'filled'} loading={login.isPending}>
           {t('Log in')}
         </Button>
+        {onLeave && (
+          <Button variant="default" onClick={onLeave}>
+            {t('Continue without a login')}
+          </Button>
+        )}
         <Hint>
           {signIn?.ldap
             ? t('Use the name and password of your company account, or of a local one.')
-            : t('One node printed the password of admin at the first start with --auth.')}
+            : t('One node printed the first password of admin on its standard output.')}
         </Hint>
       </Stack>
     </Center>

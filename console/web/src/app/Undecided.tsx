@@ -1,15 +1,16 @@
 import { Button, Group, List, Stack } from '@mantine/core';
 import { api, withQuery, type Schemas } from '../api/client';
 import { useApi } from '../api/queries';
-import { useIsAdmin } from '../api/session';
+import { useOffersAdministration } from '../api/session';
 import { ChangeDialog, openDialog } from '../change/ChangeDialog';
 import { t, type Message } from '../i18n';
 import { Loaded, Notice } from '../ui/status';
 import { Hint, UserText } from '../ui/text';
+import { useAdministration } from './optionalLogin';
 
 const questions: Record<Schemas['Question']['topic'], Message> = {
   accounts:
-    "Accounts are off, so anyone can change everything, but the variables of Nacos' image suggest that Nacos had them. Set ROLLCALL_AUTH to true or false on all nodes, and restart them.",
+    "This node runs without --auth, but the variables of Nacos' image suggest that Nacos asked for logins. Set ROLLCALL_AUTH to true or false on all nodes, and restart them.",
   cluster:
     "This node runs alone, but the variables of Nacos' image suggest several servers. Each would have only a part of the instances. Set ROLLCALL_JOIN, or MODE=standalone for one node. rollcall doctor has the steps.",
 };
@@ -20,7 +21,8 @@ const maxCopies = 10;
 /** Says on every page what a node that replaced Nacos still waits for. */
 export function Undecided() {
   const { data: node } = useApi('/status');
-  const admin = useIsAdmin();
+  const admin = useOffersAdministration();
+  const endWait = useAdministration(() => openDialog(<EndWaitDialog />));
   if (!node?.questions && !node?.awaitsImport) return;
   return (
     <Stack maw={1400} mx="auto" mb="md" gap="xs">
@@ -36,7 +38,7 @@ export function Undecided() {
               "The cluster waits for an import of Nacos' configurations. Until an administrator turns off empty-cluster protection, clients cannot publish, and keep their local copies of what it lacks.",
             )}
             {admin && (
-              <Button size="xs" variant="default" onClick={() => openDialog(<EndWaitDialog />)}>
+              <Button size="xs" variant="default" onClick={endWait}>
                 {t('Turn off protection')}
               </Button>
             )}

@@ -1,4 +1,4 @@
-import { ActionIcon, Group, Stack, Text, useComputedColorScheme, useMantineColorScheme } from '@mantine/core';
+import { ActionIcon, Button, Group, Stack, Text, useComputedColorScheme, useMantineColorScheme } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
 import { KeyRound, Languages, LogOut, Moon, Sun } from 'lucide-react';
 import type { ReactNode } from 'react';
@@ -8,6 +8,7 @@ import { t, toggleLanguage } from '../i18n';
 import { ErrorNotice } from '../ui/status';
 import { Hint, UserText } from '../ui/text';
 import logo from './logo.svg';
+import { showLogin } from './optionalLogin';
 import { PasswordDialog } from './PasswordDialog';
 import { forgetUnsaved, mayLeave } from './unsaved';
 
@@ -42,17 +43,22 @@ export function Preferences() {
 }
 
 export function AccountControls() {
-  const { auth, user, source } = useCaller();
+  const { user, source } = useCaller();
   const logout = useMutation({ onMutate: forgetUnsaved, mutationFn: logOut });
   return (
     <Stack gap="xs" p="xs">
       <ErrorNotice error={logout.error} />
       <Hint>
-        <UserText text={auth ? t('Logged in as {user}', { user: user ?? '' }) : t('Authentication is off')} />
+        <UserText text={user ? t('Logged in as {user}', { user }) : t('Not logged in')} />
       </Hint>
       <Group justify="space-between" gap={6}>
         <Preferences />
-        {auth && (
+        {!user && (
+          <Button size="xs" h={32} variant="default" onClick={() => showLogin('chosen')}>
+            {t('Log in')}
+          </Button>
+        )}
+        {user && (
           <Group gap={6}>
             {!source && (
               <IconButton label={t('Change password')} onClick={() => openDialog(<PasswordDialog />)}>

@@ -20,7 +20,13 @@ import {
 import type { ReactNode } from 'react';
 import { useLocation } from 'wouter';
 import 'uplot/dist/uPlot.min.css';
-import { useIsAdmin, useMayReadAI, useMayUseServices, useReadsOnlyAI, useReadsOnlyConfigs } from '../api/session';
+import {
+  useMayReadAI,
+  useMayUseServices,
+  useOffersAdministration,
+  useReadsOnlyAI,
+  useReadsOnlyConfigs,
+} from '../api/session';
 import type { Message } from '../i18n';
 import '../pages/ai/ai.css';
 import '../pages/changes/changes.css';
@@ -132,6 +138,9 @@ export function useSectionPath() {
 
 export const isScoped = (path: string) => sections.some((section) => section.path === path && section.scoped);
 
+export const isAdministration = (path: string) =>
+  sections.some((section) => section.path === path && section.adminOnly);
+
 /** The namespace that the header shows, or '' for all. */
 export function useChosenNamespace() {
   const [here] = useLocation();
@@ -142,7 +151,7 @@ export function useChosenNamespace() {
 
 /** The sections that the caller may open, with links that stay in the chosen namespace. */
 export function useSections() {
-  const admin = useIsAdmin();
+  const admin = useOffersAdministration();
   const readsAll = useMayUseServices('r', '*');
   const onlyConfigs = useReadsOnlyConfigs();
   const readsAI = useMayReadAI();

@@ -1,7 +1,7 @@
 import { NativeSelect, TextInput } from '@mantine/core';
 import { api, withQuery, type Schemas } from '../api/client';
 import { useApi } from '../api/queries';
-import { useIsAdmin } from '../api/session';
+import { useOffersAdministration } from '../api/session';
 import { ChangeButton } from '../change/ChangeButton';
 import { ChangeDialog } from '../change/ChangeDialog';
 import { useFields } from '../change/fields';
@@ -16,7 +16,7 @@ import { t } from './words';
 type Setting = Schemas['Switch'];
 
 export function SettingsPage() {
-  const admin = useIsAdmin();
+  const admin = useOffersAdministration();
   const switches = useApi('/switches');
   const columns: Column<Setting>[] = [
     { title: 'Name', cell: (row) => <Captioned text={row.name} caption={switchText(row)} /> },
@@ -30,7 +30,7 @@ export function SettingsPage() {
       width: 100,
       hidden: !admin,
       cell: (row) => (
-        <ChangeButton label={t('Edit')}>
+        <ChangeButton administration label={t('Edit')}>
           <SwitchDialog {...row} />
         </ChangeButton>
       ),

@@ -23,7 +23,10 @@ export default {
   'The name is the access key (AK), and this is the secret key (SK).':
     '名称即 AccessKey（AK），以下为 SecretKey（SK）。',
   'Users have roles, and roles have permissions.': '用户拥有角色，角色拥有权限。',
-  'Accounts take effect when the nodes run with --auth.': '节点以 --auth 运行时账号才会生效。',
+  'This cluster is open: only administration from another machine needs an account. Permissions limit applications once the nodes run with --auth.':
+    '此集群是开放的：只有从其他机器进行管理操作才需要账号。节点以 --auth 运行后，权限才会限制应用。',
+  "Other machines need an account. A node's own machine needs none, unless the nodes run with --auth.":
+    '其他机器需要账号。节点所在的机器不需要，除非节点以 --auth 运行。',
   'Choose a role, or type the name of a new one.': '选择一个角色，或输入新角色的名称。',
   'Assign a role to a user first.': '请先为用户绑定角色。',
   'In a group or a name, * matches any text.': '分组和名称中的 * 匹配任意文本。',

@@ -53,8 +53,8 @@ export default {
   'You are logged out here, but the cluster could not revoke your token.': '已在此处退出登录，但集群未能吊销你的令牌。',
   User: '用户',
   Password: '密码',
-  'One node printed the password of admin at the first start with --auth.':
-    '首次以 --auth 启动时，其中一个节点会输出 admin 的密码。',
+  'One node printed the first password of admin on its standard output.':
+    '其中一个节点已在标准输出中打印过 admin 的初始密码。',
   'Change password': '修改密码',
   'Current password': '当前密码',
   'New password': '新密码',
@@ -65,7 +65,10 @@ export default {
   'Light mode': '浅色模式',
   'Dark mode': '深色模式',
   'Logged in as {user}': '已登录：{user}',
-  'Authentication is off': '未开启鉴权',
+  'Not logged in': '未登录',
+  'Continue without a login': '不登录，继续使用',
+  'Administration from another machine needs a login.': '从其他机器进行管理操作需要登录。',
+  'Wrong user name or password.': '用户名或密码错误。',
   Overview: '概览',
   Services: '服务',
   Explain: '诊断',

@@ -1,7 +1,7 @@
 /** Texts of a node that has replaced Nacos' image. */
 export default {
-  "Accounts are off, so anyone can change everything, but the variables of Nacos' image suggest that Nacos had them. Set ROLLCALL_AUTH to true or false on all nodes, and restart them.":
-    '账号功能未开启，任何人都能修改所有内容，但 Nacos 镜像的环境变量表明原 Nacos 可能开启了鉴权。请在所有节点上将 ROLLCALL_AUTH 设为 true 或 false，然后重启。',
+  "This node runs without --auth, but the variables of Nacos' image suggest that Nacos asked for logins. Set ROLLCALL_AUTH to true or false on all nodes, and restart them.":
+    '此节点未以 --auth 运行，但 Nacos 镜像的环境变量表明原 Nacos 可能开启了鉴权。请在所有节点上将 ROLLCALL_AUTH 设为 true 或 false，然后重启。',
   "This node runs alone, but the variables of Nacos' image suggest several servers. Each would have only a part of the instances. Set ROLLCALL_JOIN, or MODE=standalone for one node. rollcall doctor has the steps.":
     '此节点正在单独运行，但 Nacos 镜像的环境变量表明可能有多台服务器，这样每台只会有一部分实例。请设置 ROLLCALL_JOIN；若只有一个节点，请设置 MODE=standalone。具体步骤见 rollcall doctor。',
   "The cluster waits for an import of Nacos' configurations. Until an administrator turns off empty-cluster protection, clients cannot publish, and keep their local copies of what it lacks.":

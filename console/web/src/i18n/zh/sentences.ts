@@ -257,6 +257,11 @@ export const switches = table({
 
 /** These have no fields beside them, so they are known by their wording. */
 const patterns: [RegExp, string][] = [
+  [/^missing or wrong user name or password$/, '用户名或密码错误。'],
+  [
+    /^Without a login, a browser may reach this cluster only .*--external-url.*/,
+    '未登录时，浏览器只能通过 IP 地址或节点已知的名称访问此集群。请登录，或在各节点上将 --external-url（ROLLCALL_EXTERNAL_URL）设为地址栏中的 URL。',
+  ],
   [/^no application (.+) is known in namespace (\S+)$/, '命名空间 $2 中没有已知的应用 $1'],
   [/^no client listens to (\S+), so there is none to choose$/, '没有客户端监听 $1，无法选择'],
   [/^no listener of (\S+) can be chosen.*/, '$1 没有可选的监听者：它们已使用其他灰度内容、没有 IP 地址或已断开连接'],

@@ -44,12 +44,23 @@ const permissionColumns: Column<Schemas['Permission']>[] = [
 ];
 
 export function AccessPage() {
-  const { auth } = useCaller();
+  const { authMode } = useCaller();
   const users = useApi('/users', { limit: maxRows });
   const roles = useApi('/roles', { limit: maxRows });
   return (
     <Page title={t('Access')} subtitle={t('Users have roles, and roles have permissions.')}>
-      {!auth && <Notice tone="plain">{t('Accounts take effect when the nodes run with --auth.')}</Notice>}
+      {authMode === 'off' && (
+        <Notice tone="plain">
+          {t(
+            'This cluster is open: only administration from another machine needs an account. Permissions limit applications once the nodes run with --auth.',
+          )}
+        </Notice>
+      )}
+      {authMode === 'remote' && (
+        <Notice tone="plain">
+          {t("Other machines need an account. A node's own machine needs none, unless the nodes run with --auth.")}
+        </Notice>
+      )}
       <ListPanel
         title={t('Users')}
         actions={

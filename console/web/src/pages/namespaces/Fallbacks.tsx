@@ -1,6 +1,6 @@
 import { Group, SimpleGrid, Stack, TextInput } from '@mantine/core';
 import { api, withQuery, type Schemas } from '../../api/client';
-import { useIsAdmin } from '../../api/session';
+import { useOffersAdministration } from '../../api/session';
 import { useParam } from '../../app/location';
 import { ChangeButton } from '../../change/ChangeButton';
 import { ChangeDialog } from '../../change/ChangeDialog';
@@ -23,7 +23,7 @@ type Rule = Required<Schemas['Fallback']> & { namespace: string };
 const scopeOf = ({ namespace, group }: Partial<Rule>) => [namespace, group].filter(Boolean).join('/');
 
 export function Fallbacks({ namespaces }: { namespaces: Schemas['Namespace'][] }) {
-  const admin = useIsAdmin();
+  const admin = useOffersAdministration();
   const [namespace] = useParam('namespace');
   const rules = namespaces.flatMap(({ id, fallbacks = [] }) =>
     fallbacks.map((rule) => ({ namespace: id, group: '', ...rule })),
@@ -38,10 +38,10 @@ export function Fallbacks({ namespaces }: { namespaces: Schemas['Namespace'][] }
       hidden: !admin,
       cell: (rule) => (
         <Group className="one-line" gap={6}>
-          <ChangeButton label={t('Edit')}>
+          <ChangeButton administration label={t('Edit')}>
             <FallbackDialog {...rule} />
           </ChangeButton>
-          <ChangeButton label={t('Remove')}>
+          <ChangeButton administration label={t('Remove')}>
             <FallbackDialog {...rule} remove />
           </ChangeButton>
         </Group>
@@ -49,7 +49,7 @@ export function Fallbacks({ namespaces }: { namespaces: Schemas['Namespace'][] }
     },
   ];
   const add = (
-    <ChangeButton label={t('Set fallback')}>
+    <ChangeButton administration label={t('Set fallback')}>
       <FallbackDialog namespace={namespace} />
     </ChangeButton>
   );

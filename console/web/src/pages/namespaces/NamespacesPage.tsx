@@ -2,7 +2,7 @@ import { Anchor, Group, TextInput } from '@mantine/core';
 import { Link } from 'wouter';
 import { api, withQuery, type Schemas } from '../../api/client';
 import { maxRows, useApi } from '../../api/queries';
-import { useIsAdmin } from '../../api/session';
+import { useIsUnrestricted, useOffersAdministration } from '../../api/session';
 import { defaultNamespace, link } from '../../app/location';
 import { useNamespaceLabel } from '../../app/namespaces';
 import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
@@ -24,7 +24,7 @@ import { t } from './words';
 type Namespace = Schemas['Namespace'];
 
 export function NamespacesPage() {
-  const admin = useIsAdmin();
+  const edits = useIsUnrestricted();
   const namespaces = useApi('/namespaces', { limit: maxRows });
   const quotas = useApi('/quotas', { limit: maxRows }).data?.items;
   const quotaOf = ({ id }: Namespace) => quotas?.find(({ namespace }) => namespace === id);
@@ -53,7 +53,7 @@ export function NamespacesPage() {
     {
       title: 'Actions',
       width: 190,
-      hidden: !admin,
+      hidden: !edits,
       // Not before the quotas have loaded: the dialog would offer to replace them with none.
       cell: (row) => quotas && <Actions namespace={row} quota={quotaOf(row)?.quota} />,
     },
@@ -63,7 +63,7 @@ export function NamespacesPage() {
       <ListPanel
         title={t('All namespaces')}
         actions={
-          admin && (
+          edits && (
             <ChangeButton label={t('New namespace')}>
               <NamespaceDialog />
             </ChangeButton>
@@ -111,19 +111,24 @@ function Configs({ count, known }: { count: number; known?: Schemas['NamespaceQu
 }
 
 function Actions({ namespace, quota }: { namespace: Namespace; quota?: Schemas['Quota'] }) {
+  const admin = useOffersAdministration();
   const label = useNamespaceLabel()(namespace.id);
   const remove = (reason: string) => api.DELETE('/namespace', withQuery({ namespace: namespace.id, reason }));
   return (
     <Group className="one-line" gap={6}>
-      <ChangeButton label={t('Quota')}>
-        <QuotaDialog namespace={namespace.id} label={label} quota={quota} />
-      </ChangeButton>
+      {admin && (
+        <ChangeButton administration label={t('Quota')}>
+          <QuotaDialog namespace={namespace.id} label={label} quota={quota} />
+        </ChangeButton>
+      )}
       {namespace.id !== defaultNamespace && (
         <>
           <ChangeButton label={t('Edit')}>
             <NamespaceDialog {...namespace} />
           </ChangeButton>
-          {!namespace.mirror && <ConfirmButton action={t('Delete')} subject={label} danger apply={remove} />}
+          {admin && !namespace.mirror && (
+            <ConfirmButton administration action={t('Delete')} subject={label} danger apply={remove} />
+          )}
         </>
       )}
     </Group>

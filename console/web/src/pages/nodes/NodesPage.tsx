@@ -3,7 +3,8 @@ import { useMutation } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { api, bodyOf, serverNow, withQuery, type Schemas } from '../../api/client';
 import { useApi } from '../../api/queries';
-import { useIsAdmin } from '../../api/session';
+import { useOffersAdministration } from '../../api/session';
+import { useAdministration } from '../../app/optionalLogin';
 import { ConfirmButton } from '../../change/ChangeButton';
 import type { Column } from '../../ui/DataTable';
 import { saveFile } from '../../ui/download';
@@ -48,7 +49,7 @@ function columnsOf(nodes: Schemas['Status'][], admin: boolean): Column<Member>[]
 }
 
 export function NodesPage() {
-  const admin = useIsAdmin();
+  const admin = useOffersAdministration();
   const members = useApi('/members');
   const cluster = useApi('/cluster').data;
   const quorum = members.data?.quorum;
@@ -76,10 +77,11 @@ function Actions({ id, state, leader, voter, healthy }: Member) {
   const post = (path: '/members/allow' | '/members/remove' | '/members/transfer-leader') => (reason: string) =>
     api.POST(path, withQuery({ id, reason }));
   if (state === 'removed')
-    return <ConfirmButton action={t('Allow back')} subject={id} apply={post('/members/allow')} />;
+    return <ConfirmButton administration action={t('Allow back')} subject={id} apply={post('/members/allow')} />;
   return (
     <Group gap={6}>
       <ConfirmButton
+        administration
         action={t('Remove')}
         subject={id}
         effect={t('The node leaves the cluster and cannot join until it is allowed back.')}
@@ -87,7 +89,7 @@ function Actions({ id, state, leader, voter, healthy }: Member) {
         apply={post('/members/remove')}
       />
       {voter && healthy && !leader && (
-        <ConfirmButton action={t('Make leader')} subject={id} apply={post('/members/transfer-leader')} />
+        <ConfirmButton administration action={t('Make leader')} subject={id} apply={post('/members/transfer-leader')} />
       )}
     </Group>
   );
@@ -102,6 +104,7 @@ async function downloadBackup() {
 
 function Backup() {
   const backup = useMutation({ mutationFn: downloadBackup });
+  const download = useAdministration(() => backup.mutate());
   return (
     <Panel title={t('Backup')}>
       <Stack p="md" align="start">
@@ -112,7 +115,7 @@ function Backup() {
           )}
         </Notice>
         <ErrorNotice error={backup.error} />
-        <Button loading={backup.isPending} onClick={() => backup.mutate()}>
+        <Button loading={backup.isPending} onClick={download}>
           {t('Download backup')}
         </Button>
       </Stack>

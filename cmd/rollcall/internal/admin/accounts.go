@@ -54,7 +54,7 @@ func newAccounts() *cobra.Command {
 			Row: func(u apiv1.User) []any {
 				return []any{u.Name, u.Admin, u.Roles, cmp.Or(u.Source, "local"), u.GroupRoles}[:columns]
 			},
-			Empty: "No accounts. Start the nodes with --auth to create the first one.",
+			Empty: "No accounts yet. A cluster makes admin once it has a leader; up to 1.4.0, only with --auth.",
 		}.Print(s, users)
 	})
 }
@@ -125,9 +125,12 @@ func newPassword() *cobra.Command {
 		ValidArgsFunction: cli.Positional(userNames()),
 	})
 	cli.AddYes(cmd)
-	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) (err error) {
+	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
+		own, err := changesOwnPassword(ctx, s, args)
+		if err != nil {
+			return err
+		}
 		var change apiv1.PasswordChange
-		own := len(args) == 0 || isCaller(ctx, s, args[0])
 		if own {
 			if change.OldPassword, err = s.AskSecret("Current password: "); err != nil {
 				return err
@@ -172,10 +175,24 @@ func setPassword(ctx context.Context, s *cli.Session, put api.Request, user, don
 	return s.Change(ctx, put, "%s", done)
 }
 
-// isCaller is false after an error, which the command's own request then reports.
-func isCaller(ctx context.Context, s *cli.Session, user string) bool {
-	id, err := whoami(ctx, s.API)
-	return err == nil && id.User == user
+// changesOwnPassword reports whether the present password is needed. It fails for a caller who would be refused anyway.
+func changesOwnPassword(ctx context.Context, s *cli.Session, args []string) (bool, error) {
+	caller, err := s.API.Whoami(ctx)
+	switch {
+	case err != nil:
+		return false, err
+	case len(args) == 0 && caller.User == "":
+		return false, cli.Exitf(cli.ExitDenied, "you are not logged in: run rollcall login --user NAME first, or name the user whose password you want to set")
+	case len(args) == 0:
+		return true, nil
+	case args[0] != caller.User:
+		return false, s.RequireAdmin(ctx, "set the password of "+args[0])
+	case caller.Auth:
+		return true, nil
+	}
+	// A login that is left over must not stand in the way of replacing a lost password on the node's own machine.
+	anonymous, err := s.API.Anonymous().Whoami(ctx)
+	return !api.Administers(anonymous), err
 }
 
 // askNewPassword asks twice at a terminal, where the user cannot see a typing mistake.

@@ -20,8 +20,8 @@ func TestAccounts_RolesFromGroups(t *testing.T) {
 		}
 		s.Must("accounts bind LDAP_ann ops")
 		for line, want := range map[string]string{
-			"accounts":       "USER ADMIN ROLES SOURCE GROUP ROLES LDAP_ann no ops ldap shop",
-			"accounts roles": "ROLE USERS PERMISSIONS GROUP USERS GROUPS ops LDAP_ann - - - shop - - LDAP_ann -",
+			"accounts":       "USER ADMIN ROLES SOURCE GROUP ROLES LDAP_ann no ops ldap shop admin yes ROLE_ADMIN local -",
+			"accounts roles": "ROLE USERS PERMISSIONS GROUP USERS GROUPS ROLE_ADMIN admin - - - ops LDAP_ann - - - shop - - LDAP_ann -",
 		} {
 			if r := s.Exec(line); strings.Join(strings.Fields(r.Stdout), " ") != want || r.Stderr != "" {
 				t.Errorf("%s: %+v", line, r)

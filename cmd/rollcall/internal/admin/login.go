@@ -30,8 +30,9 @@ func newLogin() *cobra.Command {
 		Short:   "Save a cluster's addresses and a token, so other commands need no flags",
 		Long: `Log in and make the cluster the current context. The password comes from ROLLCALL_PASSWORD,
 a prompt or standard input, and is not saved. The token goes into a file that only you can
-read. A cluster without accounts needs no user: login then saves its addresses.
-Where the cluster has OpenID Connect and no user is given, you sign in with your browser.`,
+read. Where this machine needs no login and no user is given, login only saves the addresses.
+To administer an open cluster from another machine, give --user or --oidc. Where a login is
+needed, the cluster has OpenID Connect and no user is given, you sign in with your browser.`,
 		Example: `  rollcall login prod --addr n1,n2,n3 --ca-file ca.pem --user ann
   rollcall login prod --addr https://rollcall.example.com --oidc
   rollcall login   # again, when the token has expired`,
@@ -43,10 +44,15 @@ Where the cluster has OpenID Connect and no user is given, you sign in with your
 	cmd.Flags().BoolVar(&way.oidc, "oidc", false, "sign in with your browser, whichever user the context has")
 	cmd.Flags().BoolVar(&way.paste, "no-browser", false, "like --oidc, for a browser on another machine: paste the address at which it ends")
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
-		saved, err := login(ctx, s, way)
+		saved, err := newContext(s.API.Config())
 		if err != nil {
 			return err
 		}
+		token, err := login(ctx, s, way)
+		if err != nil {
+			return err
+		}
+		saved.User, saved.Token, saved.Expires = token.User, token.Token, token.ExpiresAt
 		saved.Namespace = cmp.Or(*namespace, s.Saved.Namespace)
 		name := cmp.Or(append(args, s.Saved.Name, defaultContext)...)
 		err = contexts.Update(func(f *contexts.File) error {
@@ -57,7 +63,7 @@ Where the cluster has OpenID Connect and no user is given, you sign in with your
 			return err
 		}
 		if saved.Token == "" {
-			return s.Done(summarize(name, name, saved), "Saved context %s; the cluster has accounts turned off", name)
+			return s.Done(summarize(name, name, saved), "Saved context %s without a login; %s", name, withoutLogin(token.Identity))
 		}
 		return s.Done(summarize(name, name, saved), "Logged in to %s as %s until %s", name, saved.User,
 			output.Cell(saved.Expires))
@@ -88,52 +94,76 @@ func (w loginWay) usesBrowser(ctx context.Context, c *api.Client, who apiv1.Cred
 	return c.Do(ctx, api.Request{Path: api.Path("sign-in"), Local: true}, &offered) == nil && offered.OIDC // older nodes lack the route
 }
 
-// login returns the context to save. It sends no old token: the addresses may be new.
-func login(ctx context.Context, s *cli.Session, way loginWay) (saved contexts.Context, err error) {
-	cfg := s.API.Config()
-	credentials := apiv1.Credentials{User: cmp.Or(cfg.User, s.Saved.User), Password: cfg.Password}
-	cfg.Token, cfg.User = "", ""
-	anonymous, err := api.New(cfg)
-	if err != nil {
-		return saved, err
-	}
-	defer anonymous.Close()
+// newContext has the addresses and certificates of the command line, and no login.
+func newContext(cfg api.Config) (saved contexts.Context, err error) {
 	saved = contexts.Context{Addrs: cfg.Addrs, CAFile: cfg.CAFile, CertFile: cfg.CertFile, KeyFile: cfg.KeyFile}
 	for _, file := range []*string{&saved.CAFile, &saved.CertFile, &saved.KeyFile} {
-		if *file != "" {
-			if *file, err = filepath.Abs(*file); err != nil {
-				return saved, err
-			}
+		if *file == "" {
+			continue
+		}
+		if *file, err = filepath.Abs(*file); err != nil {
+			return saved, err
 		}
 	}
-	if _, err := whoami(ctx, anonymous); api.Status(err) != http.StatusUnauthorized {
-		return saved, err
-	}
-	var token apiv1.Token
-	if way.usesBrowser(ctx, anonymous, credentials) {
-		token, err = browserLogin{s, anonymous, way.paste}.run(ctx)
-	} else {
-		token, err = requestToken(ctx, s, anonymous, credentials)
-	}
-	saved.User, saved.Token, saved.Expires = token.User, token.Token, token.ExpiresAt
-	return saved, err
+	return saved, nil
 }
 
-func requestToken(ctx context.Context, s *cli.Session, c *api.Client, who apiv1.Credentials,
-) (t apiv1.Token, err error) {
+// login gets a token, or else the identity of a caller without one. It sends no old token: the addresses may be new.
+func login(ctx context.Context, s *cli.Session, way loginWay) (apiv1.Token, error) {
+	cfg := s.API.Config()
+	who := apiv1.Credentials{User: cmp.Or(cfg.User, s.Saved.User), Password: cfg.Password}
+	anonymous := s.API.Anonymous()
+	id, err := anonymous.Whoami(ctx)
+	required := api.Status(err) == http.StatusUnauthorized
+	if err != nil && !required {
+		return apiv1.Token{}, err
+	}
+	none := apiv1.Token{Identity: id}
+	asked := who.User != "" || way.oidc || way.paste
+	switch {
+	case required:
+	case !asked:
+		return none, nil
+	case api.IgnoresLogins(id):
+		s.Note("Not logged in: this node takes no logins without --auth.")
+		return none, nil
+	}
+	if way.usesBrowser(ctx, anonymous, who) {
+		return browserLogin{s, anonymous, way.paste}.run(ctx)
+	}
+	if who, err = completeCredentials(s, who); err != nil {
+		return none, err
+	}
+	token, err := requestToken(ctx, s, anonymous, who)
+	switch {
+	case err != nil, token.Token != "":
+		return token, err
+	case id.Admin: // a login would add nothing
+		s.Note("Not logged in as %s: wrong user name or password.", who.User)
+		return none, nil
+	}
+	return none, cli.Exitf(cli.ExitDenied, "log in as %q: wrong user name or password", who.User)
+}
+
+func completeCredentials(s *cli.Session, who apiv1.Credentials) (_ apiv1.Credentials, err error) {
 	if who.User == "" {
 		if who.User, err = s.Ask("User: "); err != nil {
-			return t, err
+			return who, err
 		}
 	}
 	if who.Password == "" {
-		if who.Password, err = s.AskSecret("Password for " + who.User + ": "); err != nil {
-			return t, err
-		}
+		who.Password, err = s.AskSecret("Password for " + who.User + ": ")
 	}
+	return who, err
+}
+
+// requestToken gets neither a token nor an error for a wrong password where no login is needed.
+func requestToken(ctx context.Context, s *cli.Session, c *api.Client, who apiv1.Credentials) (t apiv1.Token, err error) {
 	post := api.Request{Method: http.MethodPost, Path: api.Path("login"), Body: who, Repeatable: true}
 	err = c.Do(ctx, post, &t)
-	if api.Status(err) == http.StatusUnauthorized && s.AnswerWasMarked() {
+	ignored := err == nil && t.Token == ""
+	wrong := ignored || api.Status(err) == http.StatusUnauthorized
+	if wrong && s.AnswerWasMarked() {
 		// Earlier releases made the mark a part of a password that was set from this file.
 		post.Body = apiv1.Credentials{User: who.User, Password: input.Mark + who.Password}
 		err = c.Do(ctx, post, &t)
@@ -143,32 +173,6 @@ func requestToken(ctx context.Context, s *cli.Session, c *api.Client, who apiv1.
 	}
 	t.User = who.User // the next login needs NAME, not token:NAME
 	return t, refusedLogin(err)
-}
-
-func whoami(ctx context.Context, c *api.Client) (id apiv1.Identity, err error) {
-	err = c.Do(ctx, api.Request{Path: api.Path("whoami"), Local: true}, &id)
-	return id, err
-}
-
-func newWhoami() *cobra.Command {
-	return cli.Remote(&cobra.Command{
-		Use:     "whoami",
-		GroupID: cli.GroupAccess,
-		Short:   "Show your account and its permissions",
-		Example: "  rollcall whoami --context prod",
-	}, func(ctx context.Context, s *cli.Session, _ []string) error {
-		id, err := whoami(ctx, s.API)
-		if err != nil {
-			return err
-		}
-		if !id.Auth {
-			return s.Done(id, "The cluster has accounts turned off: everybody may do everything")
-		}
-		return s.Print(id, func(t *output.Text) {
-			t.Row("USER", "ADMIN", "ROLES", "PERMISSIONS")
-			t.Row(id.User, id.Admin, id.Roles, permissionList(id.Permissions))
-		})
-	})
 }
 
 func newLogout() *cobra.Command {

@@ -18,6 +18,8 @@ func TestPipedPassword_IsRefusedWithEndsThatNobodyWouldType(t *testing.T) {
 		s, _ := clitest.Live(t, Commands, nil)
 		s.Stdin = "Winter-77\n"
 		s.Must("accounts create ann")
+		s.Stdin = "Winter-77\n"
+		s.Must("login --user ann")
 		for line, cause := range map[string]string{
 			"Summer-77 \r\n":    "ends with a space",
 			" Summer-77\n":      "begins with a space",

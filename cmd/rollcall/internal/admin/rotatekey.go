@@ -30,8 +30,8 @@ After a leak use --now, which ends all earlier keys at once. Most SDKs that log 
 then fail until they are restarted; the plan says for how long. API tokens and access keys keep
 working. Access keys derive from the old key, so the command names those that you must replace.
 
-The exit code is 7 if the key was replaced, but a member runs without --auth, or has not
-confirmed the end of the earlier keys.`,
+The exit code is 7 if the key was replaced, but a member of 1.4.0 or earlier runs without
+--auth, or a member has not confirmed the end of the earlier keys.`,
 		Example: "  rollcall accounts rotate-key\n  rollcall accounts rotate-key --now --yes --reason 'a backup has leaked'",
 	})
 	now := cmd.Flags().Bool("now", false, "end all earlier keys at once, with their logins, watches and gRPC connections")
@@ -125,7 +125,7 @@ func rotateKey(ctx context.Context, s *cli.Session, body apiv1.KeyRotation) erro
 func incomplete(key apiv1.SigningKey, now bool) error {
 	var causes []string
 	if len(key.Open) > 0 {
-		causes = append(causes, "--auth is off on "+strings.Join(key.Open, ", ")+", so anybody can read the new key too: turn it on, and then replace the key again")
+		causes = append(causes, "--auth is off on "+strings.Join(key.Open, ", ")+", so anybody can read the new key too: upgrade or turn it on, and then replace the key again")
 	}
 	if now && len(key.Unreachable) > 0 {
 		causes = append(causes, "there is no confirmation from "+strings.Join(key.Unreachable, ", ")+

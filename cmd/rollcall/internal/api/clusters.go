@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"net/http"
 	"sync"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -23,7 +22,7 @@ func (c *Client) Clusters(ctx context.Context) (clusters map[string][]string, re
 	asking.Wait()
 	clusters = map[string][]string{}
 	for node, base := range c.bases {
-		if code := Status(errs[node]); code == http.StatusUnauthorized || code == http.StatusForbidden {
+		if IsDenied(errs[node]) {
 			refused = append(refused, base)
 		} else if id := statuses[node].ClusterID; id != "" {
 			clusters[id] = append(clusters[id], base)

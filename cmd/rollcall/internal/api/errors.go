@@ -40,6 +40,12 @@ func Status(err error) int {
 	return 0
 }
 
+// IsDenied reports whether the caller lacks a login or a permission.
+func IsDenied(err error) bool {
+	status := Status(err)
+	return status == http.StatusUnauthorized || status == http.StatusForbidden
+}
+
 // IsNotFound reports whether the API said that the resource does not exist.
 func IsNotFound(err error) bool {
 	e, ok := errors.AsType[*Error](err)

@@ -98,7 +98,6 @@ func TestRestore_NamesWhatItRevivesOrKeepsTheAccounts(t *testing.T) {
 			}
 		}
 		hash := "$2a$04$" + strings.Repeat("a", 53)
-		commit(command.AuthInit{Key: strings.Repeat("ab", 32), Admin: account.User{Name: "admin", Hash: hash}})
 		commit(command.UserCreate{User: account.User{Name: "mallory", Hash: hash}})
 		s.Must("backup save $DIR/a")
 		commit(command.UserDelete{Name: "mallory"})

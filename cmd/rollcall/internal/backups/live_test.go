@@ -9,7 +9,6 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
@@ -158,8 +157,6 @@ func TestVerify_TellsANewClusterFromARestoredOne(t *testing.T) {
 		lost := newSite(t, nil)
 		lost.app.Register("orders", "127.0.0.1")
 		lost.node.MustRegister("billing", "127.0.0.2", 80, cluster.Lasting)
-		admin := account.User{Name: "admin", Hash: "$2a$04$" + strings.Repeat("a", 53)}
-		lost.commit(command.AuthInit{Key: strings.Repeat("ab", 32), Admin: admin})
 		lost.publish("shop", "other", "1")
 		lost.Must("backup save $DIR/a")
 

@@ -116,6 +116,9 @@ func (c *fallbackChange) commit(ctx context.Context, s *cli.Session) error {
 	case err != nil:
 		return err
 	case !inForce:
+		if err := s.RequireAdmin(ctx, "change a fallback"); err != nil { // an open cluster would take the name
+			return err
+		}
 		noteLines(s, c.planLines(cli.MaxNamed))
 		noteIncomplete(s, c.Incomplete)
 		if err := s.Confirm("Go on?"); err != nil {

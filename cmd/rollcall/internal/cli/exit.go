@@ -88,6 +88,8 @@ func classify(err error) (code int, advice string) {
 		return ExitNotFound, ""
 	case status == http.StatusBadRequest || status == http.StatusUnprocessableEntity:
 		return ExitUsage, ""
+	case api.IsDenied(err) && strings.Contains(err.Error(), "rollcall login"): // the node has given the advice
+		return ExitDenied, ""
 	case status == http.StatusUnauthorized:
 		return ExitDenied, "\nRun rollcall login, or pass --user with the password in ROLLCALL_PASSWORD"
 	case status == http.StatusForbidden:

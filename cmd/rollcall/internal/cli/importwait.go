@@ -15,6 +15,8 @@ import (
 // surveyTime is how long a node may take to collect the diagnostics of all members.
 const surveyTime = 8 * time.Second
 
+const needsAdmin = "only an administrator can turn off empty-cluster protection"
+
 // EndImportWait follows an import of configurations. If the cluster has been waiting for one, it releases the hold,
 // unless clients could lose their last copies by that. incomplete says why the import is not the last, or is empty.
 // If the wait outlasts a complete import, the command goes on and fails at its end.
@@ -28,17 +30,26 @@ func (s *Session) EndImportWait(ctx context.Context, incomplete string) error {
 		s.noteStillWaits(incomplete)
 		return nil
 	case obstacle != "":
-		s.noteStillWaits(obstacle)
-		s.unmet = Exitf(ExitFailure, "the configurations are stored, but the cluster still waits, because %s", obstacle)
+		s.leaveWaiting(obstacle)
 		return nil
 	}
 	request := api.Request{Method: http.MethodDelete, Path: api.Path("configs", "hold"), Query: api.Query("reason", "configurations imported"), Repeatable: true}
-	if err := s.API.Do(ctx, request, nil); err != nil {
+	switch err := s.API.Do(ctx, request, nil); {
+	case api.IsDenied(err): // an open cluster shows the hold to all
+		s.leaveWaiting(needsAdmin)
+		return nil
+	case err != nil:
 		return Exitf(ExitFailure, "the configurations are stored, but the cluster may still wait for an import: %v\nRun %s",
 			err, s.CommandLine("configs", "hold", "--release"))
 	}
 	s.Note("The cluster was waiting for this import, and now serves configurations as usual.")
 	return nil
+}
+
+// leaveWaiting lets the command go on, and fail at its end.
+func (s *Session) leaveWaiting(obstacle string) {
+	s.noteStillWaits(obstacle)
+	s.unmet = Exitf(ExitFailure, "the configurations are stored, but the cluster still waits, because %s", obstacle)
 }
 
 // NoteImportWait is for a command that users may take for an import. It says nothing if the node cannot be asked.
@@ -61,7 +72,7 @@ func (s *Session) importWait(ctx context.Context) (waits bool, obstacle string, 
 		return false, "", nil
 	case api.Status(err) == http.StatusForbidden:
 		waits, err = s.nodeAwaitsImport(ctx)
-		return waits, "only an administrator can turn off empty-cluster protection", err
+		return waits, needsAdmin, err
 	case err != nil:
 		return false, "", err
 	case len(hold.Copies) > 0:

@@ -9,6 +9,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/security/keyring"
+	"github.com/rollcall-io/rollcall/internal/security/rotation"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
@@ -162,34 +164,24 @@ func TestRotateKey_IsRefusedBelowItsLevel(t *testing.T) {
 }
 
 func TestDoctor_WarnsUntilAKeyThatStrangersCouldReadIsReplaced(t *testing.T) {
-	open := "n1 n2 n3"
-	inKeySite(t, func(o *server.Options) { o.Auth = !strings.Contains(open, o.NodeID) }, func(t *testing.T, s keySite) {
-		const exposed = `signing key +- +warn +strangers could read it`
-		s.says("doctor", 0, `warn +authentication is in permissive mode`)
-		open = "n3"
-		s.restart()
-		s.says("accounts rotate-key --yes", cli.ExitDiffers, `the key was replaced, but --auth is off on n3`)
-		time.Sleep(time.Second)
-		open = ""
-		s.restart()
-		s.says("doctor", 0, exposed)
+	inKeySite(t, nil, func(t *testing.T, s keySite) {
+		leader := s.nodes.Leader().Node
+		asByAnOpenNode := rotation.Change{Of: keyring.PrintOf(leader.State().Accounts().Key)}
+		if _, err := leader.Raft().Propose(t.Context(), asByAnOpenNode); err != nil {
+			t.Fatal(err)
+		}
+		s.says("doctor", 0, `signing key +- +warn +strangers could read it`)
 		s.Must("accounts rotate-key --yes")
 		s.says("doctor", 0, `ok +replaced key \w+, which strangers could read, is accepted until`)
 		s.neverSays("doctor", "can sign logins with it")
-
-		open = "n2"
-		s.restart()
-		open = ""
-		s.restart()
-		s.says("doctor", 0, exposed)
 	})
 }
 
-func TestRotateKey_NeedsAccounts(t *testing.T) {
-	without := func(o *server.Options) { o.Auth, o.AuthAdminPasswordFile = false, "" }
+func TestRotateKey_IsCompleteWithoutAuth(t *testing.T) {
+	without := func(o *server.Options) { o.Auth = false }
 	inKeySite(t, without, func(_ *testing.T, s keySite) {
-		s.says("accounts rotate-key --yes", 1, `accounts are not set up`)
 		s.neverSays("doctor", "signing key")
+		s.says("accounts rotate-key --yes", 0, `Replaced the signing key`)
 	})
 }
 

@@ -2,7 +2,6 @@ package clitest
 
 import (
 	"net/http"
-	"net/http/httputil"
 	"net/url"
 	"slices"
 	"strings"
@@ -12,7 +11,7 @@ import (
 
 // Through starts a proxy for a node, and returns its address. Commands that use it one at a time can tell BeforeActing.
 func (s *Shell) Through(node string) string {
-	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: node})
+	proxy := Relay(&url.URL{Scheme: "http", Host: node})
 	proxy.Transport = memnet.Client().Transport
 	server := memnet.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if mayChange(r) {

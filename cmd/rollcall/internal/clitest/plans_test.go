@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
 	"net/url"
 	"slices"
 	"strings"
@@ -264,7 +263,7 @@ func inFrontOf(t *testing.T, node string, handle func(r *http.Request, pass func
 	if err != nil {
 		t.Fatal(err)
 	}
-	proxy := httputil.NewSingleHostReverseProxy(target)
+	proxy := clitest.Relay(target)
 	proxy.Transport = &http.Transport{DialContext: sockets.Dial, DisableKeepAlives: true}
 	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		r.Header.Del("Accept-Encoding")

@@ -7,7 +7,6 @@ import (
 	"io"
 	"maps"
 	"net/http"
-	"net/http/httputil"
 	"net/netip"
 	"net/url"
 	"slices"
@@ -54,6 +53,7 @@ func withReplicas(t *testing.T, sdk sdkmodel.SDK, play func(*replicas)) {
 			o.WallClock = func() time.Time { return time.Now().Add(time.Duration(clockAhead.Load())) }
 			o.HTTPAddr = "127.0.0.1:8848"
 			o.GRPCAddr = "127.0.0.1:9848"
+			o.AuthOff = true // the replicas have no accounts
 		})
 		plain := clitest.New(t, func() []*cobra.Command { return []*cobra.Command{Command()} })
 		t.Setenv(cli.EnvName("addr"), c.Members()[0].HTTP)
@@ -366,7 +366,7 @@ func TestStrict_NeedsANodeThatJudges(t *testing.T) {
 		if err != nil {
 			r.T.Fatal(err)
 		}
-		forward := httputil.NewSingleHostReverseProxy(node)
+		forward := clitest.Relay(node)
 		forward.Transport = memnet.Client().Transport
 		forward.ModifyResponse = func(response *http.Response) error {
 			if response.Request.URL.Path != "/api/v1/configs/plan" {

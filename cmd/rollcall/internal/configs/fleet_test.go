@@ -6,7 +6,6 @@ import (
 	"io"
 	"maps"
 	"net/http"
-	"net/http/httputil"
 	"net/netip"
 	"net/url"
 	"slices"
@@ -187,7 +186,7 @@ func (f *fleet) through(handle func(http.ResponseWriter, *http.Request) bool) st
 	if err != nil {
 		f.T.Fatal(err)
 	}
-	forward := httputil.NewSingleHostReverseProxy(node)
+	forward := clitest.Relay(node)
 	forward.Transport = memnet.Client().Transport
 	proxy := memnet.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !handle(w, r) {

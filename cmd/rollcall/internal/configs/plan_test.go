@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httputil"
 	"net/url"
 	"regexp"
 	"strings"
@@ -180,7 +179,7 @@ func upgrading(s shell) {
 	if err != nil {
 		s.T.Fatal(err)
 	}
-	forward := httputil.NewSingleHostReverseProxy(node)
+	forward := clitest.Relay(node)
 	forward.Transport = memnet.Client().Transport
 	older := memnet.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/api/v1/configs/plan" || r.URL.Path == "/api/v1/configs/namespace" {

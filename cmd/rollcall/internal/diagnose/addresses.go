@@ -21,7 +21,7 @@ func checkAddresses(ctx context.Context, c *api.Client) []finding {
 }
 
 // mixedClusters says which address is in which cluster. It is empty if nothing shows that there are several.
-// A cluster with accounts does not tell its id to a stranger, but the members of one cluster accept the same callers.
+// A closed cluster does not tell its id to a stranger, but the members of one cluster accept the same callers.
 func mixedClusters(clusters map[string][]string, refused []string) string {
 	var parts []string
 	for _, id := range slices.Sorted(maps.Keys(clusters)) {

@@ -41,7 +41,7 @@ func reported(n apiv1.NodeDiagnostics) map[string]string {
 	if n.Details != nil {
 		maps.Copy(all, n.Details.Settings)
 	}
-	all["open"] = strconv.FormatBool(all["auth"] == "false")
+	all["logins"] = strconv.FormatBool(checksPasswords(n))
 	all["oidc"] = strconv.FormatBool(all["oidc_issuer"] != "")
 	all["dns"] = strconv.FormatBool(all["dns_addr"] != "")
 	all["backups"] = strconv.FormatBool(all["backup_dir"] != "" || all["backup_s3_url"] != "")

@@ -86,17 +86,22 @@ func TestDoctor_FailsForOpenMembersWhicheverIsAsked(t *testing.T) {
 		t.Fatal(err)
 	}
 	memnet.Test(t, func(t *testing.T) {
+		restarted := false
 		s, c := clitest.Live(t, Commands, func(o *server.Options) {
 			o.Stdout = io.Discard
 			o.AuthAdminPasswordFile = file
-			o.Auth = o.NodeID == "n2"
+			o.Auth = restarted
 		})
+		restarted = true
+		c.Members()[1].Stop()
+		c.Members()[1].Start()
+		c.WaitReady()
 		t.Setenv(cli.EnvPassword, password)
 		for _, m := range c.Members() {
 			asAdmin := " --user admin --addr " + m.HTTP
 			s.Until("status"+asAdmin, clitest.Succeeds)
 			r := s.Exec("doctor" + asAdmin)
-			says(t, r.Stdout, "passwords n1 FAIL --auth is false, but true on n2", "passwords n3 FAIL", "restart n1,n3 with --auth as on n2")
+			says(t, r.Stdout, "passwords n1 FAIL only other machines need a login, but on n2 everybody needs a login", "passwords n3 FAIL", "restart n1,n3 with --auth as on n2")
 			says(t, r.Stderr, "2 checks failed")
 			if r.Code != cli.ExitFailure || strings.Contains(r.Stdout, password) {
 				t.Errorf("through %s: %+v", m.ID, r)
@@ -123,8 +128,7 @@ func TestDoctor_TakesOtherSpellingsAndOwnPathsForEqual(t *testing.T) {
 			o.ClientPauseLimit = 0
 			o.GRPCMaxListMiB = 0
 			o.Audit.Path = filepath.Join(o.DataDir, "elsewhere.log")
-			o.AuthTokenTTL = time.Hour // without accounts, it has no effect
-			o.DNS.TTL = time.Minute    // nor has this without DNS
+			o.DNS.TTL = time.Minute // without DNS, it has no effect
 		})
 		says(t, s.Until("doctor", clitest.Succeeds).Stdout, "settings - ok the members agree")
 	})

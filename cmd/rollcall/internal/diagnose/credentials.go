@@ -17,7 +17,7 @@ func checkCredentials(nodes []apiv1.NodeDiagnostics, now time.Time) (findings []
 	for _, n := range nodes {
 		findings = append(findings, checkCertificates(n, now)...)
 	}
-	someStrict := slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return n.Auth && n.StrictPasswordChange })
+	someStrict := slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return checksPasswords(n) && n.StrictPasswordChange })
 	for _, n := range nodes {
 		if n.StrictPasswordChange == someStrict { // compareSettings names the others
 			findings = append(findings, checkPasswordChange(n)...)
@@ -55,15 +55,15 @@ func checkCertificates(n apiv1.NodeDiagnostics, now time.Time) (findings []findi
 	return findings
 }
 
-// checkPasswordChange gives a finding if the node has accounts.
+// checkPasswordChange gives a finding if the node takes logins.
 func checkPasswordChange(n apiv1.NodeDiagnostics) []finding {
 	switch {
-	case !n.Auth:
+	case !checksPasswords(n):
 		return nil
 	case n.StrictPasswordChange:
-		return []finding{{"passwords", n.ID, passed, "--auth-strict-password-change is on", ""}}
+		return []finding{{passwordsCheck, n.ID, passed, "--auth-strict-password-change is on", ""}}
 	}
-	return []finding{{"passwords", n.ID, warned,
+	return []finding{{passwordsCheck, n.ID, warned,
 		"--auth-strict-password-change is off: a login token is enough to change its account's password",
 		"remove --auth-strict-password-change=false from all nodes, unless a Nacos tool changes its own password without sending " +
 			"the present one; up to 1.4.0, set it to true"}}

@@ -52,24 +52,29 @@ that must be equal are compared. This machine dials the members' client ports, a
 address in --addr as an SDK would: its port, and that port plus 1000. So to test the path
 of an application, run this in its network and with its address.
 Point --addr at a node that cannot join to learn why. The exit code is 1 if a check fails;
-warnings do not count.`,
+warnings do not count. From another machine, an open cluster needs a login only for
+some checks, which doctor names.`,
 		Example: "  rollcall doctor\n  rollcall doctor --addr n4 -o json",
 	}, func(ctx context.Context, s *cli.Session, _ []string) error {
 		st, err := readStatus(ctx, s.API)
 		if err != nil {
 			return nameGRPCPort(ctx, s.API, err)
 		}
-		var d apiv1.Diagnostics
-		if err := s.API.Do(ctx, survey("diagnostics", "details", "true"), &d); err != nil {
+		d, admin, err := readDiagnostics(ctx, s.API)
+		if err != nil {
 			return err
 		}
 		if !st.Ready {
 			s.API.StopWaiting()
 		}
-		findings := slices.Concat(examine(st, d), checkCredentials(d.Nodes, time.Now()), checkFounding(d.Nodes), checkOldMembers(d.Nodes),
-			checkNacosImage(d.Nodes), checkTokens(d.Nodes, time.Now()), checkSigningKey(ctx, s, d.Nodes),
-			checkRecoveredVoters(st), compareSettings(d.Nodes), checkLists(d.Nodes), checkConfigs(d.Nodes), checkSignIn(ctx, s.API, d.Nodes, st.FeatureLevel),
-			checkPermissions(ctx, s.API, st, d.Nodes), checkServices(ctx, s.API), checkPorts(ctx, s.API, d.Nodes))
+		findings := slices.Concat(examine(st, d), checkAuthMode(d), checkCredentials(d.Nodes, time.Now()), checkFounding(d.Nodes),
+			checkOldMembers(d.Nodes), checkNacosImage(d.Nodes), checkRecoveredVoters(st))
+		if admin {
+			findings = append(findings, checkAsAdmin(ctx, s, st, d.Nodes)...)
+		} else {
+			findings = append(findings, withoutAdmin)
+		}
+		findings = slices.Concat(findings, checkLists(d.Nodes), checkConfigs(d.Nodes), checkServices(ctx, s.API), checkPorts(ctx, s.API, d.Nodes))
 		findings = slices.Concat(findings, checkProxies(d.Nodes), checkWebhooks(ctx, s.API), checkSites(ctx, s, st.Links))
 		findings = slices.Concat(findings, checkClients(ctx, s.API), checkAddresses(ctx, s.API))
 		if err := s.Print(findings, func(t *output.Text) { renderFindings(t, findings) }); err != nil {
@@ -81,6 +86,26 @@ warnings do not count.`,
 		return nil
 	})
 }
+
+// readDiagnostics does without the details if they are refused, as an open cluster does to other machines. admin is then false.
+func readDiagnostics(ctx context.Context, c *api.Client) (d apiv1.Diagnostics, admin bool, err error) {
+	err = c.Do(ctx, survey("diagnostics", "details", "true"), &d)
+	if !api.IsDenied(err) {
+		return d, true, err
+	}
+	err = c.Do(ctx, survey("diagnostics"), &d)
+	return d, false, err
+}
+
+// checkAsAdmin has the checks whose requests are administration.
+func checkAsAdmin(ctx context.Context, s *cli.Session, st status, nodes []apiv1.NodeDiagnostics) []finding {
+	return slices.Concat(checkTokens(nodes, time.Now()), checkSigningKey(ctx, s), compareSettings(nodes),
+		checkSignIn(ctx, s.API, nodes, st.FeatureLevel), checkPermissions(ctx, s.API, st, nodes))
+}
+
+// withoutAdmin stands in for checkAsAdmin.
+var withoutAdmin = finding{"login", "", warned, "not checked without an administrator's login (rollcall login --user admin): " +
+	"settings, signing key, tokens, sign-in, permissions, and what each client lacks for --auth", ""}
 
 func renderFindings(t *output.Text, findings []finding) {
 	t.Row("CHECK", "NODE", "RESULT", "DETAIL")

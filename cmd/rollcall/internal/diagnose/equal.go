@@ -21,11 +21,9 @@ type equalSetting struct {
 
 // equalSettings is the one list that doctor compares and docs/settings.md marks. Values are printed, so none may hold a secret.
 var equalSettings = []equalSetting{
-	{flag: "auth", want: "true", check: "passwords", result: failed, effect: "anyone can read and change everything through it"},
-	{flag: "auth-admin-password-file", form: setOrNot, needs: "open", effect: "only some members give clients tokens that will work with --auth"},
-	{flag: "auth-strict-password-change", needs: "auth", want: "true", check: "passwords", effect: "a login token is enough to change a password there"},
-	{flag: "auth-min-password-length", form: zeroIs("1"), needs: "auth", effect: "members accept different passwords"},
-	{flag: "auth-token-ttl", needs: "auth", effect: "a login's lifetime depends on the member"},
+	{flag: "auth-strict-password-change", needs: "logins", want: "true", check: passwordsCheck, effect: "a login token is enough to change a password there"},
+	{flag: "auth-min-password-length", form: zeroIs("1"), needs: "logins", effect: "members accept different passwords"},
+	{flag: "auth-token-ttl", needs: "logins", effect: "a login's lifetime depends on the member"},
 	{flag: "ldap-url", form: setOrNot, check: signInCheck, effect: "people can sign in only on some members"},
 	{flag: "oidc-name-claim", needs: "oidc", check: signInCheck, effect: "a new account's name depends on the member"},
 	{flag: "ldap-* or --oidc-*", key: "sign_in", also: signInFlags, check: signInCheck, effect: "these digests differ, so a person's roles depend on the member; rollcall serve --check prints the settings"},
@@ -68,6 +66,9 @@ var signInFlags = []string{"ldap-roles", "ldap-user-base", "ldap-user-attribute"
 
 // MustBeEqual reports whether doctor compares a flag of rollcall serve between the members.
 func MustBeEqual(flag string) bool {
+	if flag == "auth" { // by checkAuthMode
+		return true
+	}
 	return slices.ContainsFunc(equalSettings, func(s equalSetting) bool { return s.flag == flag || slices.Contains(s.also, flag) })
 }
 

@@ -1,7 +1,12 @@
 package diagnose
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
@@ -11,13 +16,30 @@ import (
 const clientsCheck = "clients"
 
 // checkClients names those that are set up wrongly. It only warns, since strangers can cause its findings.
-func checkClients(ctx context.Context, c *api.Client) (findings []finding) {
-	kinds := []string{apiv1.MistakeRefused, apiv1.MistakeUnprepared, apiv1.MistakeNamespace, apiv1.MistakeUnconnected}
-	var found apiv1.Mistakes
-	err := c.Do(ctx, api.Request{Path: api.Path("mistakes"), Query: api.Query("kind", strings.Join(kinds, ",")), Local: true}, &found)
-	if err != nil { // an earlier release, or what checkServices reports
-		return nil
+func checkClients(ctx context.Context, c *api.Client) []finding {
+	found := readMistakes(ctx, c, apiv1.MistakeRefused, apiv1.MistakeNamespace, apiv1.MistakeUnconnected)
+	// A list of its own, because all clients of an open cluster are in it, and would push the others out.
+	unprepared := readMistakes(ctx, c, apiv1.MistakeUnprepared)
+	unprepared.Notes = slices.DeleteFunc(unprepared.Notes, func(note string) bool { return slices.Contains(found.Notes, note) })
+	findings := listMistakes(found)
+	switch {
+	case len(unprepared.Items) == 0:
+		return findings
+	case hasMadeAccounts(ctx, c):
+		return append(findings, listMistakes(unprepared)...)
 	}
+	return append(findings, summarizeUnprepared(unprepared))
+}
+
+// readMistakes finds none after an error, which means an earlier release or is reported by checkServices.
+func readMistakes(ctx context.Context, c *api.Client, kinds ...string) (found apiv1.Mistakes) {
+	if err := c.Do(ctx, local("mistakes", "kind", strings.Join(kinds, ",")), &found); err != nil {
+		return apiv1.Mistakes{}
+	}
+	return found
+}
+
+func listMistakes(found apiv1.Mistakes) (findings []finding) {
 	for _, m := range found.Items {
 		detail := m.Sentence()
 		if m.Namespace != "" {
@@ -29,4 +51,32 @@ func checkClients(ctx context.Context, c *api.Client) (findings []finding) {
 		findings = append(findings, finding{clientsCheck, "", warned, note, ""})
 	}
 	return findings
+}
+
+// hasMadeAccounts reports whether there is a user besides the first, or an API token. It is false for a caller who may not know.
+func hasMadeAccounts(ctx context.Context, c *api.Client) bool {
+	var users, tokens apiv1.Page[json.RawMessage]
+	if c.Do(ctx, local("users", "limit", "2"), &users) != nil {
+		return false
+	}
+	if len(users.Items) > 1 {
+		return true
+	}
+	return c.Do(ctx, local("tokens", "limit", "1"), &tokens) == nil && len(tokens.Items) > 0
+}
+
+// summarizeUnprepared is one line, and no warning: a cluster without accounts is not preparing for --auth.
+func summarizeUnprepared(found apiv1.Mistakes) finding {
+	addresses := map[string][]string{}
+	for _, m := range found.Items {
+		app := cmp.Or(m.App, "unnamed clients")
+		addresses[app] = append(addresses[app], m.Client())
+	}
+	var parts []string
+	for _, app := range slices.Sorted(maps.Keys(addresses)) {
+		slices.Sort(addresses[app])
+		parts = append(parts, fmt.Sprintf("%s at %s", app, strings.Join(slices.Compact(addresses[app]), ", ")))
+	}
+	parts = append(parts, found.Notes...)
+	return finding{clientsCheck, "", passed, "these need no login now, but --auth would refuse them: " + strings.Join(parts, "; "), ""}
 }

@@ -15,7 +15,8 @@ const permissionsCheck = "permissions"
 
 // checkPermissions finds roles that do not give what their author meant. Its lists need a leader, and doctor must not wait for one.
 func checkPermissions(ctx context.Context, c *api.Client, st status, nodes []apiv1.NodeDiagnostics) (findings []finding) {
-	if st.Leader == "" || !slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return n.Auth }) {
+	enforced := slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return modeOf(n) != account.AuthOff })
+	if st.Leader == "" || !enforced {
 		return nil
 	}
 	roles, err := api.List[apiv1.Role](ctx, c, api.Path("roles"), nil)

@@ -2,7 +2,6 @@ package diagnose
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
@@ -13,7 +12,7 @@ import (
 const keyCheck = "signing key"
 
 // checkSigningKey has no finding for a key that strangers could never read, unless an access key is older than it.
-func checkSigningKey(ctx context.Context, s *cli.Session, nodes []apiv1.NodeDiagnostics) (findings []finding) {
+func checkSigningKey(ctx context.Context, s *cli.Session) (findings []finding) {
 	var key apiv1.SigningKey
 	switch err := s.API.Do(ctx, survey("signing-key"), &key); {
 	case api.IsNotFound(err): // an earlier release
@@ -21,16 +20,10 @@ func checkSigningKey(ctx context.Context, s *cli.Session, nodes []apiv1.NodeDiag
 	case err != nil:
 		return []finding{{keyCheck, "", warned, notChecked(err), ""}}
 	}
-	rotate := "set a new password for each administrator, and run " + s.CommandLine("accounts", "rotate-key")
-	guarded := slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return n.Auth })
-	switch {
-	case key.Fingerprint != "" && !guarded:
+	if key.Exposed {
 		findings = append(findings, finding{keyCheck, "", warned,
-			"authentication is in permissive mode: anybody can download a backup, which contains the signing key and the password hashes",
-			"set --auth on all nodes; then " + rotate})
-	case key.Exposed:
-		findings = append(findings, finding{keyCheck, "", warned,
-			"strangers could read it while a node ran without --auth, and can sign logins with it", "once all nodes have --auth, " + rotate})
+			"strangers could read it while a node of 1.4.0 or earlier ran without --auth, and can sign logins with it",
+			"once no such node is left, set a new password for each administrator, and run " + s.CommandLine("accounts", "rotate-key")})
 	}
 	for _, old := range key.Accepted {
 		if old.Exposed {

@@ -56,10 +56,7 @@ for a full copy, use rollcall backup.`,
 			err = l.exportQuotas(ctx, s.API, *scope)
 		}
 		if err == nil && *scope == "" {
-			if err = l.readAccounts(ctx, s.API); api.Status(err) == http.StatusForbidden {
-				err = nil
-				s.Note("You are no administrator: the export has no accounts, and only the services and quotas that you may read.")
-			}
+			err = l.exportAccounts(ctx, s)
 		}
 		if err != nil {
 			return err
@@ -72,6 +69,20 @@ for a full copy, use rollcall backup.`,
 		}
 		return s.Print(l.manifest, nil)
 	})
+}
+
+// exportAccounts leaves them out for a caller who is no administrator.
+func (l *live) exportAccounts(ctx context.Context, s *cli.Session) error {
+	err := l.readAccounts(ctx, s.API)
+	switch api.Status(err) {
+	case http.StatusUnauthorized: // an open cluster, since it has shown the rest
+		s.Note("You are not logged in: the export has no accounts. To add them, run rollcall login --user admin first.")
+	case http.StatusForbidden:
+		s.Note("You are no administrator: the export has no accounts, and only the services and quotas that you may read.")
+	default:
+		return err
+	}
+	return nil
 }
 
 // result is what diff and apply print. Applied counts the changes made, from the first.
@@ -243,7 +254,7 @@ allows a failover but no outage.`,
 		if err := judged.Refusal(); err != nil {
 			return err
 		}
-		if err := checkQuotaPermission(ctx, s.API, changes); err != nil {
+		if err := checkAdministration(ctx, s, changes); err != nil {
 			return err
 		}
 		if err := confirm(s, changes, doubted || judged.NeedsConsent()); err != nil {
@@ -252,6 +263,19 @@ allows a failover but no outage.`,
 		applied, err := apply(ctx, s, changes)
 		return errors.Join(err, result{changes, applied}.print(s, fmt.Sprintf("Applied %d of %s.", applied, total)))
 	})
+}
+
+// checkAdministration keeps apply from failing halfway. Whoever has read the accounts may also change them.
+func checkAdministration(ctx context.Context, s *cli.Session, changes []change) error {
+	for _, c := range changes {
+		switch {
+		case c.Kind == kindQuota, c.Kind == kindFallback:
+			return s.RequireAdmin(ctx, "change the "+c.Kind+" of "+c.Name)
+		case c.Kind == "namespace" && c.Action == remove:
+			return s.RequireAdmin(ctx, "delete the namespace "+c.Name)
+		}
+	}
+	return nil
 }
 
 func withdrawsAccess(c change) bool {

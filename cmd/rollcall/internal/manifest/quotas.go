@@ -12,7 +12,6 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/text/input"
 	"github.com/rollcall-io/rollcall/registry"
@@ -108,29 +107,11 @@ func (l *live) exportQuotas(ctx context.Context, c *api.Client, scope string) er
 	if err := l.readQuotas(ctx, c, scope); err != nil || l.Quotas == nil || len(l.Quotas) > 0 {
 		return err
 	}
-	admin, err := administers(ctx, c)
-	if !admin {
+	caller, err := c.Whoami(ctx)
+	if caller.Auth && !caller.Admin {
 		l.Quotas = nil
 	}
 	return err
-}
-
-func administers(ctx context.Context, c *api.Client) (bool, error) {
-	var caller apiv1.Identity
-	err := c.Get(ctx, api.Path("whoami"), nil, &caller)
-	return caller.Admin || !caller.Auth, err
-}
-
-// checkQuotaPermission keeps apply from failing at its last change.
-func checkQuotaPermission(ctx context.Context, c *api.Client, changes []change) error {
-	i := slices.IndexFunc(changes, func(c change) bool { return c.Kind == kindQuota })
-	if i < 0 {
-		return nil
-	}
-	if admin, err := administers(ctx, c); admin || err != nil {
-		return err
-	}
-	return cli.Exitf(cli.ExitDenied, "only an administrator may change the quota of %s, so nothing was applied: remove the section quotas, or log in as one", changes[i].Name)
 }
 
 // withQuotas adds the changes of quotas to the others. Limits are loosened first and tightened last, so

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/manifest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/accountsync"
@@ -152,6 +153,10 @@ func (m *migration) copyNames(ctx context.Context, a *accounts, r *copied) error
 		return err
 	}
 	steps, refused, err := accountsync.PlanNames(ctx, m.API, users)
+	if api.IsDenied(err) {
+		m.Note("Leaving out the names of %s: only an administrator of rollcall may create them.", output.Count(len(users), "user"))
+		return nil
+	}
 	if err != nil {
 		return err
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
@@ -67,7 +66,7 @@ func (a *accounts) compare() []accountsync.Finding {
 
 func (a *accounts) kept(f accountsync.Finding) bool { return a.record.Entries[keptEntry(f)] != "" }
 
-// findings has blockers also while rollcall's accounts are off.
+// findings has blockers also while rollcall is open.
 func (a *accounts) findings() (all findings) {
 	for _, f := range a.compare() {
 		switch id := accountsync.ID(f.Kind, f.Name); {
@@ -82,7 +81,7 @@ func (a *accounts) findings() (all findings) {
 	return all
 }
 
-var accountsOff = notice("setting", "--auth", "off in rollcall, so accounts have no effect and everybody may do everything")
+var accountsOff = notice("setting", "--auth", "off in rollcall, so applications need no account and no permission limits them")
 
 // accountFindings are those of a comparison. While rollcall lets everybody in, they block only with --accounts.
 func (m *migration) accountFindings(a *accounts) findings {
@@ -100,7 +99,7 @@ func (m *migration) accountFindings(a *accounts) findings {
 
 // accountsHidden reports whether a side does not show its accounts, or not to this caller.
 func accountsHidden(err error) bool {
-	return nacos.IsRefusal(err) || errors.Is(err, accountsync.ErrOldNode) || api.Status(err) == http.StatusForbidden
+	return nacos.IsRefusal(err) || errors.Is(err, accountsync.ErrOldNode) || api.IsDenied(err)
 }
 
 // compareAccounts goes on without accounts that are hidden, unless they were asked for. They belong to no
@@ -124,7 +123,7 @@ func (m *migration) addAccounts(ctx context.Context, v *verdict) {
 	a, err := m.readAccounts(ctx)
 	if accountsHidden(err) && !m.accounts {
 		if on, authErr := accountsync.Enforced(ctx, m.API); authErr == nil && !on {
-			v.Blind = append(v.Blind, "Accounts, which are off in rollcall: "+err.Error())
+			v.Blind = append(v.Blind, "Accounts, which applications do not need in rollcall: "+err.Error())
 			return
 		}
 	}

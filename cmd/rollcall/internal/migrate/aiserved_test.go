@@ -116,7 +116,7 @@ func TestRecordedMCPServers_ArriveWholeAndStopBlocking(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		var live recordedAI
 		readRecording(t, "3.0.3-ai", &live)
-		ours, node := startNode(t)
+		ours, node := startNode(t, withoutLogins)
 		ours.publish("own", "1")
 		sh, source := ours.shell(t), live.Before.serve(t, asNacos1)+fast
 		if got := aiBlockers(sh, source); strings.Count(got, "not in rollcall") != 4 {

@@ -149,7 +149,7 @@ func (s side) moveProviders(nacos recording) {
 func TestRecordedNacos_MovesAndCanBeSwitchedOff(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		before, after := recorded(t, "2.5.1")
-		ours, node := startNode(t)
+		ours, node := startNode(t, withoutLogins)
 		sh, source := ours.shell(t), before.serve(t, asNacos1)+fast
 		prints := func(line string, code int, texts ...string) {
 			t.Helper()
@@ -197,7 +197,7 @@ func TestRecordedNacos_MovesAndCanBeSwitchedOff(t *testing.T) {
 func TestRecordedNacos3_ChangesAfterTheImportBlockUntilTaken(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		before, after := recorded(t, "3.0.3")
-		ours, _ := startNode(t)
+		ours, _ := startNode(t, withoutLogins)
 		ours.publish("own", "1")
 		sh := ours.shell(t)
 		run := func(line, phase string, nacos recording) {

@@ -114,6 +114,8 @@ func verdictOf(sh *clitest.Shell, source string) (v verdict) {
 	if err := json.Unmarshal([]byte(r.Stdout), &v); err != nil || v.Safe != (r.Code == cli.ExitOK) || !v.Safe && r.Code != cli.ExitDiffers {
 		sh.T.Fatalf("%+v", r)
 	}
+	// The node that stands in for Nacos has an admin too, and does not show its hash.
+	v.Findings = slices.DeleteFunc(v.Findings, func(f finding) bool { return f.Name == "user/admin" && !f.Blocks })
 	return v
 }
 

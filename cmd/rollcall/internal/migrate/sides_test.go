@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
 	"net/url"
 	"slices"
 	"strings"
@@ -60,6 +59,9 @@ func startNode(t *testing.T, tweaks ...func(*server.Options)) (side, *cluster.Me
 	c.Until("a cluster id", func() bool { return m.Node.Raft().Status().ClusterID != "" })
 	return side{t: t, base: m.HTTP, grpc: m.Node.GRPC().Addr().String(), client: c.Client(wait.Patience)}, m
 }
+
+// withoutLogins is a tweak for a migration that leaves the accounts behind.
+func withoutLogins(o *server.Options) { o.AuthOff = true }
 
 // startPair applies the tweaks to ours.
 func startPair(t *testing.T, tweaks ...func(*server.Options)) (theirs, ours side) {
@@ -143,7 +145,7 @@ type interceptor func(http.ResponseWriter, *http.Request) bool
 // front puts a proxy before s and returns its URL.
 func (s side) front(intercept interceptor) string {
 	target, _ := url.Parse(s.base)
-	proxy := httputil.NewSingleHostReverseProxy(target)
+	proxy := clitest.Relay(target)
 	proxy.Transport = s.client.Transport
 	proxy.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) }
 	front := memnet.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -35,7 +35,6 @@ const (
 	remedyWithAdmin  Remedy = "To give Nacos' password to an administrator of rollcall, run rollcall import SOURCE --accounts --admin USER."
 	remedyBind       Remedy = "A role with other permissions than in Nacos is given to no user: take the role with rollcall import SOURCE --take 'role/NAME', or run rollcall accounts bind USER ROLE."
 	remedyCase       Remedy = "Names that differ only in case may be one in Nacos' database: spell them alike there, or run rollcall import SOURCE --keep 'NAME'."
-	remedyFirst      Remedy = "Start the nodes with --auth, which creates the user admin."
 	remedyGrant      Remedy = "Grant by hand what a role lacks, with rollcall accounts grant, then run rollcall import SOURCE --keep 'NAME'."
 	remedyNamespace  Remedy = "If applications use that display name as their namespace id, create the namespace with this id in rollcall, then run rollcall import SOURCE --take 'NAME'. If none does, use --keep 'NAME'."
 	remedyRename     Remedy = "Replace in Nacos a name that rollcall cannot hold, or leave it behind with rollcall import SOURCE --keep 'NAME'."
@@ -53,7 +52,7 @@ func Compare(from *Source, to *Target, wasInNacos func(user string) bool) []Find
 		case wasInNacos(name) && (!to.users[name].noPassword || p.signsIn(name) && to.users[name].hasBinding()):
 			all = append(all, Finding{KindUser, name, "deleted in Nacos, but can log in to rollcall", p.settling(name)})
 		case to.users[name].source != "" && !to.users[name].hasBinding(): // they come and go with their groups
-		case name != firstAccount:
+		case name != account.FirstUser:
 			all = append(all, Finding{KindUser, name, "only in rollcall", ""})
 		}
 	}
@@ -83,8 +82,6 @@ func (p pair) settling(name string) Remedy {
 func (p pair) login(name string) Finding {
 	f := Finding{Kind: KindUser, Name: name}
 	switch theirs, ours := p.from.users[name], p.to.users[name]; {
-	case name == firstAccount && !p.to.Enforced && (ours == nil || ours.noPassword):
-		f.Detail, f.Remedy = "cannot log in: the name is kept for rollcall's first administrator", remedyFirst
 	case ours == nil:
 		f.Detail, f.Remedy = "cannot log in: not in rollcall", RemedyImport
 	case p.samePassword(name):
@@ -101,7 +98,7 @@ func (p pair) login(name string) Finding {
 		f.Detail, f.Remedy = "cannot log in: an earlier import gave it a random password", p.settling(name)
 	case !ours.noPassword && theirs.Hash == "":
 		f.Detail = "the password is not compared: the source does not show its hash"
-	case !ours.noPassword && name == firstAccount && ours.admin:
+	case !ours.noPassword && name == account.FirstUser && ours.admin:
 		f.Detail, f.Remedy = "its password is not copied: rollcall has its own administrator of this name", remedyOurAdmin
 	case !ours.noPassword:
 		f.Detail = "its password was set separately on the two sides, and may differ"

@@ -10,9 +10,6 @@ import (
 	"github.com/rollcall-io/rollcall/registry/account"
 )
 
-// firstAccount becomes an administrator with a new password when accounts are first turned on, so it is not copied before.
-const firstAccount = "admin"
-
 // Choices are what the operator has decided.
 type Choices struct {
 	// Admins become administrators if they are in Nacos, and rollcall's user of that name is Nacos'.
@@ -82,7 +79,7 @@ func (p pair) roleFits(role string) bool {
 // unfinished reports whether a user is missing, or has no password and no right beyond those in Nacos.
 func (p pair) unfinished(name string) bool {
 	theirs, ours := p.from.users[name], p.to.users[name]
-	if name == firstAccount && !p.to.Enforced || ours != nil && ours.source == apiv1.SourceOIDC {
+	if ours != nil && ours.source == apiv1.SourceOIDC {
 		return false
 	}
 	widens := func(role string) bool {

@@ -19,7 +19,7 @@ var ErrOldNode = errors.New("this rollcall node is too old to import or compare 
 
 // Target is rollcall's accounts.
 type Target struct {
-	// Enforced says that accounts are on.
+	// Enforced says that applications need accounts.
 	Enforced bool
 	// directory says that people sign in through LDAP.
 	directory bool
@@ -82,11 +82,10 @@ func ReadTarget(ctx context.Context, c *api.Client, from *Source) (*Target, erro
 	return t, t.findPlaceholders(ctx, c, from)
 }
 
-// Enforced reports whether rollcall's accounts are on.
+// Enforced reports whether applications need accounts. They run on other machines, even if this command does not.
 func Enforced(ctx context.Context, c *api.Client) (bool, error) {
-	var caller apiv1.Identity
-	err := c.Get(ctx, api.Path("whoami"), nil, &caller)
-	return caller.Auth, err
+	caller, err := c.Whoami(ctx)
+	return caller.Auth || caller.AuthMode == account.AuthRemote.String(), err
 }
 
 func newTarget(users []apiv1.User, fingerprints []apiv1.UserFingerprint, roles []apiv1.Role) *Target {

@@ -47,7 +47,11 @@ func TestSharedAddress_IsAProblemAfterAMinute(t *testing.T) {
 }
 
 func TestSharedAddress_ACorrectFleetHasNone(t *testing.T) {
-	onFirstDay(t, func(o *server.Options) { o.TrustedProxies = []string{"127.0.8.0/24"} }, func(d *firstDay) {
+	openBehindProxies := func(o *server.Options) {
+		o.AuthOff = true
+		o.TrustedProxies = []string{"127.0.8.0/24"}
+	}
+	onFirstDay(t, openBehindProxies, func(d *firstDay) {
 		twice := func(setup, service, ip string, port int, metadata grpcclient.Object, hosts ...string) {
 			for _, host := range hosts {
 				claim(d.connect(host, ip, setup), service, ip, port, metadata)

@@ -35,7 +35,7 @@ func TestReads_OfAMissingKeyAreNamedAfterTheApplicationHasExited(t *testing.T) {
 			"127.0.2.3 has read orders.yml.*file-extension", "!127.0.2.9")
 		d.prints("configs listeners --address 127.0.2.9", 0, "!has read")
 		d.prints("problems", 0, "No problems found")
-		d.prints("doctor", 0, "!127.0.2")
+		d.prints("doctor", 0, "!warn .*127.0.2")
 
 		d.read("127.0.2.2", "", devID, "orders.yaml").ListenConfigs(grpcclient.Config{Tenant: devID, Group: "DEFAULT_GROUP", DataID: "orders.yaml"}.Holding(""))
 		d.prints("configs listeners orders.yaml"+in, 0, "127.0.2.1 has read", "!127.0.2.2 has read")
@@ -63,7 +63,7 @@ func TestReads_WithoutAListenAreNamedWhereAChangeIsExpectedToArrive(t *testing.T
 			"config.refresh-enabled", "not imported needs .*shared-configs")
 		d.prints("configs listeners --address 127.0.2.2", 0, "has read common.yaml", "!has read orders.yaml")
 		d.prints("problems", 0, "No problems found")
-		d.prints("doctor", 0, "!127.0.2")
+		d.prints("doctor", 0, "!warn .*127.0.2")
 	})
 }
 

@@ -59,6 +59,7 @@ func openShop(t *testing.T, l layout, accounts bool) *shop {
 	s.node = cluster.Start(t, 1, func(o *server.Options) {
 		o.HTTPAddr = "127.0.0.1:8848"
 		o.GRPCAddr = "127.0.0.1:9848"
+		o.AuthOff = !accounts
 		if accounts {
 			o.Auth = true
 			o.AuthAdminPasswordFile = "password"

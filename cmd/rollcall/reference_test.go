@@ -62,7 +62,7 @@ func TestSettings_AreInTheReference(t *testing.T) {
 // mayDiffer are the settings that doctor does not compare with its list, by the reason.
 var mayDiffer = map[string]string{
 	"names the node or its machine": `node-id data-dir http-addr peer-addr push-addr advertise dns-addr debug-addr`,
-	"counts only at a first start":  `bootstrap-expect log-store`,
+	"counts only at a first start":  `bootstrap-expect log-store auth-admin-password-file`,
 	"has a check of its own":        `join await-import links links-file cluster-secret-file tls-ca-file tls-cert-file tls-key-file`,
 	"goes with a compared setting":  `http-tls-key-file grpc-tls-key-file`,
 	"the lowest value counts":       `max-feature-level`,

@@ -102,11 +102,12 @@ func form(t testing.TB, first, n int, election time.Duration, tweak func(*server
 		m.Start()
 	}
 	c.WaitReady()
+	held := slices.ContainsFunc(c.nodes, func(m *Member) bool { return m.held })
 	c.Until("cluster id, member records and the decision on logins, the last entries of a cluster's formation", func() bool {
 		return !slices.ContainsFunc(c.nodes, func(m *Member) bool {
 			state := m.Node.State()
 			complete := len(state.Members()) >= n && state.AuthMode() != account.AuthUnset
-			return m.Node.Raft().Status().ClusterID == "" || !m.held && !complete
+			return m.Node.Raft().Status().ClusterID == "" || !held && !complete
 		})
 	})
 	for _, m := range c.nodes {

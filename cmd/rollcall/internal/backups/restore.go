@@ -173,7 +173,7 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 	case r.keepAccounts:
 		s.Note("the cluster kept its accounts, tokens and revocations")
 	case result.KeptAccounts:
-		s.Note("accounts were off where the backup was taken, so the cluster kept its own")
+		s.Note("nobody had used accounts when the backup was taken, so the cluster kept its own")
 	case b.Users > 0:
 		s.Note("the accounts and passwords are now those of the backup: you may have to log in again")
 	}

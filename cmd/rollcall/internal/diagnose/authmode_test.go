@@ -69,7 +69,7 @@ func TestDoctor_NeedsNoLoginOnAnOpenCluster(t *testing.T) {
 		}
 		s.Must("status")
 		s.Must("verify")
-		s.Fails("debug $DIR/report.zip", 0, "Administration from another machine needs a login")
+		s.Fails("debug $DIR/report.zip", cli.ExitDenied, "Administration from another machine needs a login")
 
 		t.Setenv(cli.EnvPassword, clitest.AdminPassword)
 		report = s.Must("doctor --user admin")

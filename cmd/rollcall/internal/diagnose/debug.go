@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"net/http"
 	"net/url"
 	"os"
 	"path"
@@ -60,7 +61,11 @@ func collect(ctx context.Context, s *cli.Session) (bundle, error) {
 	b := bundle{}
 	b.add("status.json", st)
 	var d apiv1.Diagnostics
-	if b.fetch(ctx, s, survey("diagnostics", "details", "true"), &d) {
+	err = b.fetch(ctx, s, survey("diagnostics", "details", "true"), &d)
+	if api.Status(err) == http.StatusUnauthorized {
+		return nil, err
+	}
+	if err == nil {
 		b.addDiagnostics(st, d)
 	}
 	requests := []api.Request{survey("verification")}
@@ -70,22 +75,22 @@ func collect(ctx context.Context, s *cli.Session) (bundle, error) {
 	}
 	for _, r := range requests {
 		var answer json.RawMessage
-		if b.fetch(ctx, s, r, &answer) {
+		if b.fetch(ctx, s, r, &answer) == nil {
 			b.add(path.Base(r.Path)+".json", answer)
 		}
 	}
 	return b, ctx.Err()
 }
 
-// fetch reports whether the request succeeded, and records the error otherwise.
-func (b bundle) fetch(ctx context.Context, s *cli.Session, r api.Request, answer any) bool {
+// fetch records the error of a request in the bundle, and returns it.
+func (b bundle) fetch(ctx context.Context, s *cli.Session, r api.Request, answer any) error {
 	s.Note("Collecting %s", path.Base(r.Path))
 	err := s.API.Do(ctx, r, answer)
 	if err != nil {
 		s.Note("  failed: %v", err)
 		b["errors.txt"] += fmt.Sprintf("%s: %v\n", r.Path, err)
 	}
-	return err == nil
+	return err
 }
 
 func (b bundle) add(name string, v any) {
@@ -109,7 +114,7 @@ func (b bundle) addDiagnostics(st status, d apiv1.Diagnostics) {
 // addEvents leaves out the free text of events, which can quote metadata and reasons.
 func (b bundle) addEvents(ctx context.Context, s *cli.Session) {
 	var events apiv1.Feed[apiv1.Event]
-	if b.fetch(ctx, s, local("events", "limit", "1000"), &events) {
+	if b.fetch(ctx, s, local("events", "limit", "1000"), &events) == nil {
 		for i := range events.Items {
 			events.Items[i].Detail, events.Items[i].Summary = "", ""
 		}

@@ -4,7 +4,7 @@
 #   scripts/cluster.sh up         build the binary, make a secret, start n1 n2 n3, wait until all are ready
 #   scripts/cluster.sh up --sites 2
 #                                 also start n4 n5 n6 as a second cluster, ten ports higher. The sites, east and west, are
-#                                 linked without accounts, and public falls back to the other's, until down --wipe
+#                                 linked without tokens, and public falls back to the other's, until down --wipe
 #   scripts/cluster.sh status     a table: process, readiness, leader, applied index
 #   scripts/cluster.sh kill N     kill -9 node N (1 to 3, or to 6 with two sites)
 #   scripts/cluster.sh restart N  start node N again (after stopping it if it runs)
@@ -106,7 +106,7 @@ choose_sites() { # the arguments of up
   esac
   if [ "$sites" = 1 ]; then return; fi
   [[ ${ROLLCALL_AUTH:-false} = false && -z ${ROLLCALL_CONFIG:-} ]] ||
-    die "two sites run without accounts and with their own settings files: unset ROLLCALL_AUTH and ROLLCALL_CONFIG"
+    die "two sites run with --auth=false and with their own settings files: unset ROLLCALL_AUTH and ROLLCALL_CONFIG"
   [ "$http_base" -le 64523 ] || die "ROLLCALL_CLUSTER_HTTP_PORT=$http_base: must be at most 64523 with two sites"
 }
 

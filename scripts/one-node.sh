@@ -18,7 +18,7 @@ await() { # what, command...
 }
 
 start_node() { # flag...
-  "$rollcall" serve --data-dir "$tmp/data" --http-addr "$ROLLCALL_ADDR" --grpc-addr off "$@" 2>"$tmp/node.log" &
+  "$rollcall" serve --data-dir "$tmp/data" --http-addr "$ROLLCALL_ADDR" --grpc-addr off "$@" >"$tmp/node.log" 2>&1 &
   node=$!
   await "the node is ready" curl -fs "$ROLLCALL_ADDR/readyz"
 }

@@ -37,6 +37,7 @@ func TestCompose_SurvivesWhatHappensToContainers(t *testing.T) {
 	s := &scene{stack: newStack(t)}
 	t.Logf("three healthy containers after %s", s.up().Round(100*time.Millisecond))
 	s.image()
+	password := s.printedPassword()
 	for _, n := range names {
 		s.mustRegister(n)
 	}
@@ -53,6 +54,8 @@ func TestCompose_SurvivesWhatHappensToContainers(t *testing.T) {
 	s.killLeader()
 	s.moveAll()
 	s.backUpAndRestore()
+	s.administerFromHost(password)
+	s.askForAccounts()
 }
 
 // image checks what the containers are made of.

@@ -76,7 +76,7 @@ start_nodes() { # host
   "$rollcall" secret --file "$work/secret" >/dev/null
   for port in 8848 8849 8850; do
     "$rollcall" serve --data-dir "$work/$port" --http-addr "$1:$port" --peer-addr "$1:$((port - 1000))" \
-      --bootstrap-expect 3 --join "$1:7848,$1:7849,$1:7850" --cluster-secret-file "$work/secret" 2>"$work/$port.log" &
+      --bootstrap-expect 3 --join "$1:7848,$1:7849,$1:7850" --cluster-secret-file "$work/secret" >"$work/$port.log" 2>&1 &
     pids[port]=$!
   done
   eventually "three nodes are ready" curl -fsS --fail-early "$1:[8848-8850]/readyz"

@@ -20,6 +20,7 @@ KINDS = {
     "policy/v1": ["PodDisruptionBudget"],
     "networking.k8s.io/v1": ["NetworkPolicy"],
     "cert-manager.io/v1": ["Certificate"],
+    "monitoring.coreos.com/v1": ["ServiceMonitor"],
 }
 CORE = "/api/v1/namespaces/default"
 SET = "/apis/apps/v1/namespaces/default/statefulsets/rollcall"
@@ -140,8 +141,8 @@ class Upgrades(unittest.TestCase):
     def test_notes(self):
         self.install()
         self.allowed("replicaCount=5,backup.s3url=a,args={--auth}", "no memory limit", "replicaCount. Use replicas.",
-                     "the value backup.s3url", "--user admin", "Its password", "Permissive mode was skipped")
-        self.assertNotIn("does not know", self.allowed("global.a=1,podLabels.a=b", "port-forward", "-- /rollcall members"))
+                     "the value backup.s3url", "--user admin", "Its password")
+        self.assertNotIn("does not know", self.allowed("global.a=1,podLabels.a=b", "port-forward", "--user admin", "Its password", "accounts password admin"))
 
     def test_only_removed_members_leave(self):
         self.install("replicas=5")
@@ -266,7 +267,7 @@ class Upgrades(unittest.TestCase):
 
     def test_a_reset_needs_a_stateful_set(self):
         result = self.helm("install", "rollcall", CHART, "--set", "auth.resetPassword=true")
-        self.assertIn("starts every pod without accounts", result.stdout)
+        self.assertIn("starts every pod on loopback", result.stdout)
         del self.objects[SET]
         self.refused("", "needs a running StatefulSet")
         self.allowed("auth.resetPassword=false")
@@ -275,10 +276,38 @@ class Upgrades(unittest.TestCase):
         self.install()
         self.allowed("args={--http-tls-client-ca-file=/a}", "--ca-file ca.pem --cert-file client.pem --key-file client-key.pem\n")
 
-    def test_accounts_are_prepared_first(self):
+    def test_an_installation_names_both_ways_in(self):
+        notes = self.helm("install", "rollcall", CHART).stdout
+        self.assertIn("need an account", notes)
+        self.assertIn("extraEnv.ROLLCALL_AUTH=false", notes)
+
+    def test_a_change_of_who_needs_a_login_is_named(self):
         pod = self.install("auth.adminPasswordSecret=admin")[0]
         self.assertNotIn("--auth", pod["spec"]["containers"][0]["args"])
-        self.assertNotIn("Permissive mode was skipped", self.allowed("auth.enabled=true", "turns accounts on", "accounts rotate-key", "- --auth\n"))
+        self.assertNotRegex(self.allowed(""), "WARNING: (this upgrade|every client|the cluster)")
+        self.allowed("auth.enabled=true", "asks every client for a login", "- --auth\n")
+        self.allowed("extraEnv.ROLLCALL_AUTH=false", "opens the cluster")
+        self.allowed("extraEnv.ROLLCALL_AUTH=off", "opens the cluster")
+
+    def test_removing_auth_opens_nothing(self):
+        self.install("auth.enabled=true,auth.adminPasswordSecret=admin")
+        self.allowed("auth.enabled=false", "still needs a login")
+        self.allowed("auth.enabled=false,extraEnv.ROLLCALL_AUTH=false", "opens the cluster")
+
+    def test_removing_the_variable_closes_nothing(self):
+        self.install("args={--auth=false}")
+        self.allowed("args={--log-level=info}", "stays open")
+        self.allowed("args={--auth}", "asks every client for a login")
+
+    def test_the_end_of_a_reset_changes_no_decision(self):
+        self.install("replicas=1,auth.resetPassword=true")
+        self.assertNotIn("stays open", self.allowed("auth.resetPassword=false"))
+
+    def test_prometheus_needs_an_account(self):
+        self.install()
+        self.allowed("serviceMonitor.enabled=true", "refuses Prometheus")
+        for remedy in "serviceMonitor.basicAuthSecret=a", "extraEnv.ROLLCALL_AUTH=false":
+            self.assertNotIn("refuses Prometheus", self.allowed(f"serviceMonitor.enabled=true,{remedy}"))
 
     def test_a_removed_link_is_named(self):
         link = "links[0].servers={http://127.0.0.1:1},links[0].name="
@@ -288,7 +317,6 @@ class Upgrades(unittest.TestCase):
 
     def test_a_reset_reaches_one_pod_once(self):
         self.install("auth.enabled=true,auth.adminPasswordSecret=admin")
-        self.allowed("auth.enabled=false", "turns accounts off")
         output = self.allowed("auth.resetPassword=true", "partition: 2", "--http-addr=127.0.0.1:", "--grpc-addr=127.0.0.1:")
         self.assertNotRegex(output, "/livez|--auth-admin-password-file")
         self.refused("auth.resetPassword=true,replicas=5", "separate upgrades")

@@ -27,16 +27,19 @@ extraEnv:
 extraVolumes: []
 extraVolumeMounts: []
 
+# In a new cluster, other pods need an account. To let them in without one, put ROLLCALL_AUTH: "false" into extraEnv.
 auth:
-  # Ask every client for an account. On a running cluster, set adminPasswordSecret alone first; see the README.
+  # Also ask kubectl exec, port-forwards and sidecars for a login, and close an open cluster; see "Accounts" in the README.
+  # The cluster stores that, and false does not undo it.
   enabled: false
-  # An existing Secret whose key "password" holds the first password of admin, of at least 8 characters. Changing it later changes no password.
+  # An existing Secret whose key "password" holds the first password of admin, of at least 8 characters. Without it, one pod prints one.
+  # It also replaces a printed password, but no other.
   adminPasswordSecret: ""
-  # Restarts the highest pod without accounts and on loopback; see "Reset a lost password" in the README.
+  # Restarts the highest pod on loopback, where it asks for no login; see "Reset a lost password" in the README.
   resetPassword: false
 
 # Links to the clusters of other sites, as in docs/sites.md, with existing Secrets in place of files.
-# With accounts, install without links first: only a running cluster makes a token. See the README.
+# Unless both sites are open, install without links first: only a running cluster makes a token. See the README.
 links: []
 #  - name: east-west
 #    servers: [https://rollcall.west.example.com:8848]
@@ -115,7 +118,7 @@ serviceMonitor:
   enabled: false
   # The labels by which your Prometheus selects ServiceMonitors.
   labels: {}
-  # With accounts: a Secret with the keys "username" and "password".
+  # A Secret with the keys "username" and "password". Only an open cluster serves its metrics without one.
   basicAuthSecret: ""
 
 # A pod that runs `rollcall members recover` on a stopped pod's volume. Only for `helm template`; see the README.

@@ -11,7 +11,7 @@ from podlogs import PodLogs
 from release import Release
 from terminal import Terminal
 
-# The clients always send the credentials of the user shop, which a cluster without accounts ignores.
+# The clients always send the credentials of the user shop, which an open cluster ignores.
 PASSWORD = "password-of-shop"
 
 
@@ -42,11 +42,18 @@ class Trial:
                 self._report(False, traceback.format_exc())
         return self._passed
 
-    def begin(self, *options, **choices):
-        """Installs the chart and starts the clients. Takes the arguments of Release.install."""
+    def begin(self):
+        """Installs the chart, logs in with the printed password, and starts the clients."""
         with self.step("install"):
-            self.release.install(*options, **choices)
+            self.release.install()
+            printed = until("the password of admin", lambda: self.terminal.run(self.terminal.documented("Its password")))
+            self.terminal.env.update(ROLLCALL_USER="admin", ROLLCALL_PASSWORD=printed.split()[-1])
+            self.create_shop()
         self.start_clients()
+
+    def create_shop(self):
+        self.terminal.run(f"echo {PASSWORD} | rollcall accounts create shop")
+        self.terminal.run("rollcall accounts bind shop shop; rollcall accounts grant shop 'public:*:*' rw")
 
     def start_clients(self):
         address = self.release.address()

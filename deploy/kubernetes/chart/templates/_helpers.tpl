@@ -77,8 +77,8 @@ imagePullPolicy: {{ $policy | default "IfNotPresent" }}
 {{- range (.spec).containers }}{{ if eq .name "rollcall" }}{{ toJson . }}{{ end }}{{ end -}}
 {{- end }}
 
-{{/* "true" if the flags or variables of a pod turn a setting on. Takes a list of the pod and the flag's name. */}}
-{{- define "rollcall.sets" -}}
+{{/* What the flags or variables of a pod give a setting, in lower case. Takes a list of the pod and the flag's name. */}}
+{{- define "rollcall.setting" -}}
 {{- $container := include "rollcall.container" (first .) | fromJson -}}
 {{- $flag := print "--" (last .) -}}
 {{- $variable := print "ROLLCALL_" (last . | upper | replace "-" "_") -}}
@@ -89,7 +89,21 @@ imagePullPolicy: {{ $policy | default "IfNotPresent" }}
 {{- range $container.args -}}
   {{- if eq . $flag }}{{ $value = "true" }}{{ else if hasPrefix (print $flag "=") . }}{{ $value = trimPrefix (print $flag "=") . }}{{ end -}}
 {{- end -}}
-{{- if not (has (lower $value) (list "" "false" "0")) }}true{{ end -}}
+{{- lower $value -}}
+{{- end }}
+
+{{/* "true" if a pod turns a setting on. Takes the list of rollcall.setting. */}}
+{{- define "rollcall.sets" -}}
+{{- if not (has (include "rollcall.setting" .) (list "" "false" "no" "off" "0")) }}true{{ end -}}
+{{- end }}
+
+{{/* What a pod says about logins: "on", "off", "reset" for a lost password, or nothing, which leaves it to the cluster. */}}
+{{- define "rollcall.auth" -}}
+{{- if include "rollcall.sets" (list . "auth") }}on
+{{- else if not (include "rollcall.setting" (list . "auth")) }}
+{{- else if hasPrefix "127.0.0.1:" (include "rollcall.setting" (list . "http-addr")) }}reset
+{{- else }}off
+{{- end -}}
 {{- end }}
 
 {{/* An empty quantity is left out. That is the way to remove a limit, since --reuse-values does not apply a null. */}}

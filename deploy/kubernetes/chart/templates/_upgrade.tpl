@@ -60,7 +60,7 @@ replicas=0 stops the whole cluster; its volumes stay. If you mean that, {{ .conf
   {{ $.kubectl }} exec {{ $.Release.Name }}-0 -- /rollcall members remove {{ . }} --yes
 {{- end }}
 
-With accounts, run rollcall through kubectl port-forward instead. A pod that is down or has restarted cannot show its
+If that needs a login, run rollcall through kubectl port-forward instead. A pod that is down or has restarted cannot show its
 removal: once "rollcall members" no longer lists it as a member, {{ .confirm }}
 {{- end -}}
 {{- end }}
@@ -201,7 +201,7 @@ so the rollout may reach every pod. Upgrade the image first. If you know that th
 {{- if has (toString .Values.skipUpgradeCheck | lower) (list "true" "yes" "1") }}true{{ end -}}
 {{- end }}
 
-{{/* During a reset, lower pods are made from the last revision that was rolled out in full, which may lack accounts. */}}
+{{/* During a reset, lower pods are made from the last revision that was rolled out in full, which may be outdated. */}}
 {{- define "rollcall.guard.reset" -}}
 {{- if (.Values.auth).resetPassword -}}
 {{- if dig "spec" "updateStrategy" "rollingUpdate" "partition" 0 .set }}

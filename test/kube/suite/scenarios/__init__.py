@@ -3,7 +3,7 @@
 from . import accounts, memory, pods, size, spring, tls, upgrades, volumes
 
 SCENARIOS = {
-    "accounts": accounts.turn_on,
+    "accounts": accounts.open_and_close,
     "lose-pods": pods.lose,
     "replace-pods": pods.replace,
     "resize": size.grow_and_shrink,

@@ -1,21 +1,29 @@
 from checks import until
-from trial import PASSWORD
 
 FIRST, SECOND = "first-password-of-admin", "second-password-of-admin"
+LIST = "/nacos/v1/ns/instance/list?serviceName=orders"
 
 
-def turn_on(trial):
-    """Follows the README to prepare accounts on a running cluster, and to turn them on."""
+def open_and_close(trial):
+    """Follows the README to open a new cluster, to ask everybody for a login, and to replace a lost password in between."""
     terminal = trial.terminal
     trial.begin()
-    with trial.step("prepare accounts"):
+    require_accounts(trial)
+    with trial.step("open the cluster"):
+        terminal.run(terminal.documented("extraEnv.ROLLCALL_AUTH=false"))
+        for pod in trial.release.pods():
+            until(f"{pod.ip} to be open", lambda pod=pod: terminal.run(f"curl -fsS {pod.ip}:8848{LIST}"))
+            terminal.refused(f"curl -fsS {pod.ip}:8848/api/v1/backup", "401")
+
+    with trial.step("set a lost password in a pod"):
         choose_password(terminal, FIRST)
-        terminal.run(terminal.documented("auth.adminPasswordSecret="))
-        create_shop(terminal)
-    trial.restart_applications()  # as the guide asks: a token from before the preparation is worthless
-    with trial.step("turn on accounts"):
+        terminal.run(terminal.documented("exec -i rollcall-0"))
+        terminal.run("rollcall accounts")
+
+    with trial.step("ask everybody for a login"):
         terminal.run(terminal.documented("auth.enabled=true"))
         require_accounts(trial)
+        terminal.refused("kubectl exec rollcall-0 -- /rollcall services", "password")
 
 
 def reset_password(trial):
@@ -25,7 +33,7 @@ def reset_password(trial):
         choose_password(terminal, FIRST)
         terminal.run("kubectl create secret generic rollcall-admin --from-file=password")
         release.install("--set auth.enabled=true,auth.adminPasswordSecret=rollcall-admin")
-        create_shop(terminal)
+        trial.create_shop()
     trial.start_clients()
 
     with trial.step("use a forwarded port"):
@@ -49,12 +57,7 @@ def choose_password(terminal, password):
     terminal.env.update(ROLLCALL_USER="admin", ROLLCALL_PASSWORD=password)
 
 
-def create_shop(terminal):
-    terminal.run(f"echo {PASSWORD} | rollcall accounts create shop")
-    terminal.run("rollcall accounts bind shop shop; rollcall accounts grant shop 'public:*:*' rw")
-
-
 def require_accounts(trial):
     for pod in trial.release.pods():
-        trial.terminal.refused(f"curl -fsS {pod.ip}:8848/nacos/v1/ns/instance/list?serviceName=orders", "403")
+        trial.terminal.refused(f"curl -fsS {pod.ip}:8848{LIST}", "403")
         trial.terminal.run(f"rollcall accounts --addr {pod.ip}:8848")

@@ -1,6 +1,7 @@
 import kubeapi
 from checks import require, until
 from load import Load, request
+from trial import PASSWORD
 
 
 def roll_out(trial):
@@ -8,6 +9,8 @@ def roll_out(trial):
     example, run = trial.work / "spring-cloud", trial.terminal.run
     trial.begin()
     with trial.step("start the example"):
+        account = f"--from-literal=SPRING_CLOUD_NACOS_USERNAME=shop --from-literal=SPRING_CLOUD_NACOS_PASSWORD={PASSWORD}"
+        run(f"kubectl create secret generic greeter {account}")
         run(f"kubectl apply -f {example}/kubernetes.yaml; kubectl rollout status deployment/greeter deployment/caller")
         caller = kubeapi.get(trial.name, "services/caller")["spec"]["clusterIP"] + ":8080"
         until("the first call", lambda: request(caller, "/call"))

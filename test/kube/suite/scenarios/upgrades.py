@@ -15,7 +15,9 @@ def with_values_file(trial):
 
 
 def upgrade(trial, values):
-    trial.begin(chart=trial.work / "previous/chart", image="rollcall:previous")
+    with trial.step("install the previous release, which is open"):
+        trial.release.install(chart=trial.work / "previous/chart", image="rollcall:previous")
+    trial.start_clients()
     with trial.step("upgrade"):
         notes = trial.terminal.run(f"helm upgrade rollcall {CHART} {values} --set image=rollcall:current")
         require("WARNING" not in notes, notes)

@@ -1,5 +1,8 @@
 # Two providers and a consumer, for the namespace of the Service rollcall.
 # Replace greeter:1 with an image of yours that has sh and curl, and `java -jar greeter.jar` as its entry point.
+# The Secret has an account that may change services and read configurations:
+#   kubectl create secret generic greeter --from-literal=SPRING_CLOUD_NACOS_USERNAME=NAME --from-file=SPRING_CLOUD_NACOS_PASSWORD=FILE
+# FILE must not end in a line break. In an open cluster, the Secret may be empty.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -19,6 +22,8 @@ spec:
           env:
             - name: POD_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
+          envFrom:
+            - secretRef: {name: greeter}
           args:
             - --server.address=$(POD_IP)
             - --spring.cloud.nacos.server-addr=rollcall:8848
@@ -38,10 +43,11 @@ spec:
                   - sh
                   - -c
                   - |
+                    login=$SPRING_CLOUD_NACOS_USERNAME:$SPRING_CLOUD_NACOS_PASSWORD
                     report=$(
-                      curl -fsS --max-time 3 --retry 5 --retry-delay 1 --retry-all-errors -w '; ' -X PUT \
+                      curl -fsS --max-time 3 --retry 5 --retry-delay 1 --retry-all-errors -u "$login" -w '; ' -X PUT \
                         "http://rollcall:8848/nacos/v1/ns/instance?serviceName=greeter&ip=$POD_IP&port=8080&enabled=false" 2>&1
-                      curl -gfsS --max-time 15 --retry 2 --retry-delay 1 --retry-max-time 10 --retry-all-errors \
+                      curl -gfsS --max-time 15 --retry 2 --retry-delay 1 --retry-max-time 10 --retry-all-errors -u "$login" \
                         "http://rollcall:8848/api/v1/subscribers/wait?service=greeter&instance=[$POD_IP]:8080&timeout=10s" 2>&1
                     )
                     printf 'rollcall hook: %s\n' "$report" >>/proc/1/fd/1
@@ -70,6 +76,8 @@ spec:
           env:
             - name: POD_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
+          envFrom:
+            - secretRef: {name: greeter}
           args:
             - --server.address=$(POD_IP)
             - --spring.cloud.nacos.server-addr=rollcall:8848

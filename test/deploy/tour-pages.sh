@@ -2,12 +2,13 @@
 # What test/deploy/tour needs to know about each page of the guide. A function page_NAME supplies only what the page says that
 # its reader has or does, and the commands after its last line are typed too. If a command lacks anything else, correct the page.
 
-password='first-password'
+password= # that of admin, and of each account that a page creates
 declare -A nodes # process ids by address
 
 answers() { # command
   case $1 in
     'rollcall accounts password') printf '%s\n' "$password" second-password ;;
+    'rollcall login prod --addr 10.0.0.1,10.0.0.2,10.0.0.3') printf '%s\n' admin "$password" ;;
     'rollcall login'* | 'rollcall accounts create'*) echo "$password" ;;
     'rollcall members recover'*) echo n1 ;;
     *) echo y ;;
@@ -27,7 +28,7 @@ start_node() { # address
   nodes[$1]=$!
 }
 
-stop_node() { kill "${nodes[$1]}"; wait "${nodes[$1]}"; }
+stop_node() { kill "${nodes[$1]}"; wait "${nodes[$1]}"; unset "nodes[$1]"; }
 ready() { soon curl -fsS --fail-early "$1/readyz"; } # host:port, with a range of curl
 
 start_nodes() { # the first three bytes of their addresses
@@ -52,10 +53,24 @@ prepare_machines() {
   block production ROLLCALL_JOIN | add_settings
 }
 
-with_accounts() {
-  echo "$password" >/etc/rollcall/password
-  block secure ROLLCALL_AUTH= | add_settings
-  echo ROLLCALL_AUTH_ADMIN_PASSWORD_FILE=/etc/rollcall/password | add_settings
+# read_password takes the password that one of the nodes has printed.
+read_password() { # the first three bytes of their addresses
+  soon grep 'shown only this once' "$HOME/$1".*.log
+  password=$(sed -n 's/.*shown only this once: //p' "$HOME/$1".*.log)
+}
+
+# production_cluster is what the reader has after the first section of production.md.
+production_cluster() {
+  prepare_machines
+  start_nodes 10.0.0
+  read_password 10.0.0
+  as_in production 'rollcall login'
+}
+
+# anonymous_gets fails unless each node gives that status to a client without credentials.
+anonymous_gets() { # status, addresses with a range of curl, address of the client
+  soon sh -c "! curl -s -o /dev/null -w '%{http_code}\n' --interface ${3:-10.0.1.9} '$2:8848/nacos/v1/ns/instance/list?serviceName=a' | grep -vx $1"
+  echo "ok    $page.md: a client without credentials gets $1"
 }
 
 # as_in types a block of another page, which the reader has followed before.
@@ -72,9 +87,13 @@ provider() { # service, address, namespace, flags...
   soon sh -c "rollcall instances $1 -n $3 | grep $2"
 }
 
+access_token() { # user
+  curl -fsS 10.0.0.1:8848/nacos/v1/auth/login -d "username=$1&password=$password" | grep -oP 'accessToken":"\K[^"]+'
+}
+
 # listener follows orders.yaml in prod as a Nacos 1 SDK does.
 listener() { # address, access token
-  local url=10.0.0.1:8848/nacos/v1/cs/configs md5 curl=(curl -s --interface "$1" ${2:+-H "Authorization: Bearer $2"})
+  local url=10.0.0.1:8848/nacos/v1/cs/configs md5 curl=(curl -s --interface "$1" -H "Authorization: Bearer $2")
   while :; do
     md5=$("${curl[@]}" "$url?dataId=orders.yaml&group=DEFAULT_GROUP&tenant=prod" | md5sum)
     "${curl[@]}" "$url/listener" -H 'Long-Pulling-Timeout: 30000' -d "Listening-Configs=orders.yaml%02DEFAULT_GROUP%02${md5%% *}%02prod%01"
@@ -100,6 +119,7 @@ page_connect() {
   inline '../../scripts/cluster.sh down'
   prepare_machines
   start_nodes 10.0.0
+  read_password 10.0.0
   through 'rollcall login prod'
   provider orders 10.0.1.5:8080 prod
 }
@@ -107,7 +127,8 @@ page_connect() {
 page_develop() {
   prepare_machines
   start_nodes 10.0.0 # the team's cluster
-  echo a=1 | rollcall configs set team.properties -f - -n dev --addr 10.0.0.1 >/dev/null
+  read_password 10.0.0
+  echo a=1 | ROLLCALL_PASSWORD=$password rollcall configs set team.properties -f - -n dev --addr 10.0.0.1 --user admin >/dev/null
   disown -a
   replace 'sleep 4' 'sleep 0'
   replace 'dev=./configs' 'dev=./configs &'
@@ -121,6 +142,7 @@ page_develop() {
   omit "$spring" 'curl '
   through 'kill $(jobs -p)'
   wait
+  ROLLCALL_USER=admin ROLLCALL_PASSWORD=$password through 'configs export'
   through 'rollcall serve --dev'
   ready 127.0.0.1:8848
 }
@@ -146,6 +168,8 @@ page_production() {
   omit 'needs systemd' 'systemctl '
   block production ROLLCALL_JOIN | add_settings
   start_nodes 10.0.0
+  anonymous_gets 403 '10.0.0.[1-3]'
+  read_password 10.0.0
   through 'for i in'
   ready '127.0.0.1:[8848-8850]'
   inline 'rollcall doctor'
@@ -159,11 +183,15 @@ page_production() {
   inline 'rollcall clients rebalance'
   through 'rollcall clients'
   inline 'rollcall backup save before.rcbak'
+  inline 'rollcall login'
+  stop_nodes
+  echo ROLLCALL_AUTH=false | add_settings
+  start_nodes 10.0.0
+  anonymous_gets 200 '10.0.0.[1-3]'
 }
 
 page_secure() {
-  prepare_machines
-  start_nodes 10.0.0
+  production_cluster
   through 'rollcall tls init'
   cp certs/ca.pem certs/10.* /etc/rollcall
   block secure ROLLCALL_TLS_CA_FILE | add_settings
@@ -171,28 +199,28 @@ page_secure() {
   start_nodes 10.0.0
   through 'rollcall doctor'
   inline 'rollcall tls renew certs'
-  block secure ROLLCALL_AUTH= | add_settings
-  stop_nodes
-  start_nodes 10.0.0
-  soon grep 'shown only this once' "$HOME"/10.*.log
-  password=$(sed -n 's/.*shown only this once: //p' "$HOME"/10.*.log)
   through 'rollcall accounts password'
   password='second-password'
   omit "$spring" 'keytool ' 'java '
+  block secure ROLLCALL_AUTH= | add_settings
+  stop_nodes
+  start_nodes 10.0.0
+  anonymous_gets 403 '10.0.0.[1-3]' 127.0.0.1
   inline 'rollcall audit --action auth'
+  through 'rollcall tokens create'
+  enter 'curl -fsS -o /dev/null -H "Authorization: Bearer $(<prometheus.token)" 10.0.0.1:8848/metrics' 0
 }
 
 page_configs() {
   local n token
   prepare_machines
-  with_accounts
   start_nodes 10.0.0
-  replace 'login prod' 'login prod --user admin'
+  read_password 10.0.0
   next
   as_in secure 'accounts create orders'
   as_in secure ROLE_ADMIN
   enter "rollcall accounts grant shop 'prod:*:config/*' r" 0
-  token=$(curl -fsS 10.0.0.1:8848/nacos/v1/auth/login -d "username=orders&password=$password" | grep -oP 'accessToken":"\K[^"]+')
+  token=$(access_token orders)
   block configs 'page-size: 20' >orders.yaml
   up_to 'configs listeners'
   for n in 5 6; do listener "10.0.0.$n" "$token"; done
@@ -214,9 +242,8 @@ page_configs() {
 }
 
 page_recover() {
-  prepare_machines
-  start_nodes 10.0.0
-  as_in production 'rollcall login'
+  production_cluster
+  as_in secure 'accounts create orders'
   echo 'a: 1' | rollcall configs set orders.yaml -f - >/dev/null
   stop_node 10.0.0.3
   replace 'rollcall serve' 'ROLLCALL_HTTP_ADDR=10.0.0.4:8848 ROLLCALL_PEER_ADDR=10.0.0.4:7848 rollcall serve'
@@ -224,6 +251,7 @@ page_recover() {
   through 'rollcall serve'
   nodes[10.0.0.4]=$!
   soon sh -c "rollcall members | grep '3 of 3'"
+  anonymous_gets 403 10.0.0.4
   inline 'rollcall doctor'
   through age-keygen
   replace age1... "$(age-keygen -y key.txt)"
@@ -241,11 +269,32 @@ page_recover() {
   start_node 10.0.0.1
   ready 10.0.0.1:8848
   inline 'rollcall health --addr 10.0.0.1:8848'
+  anonymous_gets 403 10.0.0.1
+
+  rebuild_cluster
+  anonymous_gets 403 '10.0.0.[1-3]'
+  echo ROLLCALL_AUTH=false | add_settings
+  rebuild_cluster
+  anonymous_gets 200 '10.0.0.[1-3]'
+}
+
+# rebuild_cluster follows "All nodes lost".
+rebuild_cluster() {
+  local old=$password
+  stop_nodes
+  rm -rf "$HOME"/10.0.0.?/* "$HOME"/10.0.0.?.log
+  start_nodes 10.0.0
+  read_password 10.0.0
+  inline 'rollcall login --user admin'
+  cp last.rcbak FILE
+  inline 'rollcall backup restore FILE'
+  password=$old
+  inline 'rollcall login --user admin'
+  inline 'rollcall backup verify --live FILE'
 }
 
 page_sites() {
   prepare_machines
-  with_accounts
   block secure ROLLCALL_TLS_CA_FILE | add_settings
   rollcall tls init certs --nodes "$(echo 10.{1,2}.0.{1,2,3} | tr ' ' ,)" >/dev/null
   cp certs/ca.pem certs/10.* /etc/rollcall
@@ -255,6 +304,9 @@ page_sites() {
   echo ROLLCALL_CLUSTER_SECRET_FILE=/etc/rollcall/10.0.0.secret | add_settings
   start_nodes 10.1.0
   start_nodes 10.2.0
+  read_password 10.1.0
+  through 'login east'
+  read_password 10.2.0
   through '> west.token'
   cp east.token west.token /etc/rollcall
   block sites links: >/etc/rollcall/10.1.0.yaml
@@ -272,14 +324,17 @@ page_sites() {
 }
 
 page_troubleshoot() {
+  local token
   prepare_machines
   start_nodes 10.0.0
-  export ROLLCALL_ADDR=10.0.0.1:8848,10.0.0.2:8848,10.0.0.3:8848
+  read_password 10.0.0
+  inline 'rollcall login prod --addr 10.0.0.1,10.0.0.2,10.0.0.3 --user admin'
+  token=$(access_token admin)
   echo 'a: 1' | rollcall configs set orders.yaml -f - -n prod >/dev/null
   provider orders 10.0.1.5:8080 prod
   provider providers:rpc.Orders:1.0.0: 10.0.1.5:20880 prod
-  listener 10.0.1.5
-  curl -fsS -o /dev/null --interface 10.0.1.7 '10.0.0.1:8848/nacos/v1/ns/instance/list?serviceName=orders&namespaceId=prod'
+  listener 10.0.1.5 "$token"
+  curl -fsS -o /dev/null --interface 10.0.1.7 -H "Authorization: Bearer $token" '10.0.0.1:8848/nacos/v1/ns/instance/list?serviceName=orders&namespaceId=prod'
   replace 10.0.0.9:18848 10.0.0.1:8848
   exits 7 --dial
   omit "needs a chat's robot" 'webhooks test'
@@ -289,7 +344,7 @@ page_migrate() {
   installed
   mkdir /etc/rollcall /var/lib/rollcall
   block production ROLLCALL_JOIN | add_settings
-  echo ROLLCALL_V1_COMPAT=2 | add_settings
+  printf '%s\n' ROLLCALL_AUTH=false ROLLCALL_V1_COMPAT=2 | add_settings
   next
   replace 'rollcall serve' 'ROLLCALL_HTTP_ADDR=10.0.0.1:8848 ROLLCALL_PEER_ADDR=10.0.0.1:7848 rollcall serve'
   replace '--v1-compat 2' '--v1-compat 2 &'
@@ -297,6 +352,7 @@ page_migrate() {
   start_node 10.0.0.3
   next
   ready '10.0.0.[1-3]:8848'
+  anonymous_gets 200 '10.0.0.[1-3]'
   omit 'needs a Nacos' 'rollcall import' '/nacos/v3/'
 }
 

@@ -98,8 +98,10 @@ func (a *authorizer) recheck(r *request.Context, want request.Access) error {
 
 // check proves the caller and asks for the permission.
 func (a *authorizer) check(r *request.Context, want request.Access) error {
-	caller, err := a.prove(r, a.credentials(r))
-	if auth.Refused(err) {
+	shown := a.credentials(r)
+	caller, err := a.prove(r, shown)
+	hasAccount := errors.Is(err, auth.ErrTokenExpired) || r.Native && shown.Token != "" // so a new login is the remedy
+	if auth.Refused(err) && !hasAccount {
 		return r.Anonymous.Advise(err, want.Administration())
 	}
 	if err != nil {

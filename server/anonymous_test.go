@@ -210,3 +210,25 @@ func TestNacosAdminRoutes_CanBeAdministration(t *testing.T) {
 		}
 	})
 }
+
+func TestRefusal_NamesTheRemediesThatFit(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		node := cluster.Start(t, 1, cluster.Idle).Leader().Node
+		user, _ := node.State().Accounts().User("admin")
+		expired := auth.New(auth.Options{Accounts: node.State().Accounts, TokenTTL: time.Second}).Token(user)
+		time.Sleep(2 * time.Second)
+		const list, opens = "/nacos/v1/ns/instance/list?serviceName=orders", "ROLLCALL_AUTH=false"
+		for _, c := range []struct{ method, target, says, omits string }{
+			{http.MethodGet, list, opens, "--user admin"},
+			{http.MethodGet, list + "&accessToken=AUTH_DISABLED", opens, "--user admin"},
+			{http.MethodPost, "/nacos/v1/auth/login?username=nacos&password=nacos", opens, "--user admin"},
+			{http.MethodGet, list + "&accessToken=" + expired, "token expired!", opens},
+			{http.MethodGet, "/api/v1/members?accessToken=a.b.c", "log in again", opens},
+			{http.MethodGet, "/api/v1/backup", "rollcall login --user admin", opens},
+		} {
+			if text := elsewhere.serve(t, node, c.method, c.target).Body.String(); !strings.Contains(text, c.says) || strings.Contains(text, c.omits) {
+				t.Errorf("%s: %s", c.target, text)
+			}
+		}
+	})
+}

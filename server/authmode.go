@@ -1,6 +1,7 @@
 package server
 
 import (
+	"errors"
 	"net"
 	"net/netip"
 	"net/url"
@@ -73,5 +74,8 @@ func (n *Node) AuthMode() account.AuthMode { return n.authMode.Mode() }
 
 // adviseGRPC adds the remedies to the refusal of a gRPC call. Unless everybody needs a login, only other machines are refused.
 func (n *Node) adviseGRPC(refusal error) error {
+	if errors.Is(refusal, auth.ErrTokenExpired) { // the client has an account
+		return refusal
+	}
 	return n.anonymous(netip.Addr{}, true).Advise(refusal, false)
 }

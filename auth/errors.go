@@ -46,6 +46,9 @@ func Refused(err error) bool {
 	return errors.As(err, &r) || errors.As(err, new(*outside.Refusal))
 }
 
+// LacksAccount reports whether an error refuses a caller who may have no account at all. One whose token has expired has one.
+func LacksAccount(err error) bool { return Refused(err) && !errors.Is(err, ErrTokenExpired) }
+
 // SlowedError is an ErrUnknownUser after which the same user has to wait at the same
 // address: there were too many wrong passwords. It shows the same text.
 type SlowedError struct {

@@ -100,8 +100,8 @@ func (a *authorizer) recheck(r *request.Context, want request.Access) error {
 func (a *authorizer) check(r *request.Context, want request.Access) error {
 	shown := a.credentials(r)
 	caller, err := a.prove(r, shown)
-	hasAccount := errors.Is(err, auth.ErrTokenExpired) || r.Native && shown.Token != "" // so a new login is the remedy
-	if auth.Refused(err) && !hasAccount {
+	loggedInBefore := r.Native && shown.Token != "" // the error tells a person to log in again
+	if auth.LacksAccount(err) && !loggedInBefore {
 		return r.Anonymous.Advise(err, want.Administration())
 	}
 	if err != nil {

@@ -1,7 +1,6 @@
 package server
 
 import (
-	"errors"
 	"net"
 	"net/netip"
 	"net/url"
@@ -74,7 +73,7 @@ func (n *Node) AuthMode() account.AuthMode { return n.authMode.Mode() }
 
 // adviseGRPC adds the remedies to the refusal of a gRPC call. Unless everybody needs a login, only other machines are refused.
 func (n *Node) adviseGRPC(refusal error) error {
-	if errors.Is(refusal, auth.ErrTokenExpired) { // the client has an account
+	if !auth.LacksAccount(refusal) {
 		return refusal
 	}
 	return n.anonymous(netip.Addr{}, true).Advise(refusal, false)

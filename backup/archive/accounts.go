@@ -13,11 +13,16 @@ type Side struct {
 	Globals  codec.Globals
 }
 
+// onlyFirstUser reports whether nobody has added to the accounts that a cluster makes for itself.
+func (s Side) onlyFirstUser() bool {
+	a := s.Accounts
+	onlyAdmin := len(a.Users) == 1 && a.Users[0].Name == account.FirstUser
+	return onlyAdmin && len(a.Tokens)+len(a.Permissions) == 0 && s.Globals.Level >= command.LevelAuthMode
+}
+
 // unused reports whether the accounts are as a cluster without --auth has made them. Nobody may have noted that password.
 func (s Side) unused() bool {
-	a := s.Accounts
-	onlyAdmin := len(a.Users) == 1 && auth.IsGenerated(a.Users[0].Hash) && len(a.Tokens)+len(a.Permissions) == 0
-	return onlyAdmin && s.Globals.Level >= command.LevelAuthMode && s.Globals.AuthMode != account.AuthOn
+	return s.onlyFirstUser() && auth.IsGenerated(s.Accounts.Users[0].Hash) && s.Globals.AuthMode != account.AuthOn
 }
 
 // KeepsAccounts reports whether a restore leaves the cluster its accounts without being asked to. It does so if
@@ -27,8 +32,8 @@ func KeepsAccounts(backup, live Side) bool {
 	switch {
 	case live.Accounts.Key == "":
 		return false
-	case live.unused():
-		return len(backup.Accounts.Users) == 0
+	case backup.Accounts.Key == "": // Apply leaves the cluster its key and its first user
+		return len(backup.Accounts.Users) == 0 || !live.onlyFirstUser()
 	}
-	return backup.Accounts.Key == "" || backup.unused()
+	return backup.unused() && !live.unused()
 }

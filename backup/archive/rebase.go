@@ -35,8 +35,7 @@ type Plan struct {
 	Index uint64
 	// Replaces is what the cluster holds now.
 	Replaces Contents
-	// KeepsAccounts is set when the cluster has accounts and the backup has none: without
-	// them nobody could log in after the restore. A caller may set it too.
+	// KeepsAccounts starts as the function of that name says. A caller may set it too.
 	KeepsAccounts bool
 
 	file    *File

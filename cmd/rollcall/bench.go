@@ -48,8 +48,8 @@ configs      measures the configuration service of any server that speaks Nacos,
 
 A table shows percentiles only of at least 100 samples, and otherwise the median and the slowest.
 
-What a run registers or publishes is removed at its end, also when it is interrupted. With accounts on
-(serve --auth) name one with --user and put its password into the environment variable
+What a run registers or publishes is removed at its end, also when it is interrupted. Where a login is
+needed, name an account with --user and put its password into the environment variable
 ROLLCALL_PASSWORD.`
 
 const benchExamples = `  rollcall bench register --addr n1:8848,n2:8848,n3:8848

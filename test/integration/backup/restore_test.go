@@ -244,6 +244,7 @@ func TestRestore_OfUsersWithoutASigningKeyLeavesANewClusterItsAdministrator(t *t
 	memnet.Test(t, func(t *testing.T) {
 		r := start(t, 1, nil)
 		m := r.Members()[0]
+		m.Must(t, "PUT", "/nacos/v1/auth/users", "username=admin&newPassword=a-chosen-one")
 		before := m.Node.State().Accounts()
 		file, err := os.ReadFile("testdata/keyless-1.4.0.rcbak")
 		if err != nil {

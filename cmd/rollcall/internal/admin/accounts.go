@@ -126,10 +126,11 @@ func newPassword() *cobra.Command {
 	})
 	cli.AddYes(cmd)
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
-		own, err := changesOwnPassword(ctx, s, args)
+		need, err := presentPassword(ctx, s, args)
 		if err != nil {
 			return err
 		}
+		own := need == needed
 		var change apiv1.PasswordChange
 		if own {
 			if change.OldPassword, err = s.AskSecret("Current password: "); err != nil {
@@ -138,6 +139,11 @@ func newPassword() *cobra.Command {
 		}
 		if change.Password, err = askNewPassword(s); err != nil {
 			return err
+		}
+		if need == notOnThisMachine {
+			if err := refuseSecondLine(s); err != nil {
+				return err
+			}
 		}
 		if own {
 			put := api.Request{Method: http.MethodPut, Path: api.Path("whoami", "password"), Body: change}
@@ -175,24 +181,49 @@ func setPassword(ctx context.Context, s *cli.Session, put api.Request, user, don
 	return s.Change(ctx, put, "%s", done)
 }
 
-// changesOwnPassword reports whether the present password is needed. It fails for a caller who would be refused anyway.
-func changesOwnPassword(ctx context.Context, s *cli.Session, args []string) (bool, error) {
+// passwordNeed says whether a change of a password needs the present one.
+type passwordNeed int
+
+const (
+	notForOthers passwordNeed = iota
+	// notOnThisMachine is for the caller's own password on a node's machine, where a leftover login must not block a reset.
+	notOnThisMachine
+	needed
+)
+
+// presentPassword fails for a caller who would be refused anyway.
+func presentPassword(ctx context.Context, s *cli.Session, args []string) (passwordNeed, error) {
 	caller, err := s.API.Whoami(ctx)
 	switch {
 	case err != nil:
-		return false, err
+		return needed, err
 	case len(args) == 0 && caller.User == "":
-		return false, cli.Exitf(cli.ExitDenied, "you are not logged in: run rollcall login --user NAME first, or name the user whose password you want to set")
+		return needed, cli.Exitf(cli.ExitDenied, "you are not logged in: run rollcall login --user NAME first, or name the user whose password you want to set")
 	case len(args) == 0:
-		return true, nil
+		return needed, nil
 	case args[0] != caller.User:
-		return false, s.RequireAdmin(ctx, "set the password of "+args[0])
+		return notForOthers, s.RequireAdmin(ctx, "set the password of "+args[0])
 	case caller.Auth:
-		return true, nil
+		return needed, nil
 	}
-	// A login that is left over must not stand in the way of replacing a lost password on the node's own machine.
 	anonymous, err := s.API.Anonymous().Whoami(ctx)
-	return !api.Administers(anonymous), err
+	if !anonymous.Admin {
+		return needed, err
+	}
+	return notOnThisMachine, nil
+}
+
+// refuseSecondLine keeps a script that pipes the present and the new password from setting the first.
+func refuseSecondLine(s *cli.Session) error {
+	if cli.IsTerminal(s.Cmd.InOrStdin()) {
+		return nil
+	}
+	more, err := s.Ask("")
+	if more != "" {
+		return cli.Usagef("on a node's machine, this takes only the new password, but the input has two lines. Nothing was changed. " +
+			"To give the present and the new one, leave the user's name out")
+	}
+	return err
 }
 
 // askNewPassword asks twice at a terminal, where the user cannot see a typing mistake.

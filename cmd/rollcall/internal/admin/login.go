@@ -138,7 +138,7 @@ func login(ctx context.Context, s *cli.Session, way loginWay) (apiv1.Token, erro
 	switch {
 	case err != nil, token.Token != "":
 		return token, err
-	case id.Admin: // a login would add nothing
+	case id.Admin && s.Saved.Token == "": // a login would add nothing, and none is lost
 		s.Note("Not logged in as %s: wrong user name or password.", who.User)
 		return none, nil
 	}

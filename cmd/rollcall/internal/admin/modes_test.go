@@ -92,6 +92,11 @@ func TestLogin_OnTheNodesMachineGoesOnWithUnusedCredentials(t *testing.T) {
 		s.expect("", "login --user nacos", 0, "Not logged in as nacos", "Saved context")
 		s.expect("", "accounts password", cli.ExitDenied, "you are not logged in")
 		s.expect(clitest.AdminPassword, "login --user admin", 0, "Logged in to default as admin")
+		s.expect("a wrong password", "login", cli.ExitDenied, "wrong user name or password")
+		if s.savedToken() == "" {
+			s.T.Error("a mistyped password has ended the saved login")
+		}
+		s.expect("a stale password\nthe second password", "accounts password admin", cli.ExitUsage, "only the new password")
 		s.expect("the second password", "accounts password admin", 0, "Set the password of admin") // although logged in as admin
 		s.expect("the second password", "login", 0, "Logged in to default as admin")
 		s.expect("the second password\nthe third password", "accounts password", 0, "Changed your password")
@@ -115,7 +120,7 @@ func TestLogin_SendsNoPasswordToAnOpenNodeOfAnEarlierRelease(t *testing.T) {
 			if r.Method != http.MethodGet {
 				t.Errorf("%s %s", r.Method, r.URL)
 			}
-			_ = json.NewEncoder(w).Encode(apiv1.Identity{})
+			_ = json.NewEncoder(w).Encode(apiv1.Identity{Admin: true})
 		}))
 		defer older.Close()
 		s := terminal{clitest.New(t, Commands)}

@@ -173,7 +173,7 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 	case r.keepAccounts:
 		s.Note("the cluster kept its accounts, tokens and revocations")
 	case result.KeptAccounts:
-		s.Note("nobody had used accounts when the backup was taken, so the cluster kept its own")
+		s.Note("the backup has no administrator with a chosen password, so the cluster kept its own accounts")
 	case b.Users > 0:
 		s.Note("the accounts and passwords are now those of the backup: you may have to log in again")
 	}

@@ -74,7 +74,11 @@ func TestOpenCluster_NeedsALoginFromElsewhereOnlyForAdministration(t *testing.T)
 				line += " --prune"
 			}
 			d.Fails(line, cli.ExitDenied, "rollcall login --user admin")
+			d.Fails(line+" --dry-run", cli.ExitDenied, "rollcall login --user admin")
 		}
+		d.write("no-accounts", "apiVersion: rollcall/v1\nusers: []\npermissions: []\n") // as 1.4.0 exports an open cluster
+		d.Must("diff -f no-accounts")
+		d.Must("apply -f no-accounts")
 		d.Fails("namespaces set fresh --name Fresh --fallback shop --yes", cli.ExitDenied, "only an administrator may change a fallback")
 		if strings.Contains(d.Must("namespaces"), "fresh") {
 			t.Error("a refused command has changed something")

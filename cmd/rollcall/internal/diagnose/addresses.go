@@ -7,11 +7,12 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // checkAddresses fails if the addresses that the command was given lead to several clusters.
 func checkAddresses(ctx context.Context, c *api.Client) []finding {
-	problem := mixedClusters(c.Clusters(ctx))
+	problem := compareAddresses(ctx, c)
 	if problem == "" {
 		return nil
 	}
@@ -20,8 +21,21 @@ func checkAddresses(ctx context.Context, c *api.Client) []finding {
 			"if they are meant to be one cluster, run rollcall doctor with each address alone"}}
 }
 
+// compareAddresses is mixedClusters for the addresses of a client.
+func compareAddresses(ctx context.Context, c *api.Client) string {
+	clusters, refused := c.Clusters(ctx)
+	if len(refused) == 0 {
+		return mixedClusters(clusters, nil)
+	}
+	// By default only the node on this machine accepts a caller without a login.
+	if caller, err := c.Whoami(ctx); err == nil && caller.User == "" && caller.AuthMode == account.AuthRemote.String() {
+		refused = nil
+	}
+	return mixedClusters(clusters, refused)
+}
+
 // mixedClusters says which address is in which cluster. It is empty if nothing shows that there are several.
-// A closed cluster does not tell its id to a stranger, but the members of one cluster accept the same callers.
+// A closed cluster does not tell its id to a stranger, but the members of one cluster accept the same logins.
 func mixedClusters(clusters map[string][]string, refused []string) string {
 	var parts []string
 	for _, id := range slices.Sorted(maps.Keys(clusters)) {

@@ -71,3 +71,16 @@ func TestStatusAndDoctor_FailForAnAddressThatRefusesToNameItsCluster(t *testing.
 		}
 	})
 }
+
+func TestStatus_OnANodeOfADefaultClusterTakesTheOtherMembersRefusalsForNormal(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		clitest.FromNode()
+		s, c := clitest.Live(t, Commands, func(o *server.Options) {
+			if o.NodeID != "n1" { // to which this machine is another one
+				o.TrustedProxies = []string{"127.0.0.1"}
+			}
+		})
+		s.Until("status --addr "+c.Members()[0].HTTP, clitest.Succeeds)
+		s.Must("status --addr " + c.Members()[0].HTTP + "," + c.Members()[1].HTTP)
+	})
+}

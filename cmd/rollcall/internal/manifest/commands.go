@@ -119,7 +119,9 @@ func planned(cmd *cobra.Command, run func(ctx context.Context, s *cli.Session, c
 			return err
 		}
 		l, err := readLive(ctx, s.API, *scope)
-		if err == nil && (want.Users != nil || want.Permissions != nil) {
+		listsAccounts := len(want.Users)+len(want.Permissions) > 0
+		prunesAccounts := *prune && (want.Users != nil || want.Permissions != nil)
+		if err == nil && (listsAccounts || prunesAccounts) {
 			err = l.readAccounts(ctx, s.API)
 		}
 		if err == nil && (want.Quotas != nil || *prune && want.Namespaces != nil) {
@@ -242,7 +244,7 @@ allows a failover but no outage.`,
 		}
 		if *dryRun {
 			judged.Note(plans.MostNamed)
-			refusal := judged.Refusal()
+			refusal := errors.Join(checkAdministration(ctx, s, changes), judged.Refusal())
 			verb := "apply"
 			if refusal != nil {
 				verb = "refuse"

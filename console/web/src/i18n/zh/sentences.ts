@@ -259,7 +259,7 @@ export const switches = table({
 const patterns: [RegExp, string][] = [
   [/^missing or wrong user name or password$/, '用户名或密码错误。'],
   [
-    /^Without a login, a browser may reach this cluster only .*--external-url.*/,
+    /^Without a login, a browser\b.*--external-url.*/,
     '未登录时，浏览器只能通过 IP 地址或节点已知的名称访问此集群。请登录，或在各节点上将 --external-url（ROLLCALL_EXTERNAL_URL）设为地址栏中的 URL。',
   ],
   [/^no application (.+) is known in namespace (\S+)$/, '命名空间 $2 中没有已知的应用 $1'],

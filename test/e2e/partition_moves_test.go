@@ -116,7 +116,7 @@ func TestAddressesMoved_UnderRunningNodes(t *testing.T) {
 	t.Parallel()
 	row := figures.Track(t, "addresses and names of running processes changed")
 	r := &relocation{t: t, net: netns.New(t, 3)}
-	r.Cluster = nodes.NewAt(t, r.net, binary, 3, "--http-addr", "0.0.0.0:8000", "--peer-addr", "0.0.0.0:7000")
+	r.Cluster = nodes.NewAt(t, r.net, binary, 3, "--auth=false", "--http-addr", "0.0.0.0:8000", "--peer-addr", "0.0.0.0:7000")
 	for _, n := range r.Nodes() {
 		n.Start()
 	}

@@ -35,6 +35,7 @@ func newSplit(t *testing.T, fault string, args ...string) *split {
 	t.Helper()
 	s := &split{t: t, row: figures.Track(t, fault), net: netns.New(t, 3)}
 	s.Cluster = nodes.NewAt(t, s.net, binary, 3, args...)
+	s.AddArgs("--auth=false") // the clients are on another host
 	for _, n := range s.Nodes() {
 		n.Start()
 	}

@@ -142,12 +142,14 @@ func TestUpgrade_InputKeepsItsMeaning(t *testing.T) {
 			}
 			stop()
 			w.serve(binary)
-			if _, now := w.run(binary, "", "export"); withoutQuotas(now) != withoutQuotas(export) || !strings.Contains(now, "2001:db8::1") {
+			if _, now := w.run(binary, "", "export"); withoutAdditions(now) != withoutAdditions(export) || !strings.Contains(now, "2001:db8::1") {
 				t.Errorf("export before the upgrade:\n%s\nafter:\n%s", export, now)
 			}
 		})
 	}
 }
 
-// withoutQuotas removes the empty section that the exports of earlier releases lack.
-func withoutQuotas(export string) string { return strings.Replace(export, "quotas: []\n", "", 1) }
+// withoutAdditions removes what the exports of earlier releases lack: an empty section, and the admin that an upgrade makes.
+func withoutAdditions(export string) string {
+	return strings.NewReplacer("quotas: []\n", "", "users:\n  - name: admin\n", "users: []\n").Replace(export)
+}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 )
 
@@ -23,9 +24,16 @@ func (n *Node) Get(ctx context.Context, route string, into any) error {
 
 // Stream opens a route of /api/v1 whose response has no end or is large. The caller closes it.
 func (n *Node) Stream(ctx context.Context, route string) (io.ReadCloser, error) {
+	return n.stream(ctx, route, nil)
+}
+
+func (n *Node) stream(ctx context.Context, route string, headers []string) (io.ReadCloser, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+n.HTTP+"/api/v1"+route, nil)
 	if err != nil {
 		return nil, err
+	}
+	for pair := range slices.Chunk(headers, 2) {
+		req.Header.Set(pair[0], pair[1])
 	}
 	resp, err := n.c.client.Do(req)
 	if err != nil {
@@ -41,7 +49,7 @@ func (n *Node) Stream(ctx context.Context, route string) (io.ReadCloser, error) 
 
 // Backup downloads a backup through the node.
 func (n *Node) Backup(ctx context.Context) (string, error) {
-	body, err := n.Stream(ctx, "/backup")
+	body, err := n.stream(ctx, "/backup", n.c.login)
 	if err != nil {
 		return "", err
 	}
@@ -53,9 +61,9 @@ func (n *Node) Backup(ctx context.Context) (string, error) {
 // Restore replaces the whole state with a backup, through the node. The error is that of the connection.
 func (n *Node) Restore(ctx context.Context, file string) (Answer, error) {
 	target := "http://" + n.HTTP + "/api/v1/backup/restore"
-	a, err := send(ctx, n.c.client, http.MethodPost, target+"?exact=true", "application/octet-stream", file)
+	a, err := send(ctx, n.c.client, http.MethodPost, target+"?exact=true", "application/octet-stream", file, n.c.login...)
 	if a.Status == http.StatusBadRequest && strings.Contains(a.Body, "unknown parameter exact") { // before 1.0.0 every restore is exact
-		return send(ctx, n.c.client, http.MethodPost, target, "application/octet-stream", file)
+		return send(ctx, n.c.client, http.MethodPost, target, "application/octet-stream", file, n.c.login...)
 	}
 	return a, err
 }

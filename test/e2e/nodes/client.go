@@ -60,8 +60,8 @@ func (n *Node) SendRaw(ctx context.Context, method, target, body string) (Answer
 	return send(ctx, n.c.client, method, target, "application/x-www-form-urlencoded", body)
 }
 
-func send(ctx context.Context, client *http.Client, method, target, contentType, body string) (Answer, error) {
-	r, err := harness.Send(ctx, client, method, target, body, "Content-Type", contentType)
+func send(ctx context.Context, client *http.Client, method, target, contentType, body string, headers ...string) (Answer, error) {
+	r, err := harness.Send(ctx, client, method, target, body, append([]string{"Content-Type", contentType}, headers...)...)
 	return Answer(r), err
 }
 

@@ -34,6 +34,7 @@ type Cluster struct {
 	nodes  []*Node
 	client *http.Client
 	faults atomic.Uint64 // see NoteFault
+	login  []string      // the header with the credentials of LogIn
 }
 
 // New makes a cluster of n nodes that do not run yet; args are added to each command

@@ -30,6 +30,8 @@ type Node struct {
 	GRPC string
 	// Command, if set, is another binary and its own flags, for the next Start.
 	Command []string
+	// Env has variables for the next Start, as NAME=VALUE.
+	Env []string
 	// Expect and Join, if set, replace all nodes as --bootstrap-expect and --join.
 	Expect int
 	Join   string
@@ -47,7 +49,9 @@ func (n *Node) Start() {
 		command = []string{n.c.binary, "--grpc-addr", cmp.Or(n.GRPC, "127.0.0.1:0")}
 	}
 	program, args := n.c.site.Command(n.number, command[0], slices.Insert(n.args(), 1, command[1:]...))
-	p, err := harness.Start(cleanCommand(program, args), n.logFile())
+	cmd := cleanCommand(program, args)
+	cmd.Env = append(cmd.Env, n.Env...)
+	p, err := harness.Start(cmd, n.logFile())
 	if err != nil {
 		n.c.t.Fatalf("start %s: %v", n.ID, err)
 	}

@@ -62,7 +62,7 @@ func (r *run) insist(route string, removed bool) {
 		if removed == slices.ContainsFunc(members.Items, func(m apiv1.Member) bool { return m.ID == r.subject.ID && m.State == "removed" }) {
 			return true
 		}
-		r.note("%s on %s: %s", route, leader.ID, describe(leader.Native(r.ctx, http.MethodPost, route, "")))
+		r.note("%s on %s: %s", route, leader.ID, describe(leader.Administer(r.ctx, http.MethodPost, route, "")))
 		return false
 	})
 }

@@ -58,7 +58,7 @@ func (r *run) transfer() {
 // send posts a change of the members without waiting. Under a fault any response is possible.
 func (r *run) send(via *nodes.Node, route string) {
 	r.requests.Go(func() {
-		r.note("%s on %s: %s", route, via.ID, describe(via.Native(r.ctx, http.MethodPost, route, "")))
+		r.note("%s on %s: %s", route, via.ID, describe(via.Administer(r.ctx, http.MethodPost, route, "")))
 	})
 }
 

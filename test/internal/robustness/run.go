@@ -65,7 +65,8 @@ func Run(t *testing.T, opts Options, s plan.Schedule, summary *Summary) {
 		wanted: map[*nodes.Node]bool{}, stuck: map[*nodes.Node]bool{}, freed: map[*nodes.Node]time.Time{},
 	}
 	r.network = netns.New(t, s.Size)
-	r.cluster = nodes.NewAt(t, r.network, opts.Binary, s.Size)
+	r.cluster = nodes.NewAt(t, r.network, opts.Binary, s.Size, "--auth=false") // the clients are on another host
+	r.cluster.AddArgs(r.cluster.AdminFlag())
 	r.traffic = &traffic{client: r.client, nodes: r.cluster.Nodes()}
 	defer func() { // also after a fatal error
 		cancel()

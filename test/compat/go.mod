@@ -26,5 +26,5 @@ require (
 	gopkg.in/natefinch/lumberjack.v2 v2.0.0 // indirect
 )
 
-// Only for harness, ports and retry in test/internal, which link nothing of the product.
+// Only for the packages in test/internal and test/e2e that run processes, which link no server code.
 replace github.com/rollcall-io/rollcall => ../..

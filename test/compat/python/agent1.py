@@ -1,6 +1,6 @@
-"""Lets the runner use the configuration client of nacos-sdk-python 1, which speaks HTTP.
+"""Lets the runner use nacos-sdk-python 1, which speaks HTTP.
 
-The README of test/compat has the requests.
+Besides configurations it serves only "open", "register" and "query". The README of test/compat has the requests.
 """
 
 import json
@@ -13,6 +13,7 @@ import time
 import nacos
 
 READ_TIMEOUT = 10  # seconds
+HEARTBEAT_INTERVAL = 5  # seconds; without one, the SDK sends no heartbeats
 
 clients = {}
 writing = threading.Lock()
@@ -38,10 +39,28 @@ def connect(request):
 def call(request):
     """Carries one request out; blocks as long as the client does."""
     do, name = request["do"], request["client"]
-    if do == "config-open":
+    if do in ("open", "config-open"):
         clients[name] = connect(request)
         return {}
-    client, data_id, group = clients[name], request["dataId"], request["group"]
+    if do.startswith("config-"):
+        return call_configs(clients[name], request)
+    return call_naming(clients[name], request)
+
+
+def call_naming(client, request):
+    do, service, group = request["do"], request["service"], request["group"]
+    if do == "register":
+        host = request["hosts"][0]
+        return done(
+            client.add_naming_instance(service, host["ip"], host["port"], group_name=group, heartbeat_interval=HEARTBEAT_INTERVAL)
+        )
+    if do == "query":
+        return {"hosts": client.list_naming_instance(service, group_name=group)["hosts"]}
+    raise ValueError(f"do {do!r}: unknown")
+
+
+def call_configs(client, request):
+    do, name, data_id, group = request["do"], request["client"], request["dataId"], request["group"]
     if do == "config-publish":
         return done(client.publish_config(data_id, group, request["content"]))
     if do == "config-remove":

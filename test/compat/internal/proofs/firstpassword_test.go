@@ -8,13 +8,14 @@ import (
 	"github.com/rollcall-io/rollcall/test/compat/cluster"
 )
 
-// awaitFirstPassword returns the password of admin that a cluster prints when it starts with only --auth.
+var firstPasswordLine = regexp.MustCompile(`shown only this once: (\S+)`)
+
+// awaitFirstPassword returns the password of admin that a cluster prints when it starts without a password file.
 func awaitFirstPassword(t *testing.T, c *cluster.Cluster) string {
 	t.Helper()
-	line := regexp.MustCompile(`shown only this once: (\S+)`)
 	var found []string
 	must(t, cluster.Poll(time.Minute, "no node has printed the first password", func() bool {
-		found = line.FindStringSubmatch(c.Logs(10_000))
+		found = firstPasswordLine.FindStringSubmatch(c.Logs(10_000))
 		return found != nil
 	}))
 	return found[1]

@@ -28,7 +28,7 @@ computing=(
 # This runs in virtual time too, but can use only one core.
 one_core=("churn-test")
 # CI, upgrade-test or an entry below runs these proofs. One entry runs all others, and so also a new one.
-proofs_elsewhere='GRPC|AccessKey|AccessUpgrade|Configs|ConfigsUpgrade|Directory|AI|AIQuick|AIReconnect|Rebalance|Refusals'
+proofs_elsewhere='GRPC|AccessKey|Configs|ConfigsUpgrade|Directory|AI|AIQuick|AIReconnect|Rebalance|Refusals'
 # These two lanes mostly wait. In this order the second has built the earlier releases before the first needs much CPU.
 waiting_sdks=(
   "sdk-test RUN=. FLAGS='-skip \"^Test($proofs_elsewhere)\\b\"'"
@@ -60,7 +60,6 @@ busy=(
 alone=(
   "kube-test" # its pods have cgroups of their own, so the niceness of others does not protect them
   "sdk-test RUN=Refusals/reconnect"
-  "sdk-test RUN=AccessUpgrade"
   "rollout-test"
   "e2e-long FLAGS='-run TestWebhook_AStorm'" # it has no short form
   "flood FLAGS='-for 45s'"

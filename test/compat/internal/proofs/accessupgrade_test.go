@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -32,13 +33,9 @@ const (
 	stepPause = 1500 * time.Millisecond
 )
 
-var (
-	// slowToReconnect are the SDKs whose calls fail at any restart of their node, until a health check makes them reconnect.
-	// Java and Go reconnect at once and repeat a call for about 300 ms, which is enough unless the machine is overloaded.
-	slowToReconnect = []string{"py-2", "py-3"}
-	// lostConnection matches those failures, and no response of a node.
-	lostConnection = regexp.MustCompile(`StatusCode\.UNAVAILABLE|CancelledError|client not connected`)
-)
+// lostConnection matches the failure of a gRPC call between the end of a connection and the next one. Any node that stops
+// closes its connections. Java and Go then repeat a call for only 300 ms, and Python 2 keeps dialing that node until its health check.
+var lostConnection = regexp.MustCompile(`(?i)client not connected|StatusCode\.UNAVAILABLE|CancelledError|Server is starting`)
 
 // accessCase is a way to run the lastOpenRelease.
 type accessCase struct {
@@ -279,16 +276,17 @@ func (u *accessUpgrade) listsInstance(n *nodes.Node, service string) (served boo
 // busySDK has an application for each account of a case, which calls all the time.
 type busySDK struct {
 	t            *testing.T
-	name         string
+	name, home   string
 	program      *agent.Agent
 	applications []*application
 	rounds       int
-	unconnected  int // calls that failed as slowToReconnect says
+	unconnected  int // calls that failed with a lostConnection
 	stopCalling  func()
 }
 
 func (u *accessUpgrade) join(t *testing.T, sdk string) *busySDK {
-	return &busySDK{t: t, name: sdk, program: u.startSDK(t, sdk, filepath.Join(newDir(t, sdk), "home"))}
+	home := filepath.Join(newDir(t, sdk), "home")
+	return &busySDK{t: t, name: sdk, home: home, program: u.startSDK(t, sdk, home)}
 }
 
 func (k *busySDK) start(h *hosts, accounts []agent.Account) {
@@ -305,7 +303,7 @@ func (k *busySDK) keepCalling() {
 			err := a.callAll(ctx, k.rounds)
 			switch {
 			case err == nil:
-			case slices.Contains(slowToReconnect, k.name) && lostConnection.MatchString(err.Error()):
+			case k.hadNoConnection(err):
 				k.unconnected++
 			default:
 				return err
@@ -314,6 +312,21 @@ func (k *busySDK) keepCalling() {
 		return nil
 	})
 	k.t.Cleanup(k.stopCalling)
+}
+
+// hadNoConnection reports whether the call that has just failed is a gRPC call that reached no serving node.
+func (k *busySDK) hadNoConnection(err error) bool {
+	if !slices.Contains(grpcSDKs, k.name) {
+		return false
+	}
+	cause := err.Error()
+	if strings.Contains(cause, "config-publish") && strings.HasSuffix(cause, ": refused") {
+		// Java returns false, and has the cause only in its log. Without one, the failure stands.
+		log, _ := os.ReadFile(k.home + ".err")
+		_, rest, _ := strings.CutLast(string(log), "[publish-single]")
+		cause, _, _ = strings.Cut(rest, "\n")
+	}
+	return lostConnection.MatchString(cause)
 }
 
 // callAll makes one call of each kind. Its writes go to other names, so that they cannot bring a lost instance back.
@@ -336,7 +349,7 @@ func (k *busySDK) finish() {
 	ctx, cancel := context.WithTimeout(k.t.Context(), hostsPatience)
 	defer cancel()
 	for _, a := range k.applications {
-		must(k.t, a.callAll(ctx, k.rounds+1))
+		patiently(k.t, func() error { return a.callAll(ctx, k.rounds+1) })
 		a.hearsOfAChange(k.t, "after the upgrade")
 	}
 }

@@ -278,6 +278,7 @@ class Upgrades(unittest.TestCase):
 
     def test_an_installation_names_both_ways_in(self):
         notes = self.helm("install", "rollcall", CHART).stdout
+        self.assertIn("Clients use rollcall.default.svc:8848.", notes)
         self.assertIn("need an account", notes)
         self.assertIn("extraEnv.ROLLCALL_AUTH=false", notes)
 
@@ -289,10 +290,37 @@ class Upgrades(unittest.TestCase):
         self.allowed("extraEnv.ROLLCALL_AUTH=false", "opens the cluster")
         self.allowed("extraEnv.ROLLCALL_AUTH=off", "opens the cluster")
 
-    def test_removing_auth_opens_nothing(self):
+    def test_removing_auth_needs_a_decision(self):
         self.install("auth.enabled=true,auth.adminPasswordSecret=admin")
-        self.allowed("auth.enabled=false", "still needs a login")
-        self.allowed("auth.enabled=false,extraEnv.ROLLCALL_AUTH=false", "opens the cluster")
+        self.refused("auth.enabled=false", "could open the cluster", "auth.enabled=true", "extraEnv.ROLLCALL_AUTH=false")
+        self.refused("auth.enabled=false,auth.resetPassword=true", "could open the cluster")
+        self.allowed("auth.enabled=false,extraEnv.ROLLCALL_AUTH=false", "opens the cluster", "extraEnv.ROLLCALL_AUTH=true")
+        self.allowed("auth.enabled=false,extraEnv.ROLLCALL_AUTH=true")
+        self.allowed("auth.enabled=false,skipUpgradeCheck=2", "may open the cluster")
+
+    def test_auth_counts_in_the_template_and_in_the_pods(self):
+        self.install()
+        template = self.objects[SET]["spec"]["template"]["spec"]["containers"][0]
+        template["args"].append("--auth")
+        self.refused("", "could open the cluster")
+        self.pod(0, "ready")
+        template["args"].remove("--auth")
+        self.refused("", "could open the cluster")
+
+    def test_a_stopped_cluster_keeps_auth(self):
+        self.install("replicas=0,extraEnv.ROLLCALL_AUTH=true")
+        self.refused("replicas=3,extraEnv.ROLLCALL_AUTH=", "could open the cluster")
+        self.allowed("replicas=3")
+
+    def test_the_end_of_a_reset_keeps_auth(self):
+        self.install("replicas=1,auth.enabled=true,auth.adminPasswordSecret=admin,auth.resetPassword=true")
+        self.refused("auth.resetPassword=false,auth.enabled=false", "could open the cluster")
+        self.allowed("auth.resetPassword=false")
+
+    def test_closing_leaves_no_value_that_opens(self):
+        self.install("extraEnv.ROLLCALL_AUTH=false,auth.adminPasswordSecret=admin")
+        self.refused("auth.enabled=true", "--set extraEnv.ROLLCALL_AUTH=true")
+        self.allowed("auth.enabled=true,extraEnv.ROLLCALL_AUTH=true", "asks every client for a login")
 
     def test_removing_the_variable_closes_nothing(self):
         self.install("args={--auth=false}")

@@ -30,7 +30,7 @@ extraVolumeMounts: []
 # In a new cluster, other pods need an account. To let them in without one, put ROLLCALL_AUTH: "false" into extraEnv.
 auth:
   # Also ask kubectl exec, port-forwards and sidecars for a login, and close an open cluster; see "Accounts" in the README.
-  # The cluster stores that, and false does not undo it.
+  # An upgrade back to false is refused unless extraEnv sets ROLLCALL_AUTH.
   enabled: false
   # An existing Secret whose key "password" holds the first password of admin, of at least 8 characters. Without it, one pod prints one.
   # It also replaces a printed password, but no other.

@@ -84,7 +84,11 @@ imagePullPolicy: {{ $policy | default "IfNotPresent" }}
 {{- $variable := print "ROLLCALL_" (last . | upper | replace "-" "_") -}}
 {{- $value := "" -}}
 {{- range $container.env -}}
-  {{- if eq .name $variable }}{{ $value = .value | default .valueFrom | default "" | toString }}{{ end -}}
+  {{- if eq .name $variable -}}
+    {{- /* As text, because `default` would take the false of a values file for no value. */ -}}
+    {{- $text := (include "rollcall.textMap" (pick . "value") | fromJson).value -}}
+    {{- $value = $text | default .valueFrom | default "" | toString -}}
+  {{- end -}}
 {{- end -}}
 {{- range $container.args -}}
   {{- if eq . $flag }}{{ $value = "true" }}{{ else if hasPrefix (print $flag "=") . }}{{ $value = trimPrefix (print $flag "=") . }}{{ end -}}
@@ -104,6 +108,15 @@ imagePullPolicy: {{ $policy | default "IfNotPresent" }}
 {{- else if hasPrefix "127.0.0.1:" (include "rollcall.setting" (list . "http-addr")) }}reset
 {{- else }}off
 {{- end -}}
+{{- end }}
+
+{{/* Like rollcall.auth, but for a pod in a password reset, what it says without the reset. */}}
+{{- define "rollcall.usualAuth" -}}
+{{- $container := include "rollcall.container" . | fromJson -}}
+{{- if eq (include "rollcall.auth" .) "reset" -}}
+  {{- $_ := set $container "args" (without $container.args "--auth=false" "--http-addr=127.0.0.1:8848") -}}
+{{- end -}}
+{{- include "rollcall.auth" (dict "spec" (dict "containers" (list $container))) -}}
 {{- end }}
 
 {{/* An empty quantity is left out. That is the way to remove a limit, since --reuse-values does not apply a null. */}}

@@ -101,8 +101,14 @@ spec:
         {{- if .Values.links }}
         - --config=/settings/rollcall.yaml
         {{- end }}
+        {{- /* A repeated --trusted-proxies adds to the list, so a reset leaves out the flag and its value. */}}
+        {{- $previous := "" }}
         {{- range .Values.args }}
+        {{- $namesProxies := or (regexMatch "^--trusted-proxies(=|$)" (toString .)) (eq $previous "--trusted-proxies") }}
+        {{- if not (and $auth.resetPassword $namesProxies) }}
         - {{ include "rollcall.text" . }}
+        {{- end }}
+        {{- $previous = toString . }}
         {{- end }}
         {{- if $auth.resetPassword }}
         # The last flag wins. On loopback the readiness probe fails, which keeps the pod out of the Service.
@@ -111,6 +117,7 @@ spec:
         - --grpc-addr=127.0.0.1:9848
         - --http-tls-required=false
         - --http-tls-client-ca-file=
+        - --trusted-proxies=
         {{- end }}
       ports:
         - {name: http, containerPort: 8848}

@@ -21,15 +21,15 @@ Without a connection to a cluster nothing is found, so nothing is refused.
 {{- end }}
 
 {{/*
-Refuses an upgrade that could stop writes. Each guard prints its objection, or nothing. A confirmation names the
-revision, because --reuse-values would carry a plain "true" into every later upgrade.
+Refuses an upgrade that could stop writes or open the cluster. Each guard prints its objection, or nothing. A confirmation
+names the revision, because --reuse-values would carry a plain "true" into every later upgrade.
 */}}
 {{- define "rollcall.checkUpgrade" -}}
 {{- $live := include "rollcall.live" . | fromJson -}}
 {{- if and .Release.IsUpgrade (.Values.auth).resetPassword (not $live.pods) -}}
   {{- fail "auth.resetPassword needs a running StatefulSet, or every pod would start on loopback. First upgrade with --set auth.resetPassword=false" -}}
 {{- end -}}
-{{- if and $live.pods (ne (toString .Values.skipUpgradeCheck) (toString .Release.Revision)) -}}
+{{- if and $live.set (ne (toString .Values.skipUpgradeCheck) (toString .Release.Revision)) -}}
   {{- $staying := min .Values.replicas (len $live.pods) | int -}}
   {{- $change := dict "Values" .Values "Release" .Release "Chart" .Chart "set" $live.set -}}
   {{- $_ := set $change "before" ((first $live.pods).pod | default $live.set.spec.template) -}}
@@ -40,10 +40,30 @@ revision, because --reuse-values would carry a plain "true" into every later upg
   {{- $_ = set $change "kubectl" (print "kubectl -n " .Release.Namespace) -}}
   {{- $_ = set $change "confirm" (printf "repeat this upgrade with --set skipUpgradeCheck=%d" .Release.Revision) -}}
   {{- $objections := list -}}
-  {{- range list "size" "peers" "readiness" "votes" "memory" "reset" "image" -}}
+  {{- $guards := list "auth" -}}
+  {{- if $live.pods }}{{ $guards = concat $guards (list "size" "peers" "readiness" "votes" "memory" "reset" "image") }}{{ end -}}
+  {{- range $guards -}}
     {{- $objections = append $objections (include (print "rollcall.guard." .) $change | trim) -}}
   {{- end -}}
   {{- with compact $objections }}{{ fail (print "nothing was changed.\n\n" (join "\n\n" .)) }}{{ end -}}
+{{- end -}}
+{{- end }}
+
+{{/*
+"true" if an upgrade takes --auth away and says nothing in its place. Takes the StatefulSet (set), its lowest pod (before)
+and the new template (wanted). The chart cannot see whether the cluster has stored --auth: below feature level 25 it has not.
+*/}}
+{{- define "rollcall.dropsAuth" -}}
+{{- $present := list (include "rollcall.usualAuth" .before) (include "rollcall.usualAuth" .set.spec.template) -}}
+{{- if and (has "on" $present) (not (include "rollcall.usualAuth" .wanted)) }}true{{ end -}}
+{{- end }}
+
+{{- define "rollcall.guard.auth" -}}
+{{- if include "rollcall.dropsAuth" . }}
+This upgrade takes --auth from the pods, which could open the cluster to every client for good.
+To keep logins, add --reuse-values or your values file, or --set auth.enabled=true,auth.adminPasswordSecret=SECRET
+To open the cluster, add --set auth.enabled=false,extraEnv.ROLLCALL_AUTH=false
+Only to undo a rollout of --auth that has stalled, {{ .confirm }}
 {{- end -}}
 {{- end }}
 

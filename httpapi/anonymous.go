@@ -2,12 +2,14 @@ package httpapi
 
 import (
 	"context"
+	"errors"
 	"net/netip"
 	"slices"
 	"time"
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
+	"github.com/rollcall-io/rollcall/httpapi/fastpath"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 )
@@ -30,6 +32,15 @@ func (a *authorizer) allowance(r *request.Context) anonymous.Allowance {
 // needsLogin reports whether the sender of a request must prove who it is.
 func needsLogin(r *request.Context, want request.Access) bool {
 	return want.Right != request.RightNone && !r.Anonymous.Covers(want.Administration())
+}
+
+// advise adds the remedies to a refusal, and to the status line of its response.
+func advise(r *request.Context, refusal error, administration bool) error {
+	err := r.Anonymous.Advise(refusal, administration)
+	if advised, is := errors.AsType[*anonymous.Advised](err); is && !r.Native {
+		r.Gin.Header(fastpath.ReasonHeader, advised.Advice)
+	}
+	return err
 }
 
 // proveOptional checks credentials that the caller can do without. Many applications have a user and a password that

@@ -102,7 +102,7 @@ func (a *authorizer) check(r *request.Context, want request.Access) error {
 	caller, err := a.prove(r, shown)
 	loggedInBefore := r.Native && shown.Token != "" // the error tells a person to log in again
 	if auth.LacksAccount(err) && !loggedInBefore {
-		return r.Anonymous.Advise(err, want.Administration())
+		return advise(r, err, want.Administration())
 	}
 	if err != nil {
 		return err
@@ -128,8 +128,8 @@ func (a *authorizer) login(r *request.Context, c auth.Credentials) (auth.Identit
 		}
 		a.noteLogin(r, c.User, id.Name, why)
 	}
-	if auth.Refused(err) && !r.Native { // a person who logs in knows the remedy
-		err = r.Anonymous.Advise(err, false)
+	if auth.Refused(err) && !r.Native && r.NeedsLogin() { // a person who logs in knows the remedy
+		err = advise(r, err, false)
 	}
 	return id, err
 }

@@ -15,6 +15,10 @@ import (
 // its header. A longer one is sent from the handler's memory, which blocks the handler.
 const maxBuffered = 16 << 10
 
+// ReasonHeader is a header of a response whose value also goes into the status line. The Python SDKs log that line,
+// and drop the body of a refusal. net/http cannot write such a line, so it sends only the header.
+const ReasonHeader = "X-Rollcall-Reason"
+
 // buffers are shared, so that an idle connection holds none.
 var buffers = sync.Pool{New: func() any { return new(buffer) }}
 
@@ -55,7 +59,11 @@ func (r *response) WriteHeader(status int) {
 	}
 	r.out = buffers.Get().(*buffer)
 	b := strconv.AppendInt(append(r.out.head[:0], "HTTP/1.1 "...), int64(status), 10)
-	b = append(append(append(b, ' '), http.StatusText(status)...), "\r\n"...)
+	b = append(append(b, ' '), http.StatusText(status)...)
+	if reason := r.header[ReasonHeader]; len(reason) == 1 && httpguts.ValidHeaderFieldValue(reason[0]) {
+		b = append(append(b, ": "...), reason[0]...)
+	}
+	b = append(b, "\r\n"...)
 	for name, values := range r.header {
 		for _, value := range values {
 			switch name {

@@ -99,7 +99,7 @@ func TestClosed_TheRestoreOfAnOpenClustersBackup(t *testing.T) {
 	inClosedModes(t, 1, func(c *closedCluster) {
 		n := c.Nodes()[0]
 		c.staysClosed(n, func() {
-			c.command("backup", "restore", file, "--yes", "--allow-foreign", "--addr", n.HTTP)
+			c.command("backup", "restore", file, "--yes", "--allow-foreign", "--undo-file", filepath.Join(t.TempDir(), "undo.rcbak"), "--addr", n.HTTP)
 		})
 		n.Kill()
 		c.staysClosed(n, n.Start)

@@ -4,7 +4,8 @@ package anonymous
 const (
 	adviceStranger = "Other machines need an account in this cluster. Either give this client a username and password " +
 		"(to make them, run on a node: rollcall accounts create app; rollcall accounts bind app apps; rollcall accounts grant apps 'public:*:*' rw), " +
-		"or let every machine in: set ROLLCALL_AUTH=false on all nodes and restart them."
+		"or let every machine in: set ROLLCALL_AUTH=false on all nodes and restart them. " +
+		"For another namespace, grant its id in place of public. Operators log in as admin, whose first password a node has printed."
 	adviceAdministration = "Administration from another machine needs a login: rollcall login --user admin. " +
 		"One node has printed the first password of admin. To set another, run on a node: rollcall accounts password admin"
 	adviceForeignPage = "Without a login, a browser, or a client that sends a browser's headers, may reach this cluster only by an IP address or by a name that the node knows. " +

@@ -95,7 +95,11 @@ func (k *Keeper) settle(ctx context.Context, term uint64) bool {
 		return false
 	}
 	_ = k.note() // Run repeats it, and reports a failure
-	k.opts.Log.Info("the cluster has stored who needs a login", "auth", next)
+	if next < stored {
+		k.opts.Log.Warn("all members run with --auth=false, so the cluster now lets other machines in without a login")
+	} else {
+		k.opts.Log.Info("the cluster has stored who needs a login", "auth", next)
+	}
 	return k.agrees()
 }
 

@@ -141,3 +141,17 @@ func TestProbe_CannotAdministerTheNodeThatSendsIt(t *testing.T) {
 		t.Error("a probe should reach the node, and be refused its accounts")
 	}
 }
+
+func TestRefusal_HasItsRemediesInTheStatusLine(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		c := cluster.Start(t, 1, func(o *server.Options) { o.TrustedProxies = []string{"127.0.0.0/8"} })
+		response, err := c.Client(time.Second*5).Post(c.Leader().HTTP+"/nacos/v1/auth/users/login?username=nacos&password=nacos", "", nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer response.Body.Close()
+		if !strings.HasPrefix(response.Status, "403 Forbidden: ") || !strings.Contains(response.Status, "ROLLCALL_AUTH=false") {
+			t.Errorf("the status is %q", response.Status)
+		}
+	})
+}

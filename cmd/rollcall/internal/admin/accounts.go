@@ -120,7 +120,8 @@ func newPassword() *cobra.Command {
 		Use:   "password [USER]",
 		Short: "Change your own password or, as an administrator, set a user's",
 		Long: "Change your own password or, as an administrator, set a user's. A new password ends all logins of the user,\n" +
-			"so move running applications to a second user first. The present password changes nothing.",
+			"so move running applications to a second user first. The present password changes nothing.\n" +
+			"From a pipe, your own change takes two lines: the present password, then the new one.",
 		Example:           "  rollcall accounts password\n  rollcall accounts password deploy < password.txt",
 		ValidArgsFunction: cli.Positional(userNames()),
 	})

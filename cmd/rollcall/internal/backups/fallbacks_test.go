@@ -32,7 +32,7 @@ func TestRestore_NamesTheFallbacksThatItSetsChangesOrRemoves(t *testing.T) {
 		prints("backup restore $DIR/a", `services +1 +1\n`)
 		set("a")
 		prints("backup restore $DIR/a", `WHAT\nset +the fallback of a to dev\nchange +the fallback of b from shared,dev to dev,shared\nremove +the fallback of c to dev\n`+
-			`accounts are replaced too.*\nWarning: .*no available instance.*: c/DEFAULT_GROUP@@pay\n.*namespaces set c --fallback dev\nRestore`)
+			`Warning: .*no available instance.*: c/DEFAULT_GROUP@@pay\n.*namespaces set c --fallback dev\nRestore`)
 		s.Fails("backup verify --live $DIR/a", cli.ExitDiffers, "the fallback of c")
 		s.Must("backup restore $DIR/a --yes --undo-file $DIR/undo")
 		s.Must("backup verify --live $DIR/a")

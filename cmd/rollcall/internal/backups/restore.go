@@ -238,7 +238,7 @@ func (r *restorer) warn(s *cli.Session, now archive.Manifest, b loaded, changes 
 	if now.Level < command.LevelRestore {
 		s.Note("below feature level %d a restore must be repeated if the leader fails during it; finish an upgrade first if you can", command.LevelRestore)
 	}
-	if now.Users > 0 && b.Users > 0 && !r.keepAccounts {
+	if changes.ReplacesAccounts {
 		s.Note("accounts are replaced too, which undoes revocations since the backup; --keep-accounts avoids that")
 	}
 	if now.Configs > 0 && b.Level < command.LevelConfigs {

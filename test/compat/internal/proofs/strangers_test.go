@@ -32,8 +32,8 @@ var (
 	remedies = regexp.MustCompile(`run on a node: (rollcall accounts create (\w+);[^)]*)\).* set (\w+=false) on all nodes and restart them`)
 	// refused matches each SDK's error for a refusal, and none for an outage.
 	refused = regexp.MustCompile(`\b403\b|ROLLCALL_AUTH|get config forbidden|Insufficient privilege|get access token failed`)
-	// hidesAdvice are the applications whose SDK drops the body of an HTTP 403: Python 1 always, and the later ones at a login.
-	hidesAdvice = []string{"py-1", "py-1" + asNacos, "py-2" + asNacos, "py-3" + asNacos}
+	// hidesAdvice are the applications whose SDK drops both the body and the status line of a refused call.
+	hidesAdvice = []string{"py-1"}
 )
 
 // A new cluster with nothing set takes the place of an open one. It refuses the applications of another host, which keep

@@ -25,6 +25,8 @@ type Restore struct {
 
 // Changes are what a restore would do. The lists are sorted.
 type Changes struct {
+	// ReplacesAccounts says that the backup's accounts differ from the cluster's, and take their place.
+	ReplacesAccounts bool
 	// Refusal, unless nil, is why the cluster would not take the backup.
 	Refusal error
 	// Changed, Deleted and Created are configurations.
@@ -103,6 +105,7 @@ func Compare(live, backup *Outline, r Restore) Changes {
 	}
 	keepsAccounts := r.KeepAccounts || archive.KeepsAccounts(backup.side(), live.side())
 	if !keepsAccounts && backup.credentials.Key != "" {
+		c.ReplacesAccounts = live.accounts != backup.accounts
 		c.accounts()
 	}
 	c.other("namespaces, quotas or switches", live.settings != backup.settings)

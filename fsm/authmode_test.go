@@ -30,13 +30,15 @@ func TestLevels_AuthMode(t *testing.T) {
 	})
 	fromLevel(t, command.LevelAuthMode, "a backup without a signing key leaves the administrator", func(n *node) bool {
 		n.ok(command.AuthInit{Key: keyOf("a"), Admin: testUser("admin")})
+		login := account.Login{Expires: 7}
+		n.ok(command.Logout{User: "admin", Login: login})
 		n.restoreExactly(keylessBackup(t))
 		a := n.Accounts()
 		if _, restored := a.User("ann"); !restored {
 			t.Error("the backup's user is missing")
 		}
 		admin, _ := a.User("admin")
-		return a.Key == keyOf("a") && admin == testUser("admin") && a.Has("admin", account.RoleAdmin)
+		return a.Key == keyOf("a") && admin == testUser("admin") && a.Has("admin", account.RoleAdmin) && a.LoggedOut("admin", login)
 	})
 }
 

@@ -128,7 +128,8 @@ func (a *authorizer) login(r *request.Context, c auth.Credentials) (auth.Identit
 		}
 		a.noteLogin(r, c.User, id.Name, why)
 	}
-	if auth.Refused(err) && !r.Native && r.NeedsLogin() { // a person who logs in knows the remedy
+	application := !r.Native && r.Caller.Name == "" // a person who logs in or changes a password knows the remedy
+	if auth.Refused(err) && application && r.NeedsLogin() {
 		err = advise(r, err, false)
 	}
 	return id, err

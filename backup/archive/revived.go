@@ -15,7 +15,7 @@ type Revived = apiv1.RevivedAccounts
 // Revived compares the accounts of the backup with those of the cluster. It is nil when the restore
 // gives nobody more access. What has expired at now does not count.
 func (p *Plan) Revived(now time.Time) *Revived {
-	restored := &p.file.found.accounts.Accounts
+	restored := p.file.found.accounts.OrFirstUserOf(p.live)
 	if p.KeepsAccounts || restored.Key == "" {
 		return nil
 	}

@@ -76,12 +76,11 @@ func (s *State) SucceedBy(live *State, c command.RestoreSwitch) {
 	s.adoptOutbox(live)
 }
 
-// restoredAccounts are those of a backup as a restore leaves them. Releases up to 1.4.0 stored users without a signing key and
-// an administrator while accounts were off. The cluster keeps its own then, or nobody could administer it from another machine.
+// restoredAccounts are those of a backup as a restore leaves them. Without an administrator, nobody could administer the
+// cluster from another machine.
 func restoredAccounts(backup *account.Accounts, live *State) *account.Accounts {
-	admin, found := live.Accounts.User(account.FirstUser)
-	if live.Globals.Level >= command.LevelAuthMode && backup.Key == "" && found {
-		backup, _ = backup.Init(live.Accounts.Key, admin) // it changes nothing if the cluster has no key either
+	if live.Globals.Level >= command.LevelAuthMode {
+		backup = backup.OrFirstUserOf(live.Accounts)
 	}
 	return rotation.Restored(backup, live.Accounts)
 }

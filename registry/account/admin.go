@@ -31,3 +31,19 @@ func (a *Accounts) SetAdmin(user string, admin bool) (*Accounts, error) {
 	}
 	return &next, nil
 }
+
+// OrFirstUserOf is a itself if it has a signing key. Otherwise it is a with the key, the FirstUser and the log-outs of a
+// cluster's accounts, if those have them. Releases up to 1.4.0 stored users without a key while accounts were off.
+func (a *Accounts) OrFirstUserOf(live *Accounts) *Accounts {
+	admin, _ := live.User(FirstUser)
+	next, err := a.Init(live.Key, admin)
+	if err != nil {
+		return a
+	}
+	for _, logouts := range live.Logouts {
+		if logouts.User == FirstUser {
+			next.Logouts = with(without(next.Logouts, logouts), logouts)
+		}
+	}
+	return next
+}

@@ -30,7 +30,7 @@ type RestoreResult struct {
 	Index         uint64           `json:"index" doc:"An index at which the cluster holds the backup."`
 	Restored      BackupManifest   `json:"restored"`
 	Replaced      BackupContents   `json:"replaced"`
-	KeptAccounts  bool             `json:"keptAccounts" doc:"The cluster kept its own accounts: on request, or because the backup had none."`
+	KeptAccounts  bool             `json:"keptAccounts" doc:"The cluster kept its own accounts: on request, or because the backup had no administrator with a chosen password."`
 	KeptLive      bool             `json:"keptLive" doc:"The cluster kept its ephemeral instances and Dubbo's mappings. False for an exact restore."`
 	MemoryUnknown []string         `json:"memoryUnknown,omitempty" doc:"Members that did not tell their memory, so the backup may not fit there."`
 	Revived       *RevivedAccounts `json:"revived,omitempty" doc:"Absent when the restore gave nobody more access."`

@@ -142,7 +142,7 @@ func newPassword() *cobra.Command {
 			return err
 		}
 		if need == notOnThisMachine {
-			if err := refuseSecondLine(s); err != nil {
+			if err := refuseSecondLine(s, change.Password); err != nil {
 				return err
 			}
 		}
@@ -187,7 +187,7 @@ type passwordNeed int
 
 const (
 	notForOthers passwordNeed = iota
-	// notOnThisMachine is for the caller's own password on a node's machine, where a leftover login must not block a reset.
+	// notOnThisMachine is for a node's machine, where the password may be the caller's own, and a leftover login must not block a reset.
 	notOnThisMachine
 	needed
 )
@@ -202,6 +202,8 @@ func presentPassword(ctx context.Context, s *cli.Session, args []string) (passwo
 		return needed, cli.Exitf(cli.ExitDenied, "you are not logged in: run rollcall login --user NAME first, or name the user whose password you want to set")
 	case len(args) == 0:
 		return needed, nil
+	case caller.User == "" && caller.Admin:
+		return notOnThisMachine, nil
 	case args[0] != caller.User:
 		return notForOthers, s.RequireAdmin(ctx, "set the password of "+args[0])
 	case caller.Auth:
@@ -215,14 +217,14 @@ func presentPassword(ctx context.Context, s *cli.Session, args []string) (passwo
 }
 
 // refuseSecondLine keeps a script that pipes the present and the new password from setting the first.
-func refuseSecondLine(s *cli.Session) error {
+func refuseSecondLine(s *cli.Session, first string) error {
 	if cli.IsTerminal(s.Cmd.InOrStdin()) {
 		return nil
 	}
 	more, err := s.Ask("")
-	if more != "" {
+	if more != "" && more != first {
 		return cli.Usagef("on a node's machine, this takes only the new password, but the input has two lines. Nothing was changed. " +
-			"To give the present and the new one, leave the user's name out")
+			"To give the present and the new one, log in and leave the user's name out")
 	}
 	return err
 }

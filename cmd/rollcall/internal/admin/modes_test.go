@@ -91,6 +91,7 @@ func TestLogin_OnTheNodesMachineGoesOnWithUnusedCredentials(t *testing.T) {
 		s.expect("nacos", "login --user nacos", 0, "Not logged in as nacos: wrong user name or password", "Saved context")
 		s.expect("", "login --user nacos", 0, "Not logged in as nacos", "Saved context")
 		s.expect("", "accounts password", cli.ExitDenied, "you are not logged in")
+		s.expect("a stale password\nthe second password", "accounts password admin", cli.ExitUsage, "only the new password")
 		s.expect(clitest.AdminPassword, "login --user admin", 0, "Logged in to default as admin")
 		s.expect("a wrong password", "login", cli.ExitDenied, "wrong user name or password")
 		if s.savedToken() == "" {

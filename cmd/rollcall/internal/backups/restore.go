@@ -174,6 +174,8 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 		s.Note("the cluster kept its accounts, tokens and revocations")
 	case result.KeptAccounts:
 		s.Note("the backup has no administrator with a chosen password, so the cluster kept its own accounts")
+	case b.outline.LacksSigningKey() && b.Users > 0:
+		s.Note("the users are now those of the backup, and admin has kept its password")
 	case b.Users > 0:
 		s.Note("the accounts and passwords are now those of the backup: you may have to log in again")
 	}

@@ -12,7 +12,11 @@ import (
 
 // checkAddresses fails if the addresses that the command was given lead to several clusters.
 func checkAddresses(ctx context.Context, c *api.Client) []finding {
-	problem := compareAddresses(ctx, c)
+	problem, unchecked := compareAddresses(ctx, c)
+	if problem == "" && len(unchecked) > 0 {
+		return []finding{{"addresses", "", warned, "not checked without a login: the cluster of " + strings.Join(unchecked, ", "),
+			"run rollcall login --user admin"}}
+	}
 	if problem == "" {
 		return nil
 	}
@@ -21,17 +25,17 @@ func checkAddresses(ctx context.Context, c *api.Client) []finding {
 			"if they are meant to be one cluster, run rollcall doctor with each address alone"}}
 }
 
-// compareAddresses is mixedClusters for the addresses of a client.
-func compareAddresses(ctx context.Context, c *api.Client) string {
+// compareAddresses is mixedClusters for the addresses of a client. By default, only the node on this machine accepts
+// a caller without a login, so the others' refusals show nothing. Those addresses are unchecked.
+func compareAddresses(ctx context.Context, c *api.Client) (problem string, unchecked []string) {
 	clusters, refused := c.Clusters(ctx)
 	if len(refused) == 0 {
-		return mixedClusters(clusters, nil)
+		return mixedClusters(clusters, nil), nil
 	}
-	// By default only the node on this machine accepts a caller without a login.
 	if caller, err := c.Whoami(ctx); err == nil && caller.User == "" && caller.AuthMode == account.AuthRemote.String() {
-		refused = nil
+		return mixedClusters(clusters, nil), refused
 	}
-	return mixedClusters(clusters, refused)
+	return mixedClusters(clusters, refused), nil
 }
 
 // mixedClusters says which address is in which cluster. It is empty if nothing shows that there are several.

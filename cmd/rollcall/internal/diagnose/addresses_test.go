@@ -81,6 +81,8 @@ func TestStatus_OnANodeOfADefaultClusterTakesTheOtherMembersRefusalsForNormal(t 
 			}
 		})
 		s.Until("status --addr "+c.Members()[0].HTTP, clitest.Succeeds)
-		s.Must("status --addr " + c.Members()[0].HTTP + "," + c.Members()[1].HTTP)
+		both := " --addr " + c.Members()[0].HTTP + "," + c.Members()[1].HTTP
+		s.Must("status" + both)
+		says(t, s.Exec("doctor"+both).Stdout, "not checked without a login: the cluster of "+c.Members()[1].HTTP)
 	})
 }

@@ -96,7 +96,7 @@ func local(resource string, query ...string) api.Request {
 func readStatusAndAddresses(ctx context.Context, c *api.Client) (status, error) {
 	var problem string
 	var asking sync.WaitGroup
-	asking.Go(func() { problem = compareAddresses(ctx, c) })
+	asking.Go(func() { problem, _ = compareAddresses(ctx, c) })
 	st, err := readStatus(ctx, c)
 	asking.Wait()
 	if problem != "" {

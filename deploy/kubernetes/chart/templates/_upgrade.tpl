@@ -63,6 +63,7 @@ and the new template (wanted). The chart cannot see whether the cluster has stor
 This upgrade takes --auth from the pods, which could open the cluster to every client for good.
 To keep logins, add --reuse-values or your values file, or --set auth.enabled=true,auth.adminPasswordSecret=SECRET
 To open the cluster, add --set auth.enabled=false,extraEnv.ROLLCALL_AUTH=false
+If your extraEnv is a list, edit it in your values file instead, because --set would replace it.
 Only to undo a rollout of --auth that has stalled, {{ .confirm }}
 {{- end -}}
 {{- end }}

@@ -58,7 +58,7 @@ global: []
 {{- $own := dict "name" "rollcall" "args" (toStrings (.Values.args | default list)) "env" (include "rollcall.extraEnv" . | fromJsonArray) -}}
 {{- $extras := dict "spec" (dict "containers" (list $own)) -}}
 {{- if and (.Values.auth).enabled (eq (include "rollcall.auth" $extras) "off") -}}
-  {{- fail "auth.enabled contradicts ROLLCALL_AUTH=false in extraEnv or --auth=false in args. To close the cluster, change that setting too, as with --set extraEnv.ROLLCALL_AUTH=true. To open it, add --set auth.enabled=false" -}}
+  {{- fail "auth.enabled contradicts ROLLCALL_AUTH=false in extraEnv or --auth=false in args. To close the cluster, change that setting too, as with --set extraEnv.ROLLCALL_AUTH=true if extraEnv is a map. To open it, add --set auth.enabled=false" -}}
 {{- end -}}
 {{- if and (.Values.auth).enabled (not (.Values.auth).adminPasswordSecret) (not (include "rollcall.sets" (list $extras "auth"))) -}}
   {{- fail "auth.enabled needs auth.adminPasswordSecret, the name of a Secret whose key \"password\" holds the first password of admin" -}}

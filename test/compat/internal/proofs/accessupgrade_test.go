@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -96,6 +97,7 @@ func (u *accessUpgrade) run(previous string, all *lockstep[*busySDK]) {
 		n.Command[0] = rollcallBinary
 		u.restart(u.t, n)
 		time.Sleep(stepPause)
+		all.each((*busySDK).recovers)
 	}
 	if !u.passwordFile {
 		u.Until("the first password", func() bool { return len(u.printedPasswords()) > 0 })
@@ -109,6 +111,7 @@ func (u *accessUpgrade) run(previous string, all *lockstep[*busySDK]) {
 		n.Command = []string{rollcallBinary}
 		u.restart(u.t, n)
 		time.Sleep(stepPause)
+		all.each((*busySDK).recovers)
 	}
 	u.checkDecision()
 	u.replace(u.Nodes()[0])
@@ -280,7 +283,8 @@ type busySDK struct {
 	program      *agent.Agent
 	applications []*application
 	rounds       int
-	unconnected  int // calls that failed with a lostConnection
+	unconnected  int          // calls that failed with a lostConnection
+	cleanRounds  atomic.Int64 // those in which no call failed
 	stopCalling  func()
 }
 
@@ -299,6 +303,7 @@ func (k *busySDK) start(h *hosts, accounts []agent.Account) {
 func (k *busySDK) keepCalling() {
 	k.stopCalling = repeat(k.t, func(ctx context.Context) error {
 		k.rounds++
+		before := k.unconnected
 		for _, a := range k.applications {
 			err := a.callAll(ctx, k.rounds)
 			switch {
@@ -309,9 +314,23 @@ func (k *busySDK) keepCalling() {
 				return err
 			}
 		}
+		if k.unconnected == before {
+			k.cleanRounds.Add(1)
+		}
 		return nil
 	})
 	k.t.Cleanup(k.stopCalling)
+}
+
+// recovers waits for a round in which every call succeeds, so that no SDK stays without a connection from one restart to the next.
+func (k *busySDK) recovers() {
+	before := k.cleanRounds.Load()
+	eventually(k.t, hostsPatience, func() error {
+		if k.cleanRounds.Load() == before {
+			return fmt.Errorf("%s has had no round without a failed call since the restart", k.name)
+		}
+		return nil
+	})
 }
 
 // hadNoConnection reports whether the call that has just failed is a gRPC call that reached no serving node.

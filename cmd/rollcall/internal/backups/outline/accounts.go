@@ -49,12 +49,15 @@ func (o *Outline) addAccount(r *codec.Record, text string) {
 	o.accounts.Add(state.HashOf([]byte(text)))
 }
 
+// LacksSigningKey is true for a backup of a release up to 1.4.0 that had accounts off.
+func (o *Outline) LacksSigningKey() bool { return o.credentials.Key == "" }
+
 func (o *Outline) side() archive.Side {
 	return archive.Side{Accounts: &o.credentials, Globals: o.globals}
 }
 
-func (c *comparison) accounts() {
-	live, saved := &c.live.credentials, &c.backup.credentials
+func (c *comparison) accounts(saved *account.Accounts) {
+	live := &c.live.credentials
 	next := rotation.Restored(saved, live)
 	c.other("accounts", c.live.accounts != c.backup.accounts || next.Key != live.Key)
 	r := &c.Credentials

@@ -104,9 +104,9 @@ func Compare(live, backup *Outline, r Restore) Changes {
 		c.EndsHold = hold == config.HoldSet && !c.KeepsHold
 	}
 	keepsAccounts := r.KeepAccounts || archive.KeepsAccounts(backup.side(), live.side())
-	if !keepsAccounts && backup.credentials.Key != "" {
+	if saved := backup.credentials.OrFirstUserOf(&live.credentials); !keepsAccounts && saved.Key != "" {
 		c.ReplacesAccounts = live.accounts != backup.accounts
-		c.accounts()
+		c.accounts(saved)
 	}
 	c.other("namespaces, quotas or switches", live.settings != backup.settings)
 	for _, saved := range backup.switches {

@@ -9,8 +9,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
-	"github.com/rollcall-io/rollcall/httpapi/fastpath"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 )
 
@@ -37,8 +37,8 @@ func needsLogin(r *request.Context, want request.Access) bool {
 // advise adds the remedies to a refusal, and to the status line of its response.
 func advise(r *request.Context, refusal error, administration bool) error {
 	err := r.Anonymous.Advise(refusal, administration)
-	if advised, is := errors.AsType[*anonymous.Advised](err); is && !r.Native {
-		r.Gin.Header(fastpath.ReasonHeader, advised.Advice)
+	if advised, is := errors.AsType[*anonymous.Advised](err); is {
+		r.Gin.Header(apiv1.ReasonHeader, advised.Advice)
 	}
 	return err
 }

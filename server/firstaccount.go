@@ -17,7 +17,7 @@ import (
 )
 
 // readyPoll is how often a starting node looks whether it has caught up, and setUpRetry how soon it repeats a failed step.
-const readyPoll, setUpRetry = 10 * time.Millisecond, 200 * time.Millisecond
+const readyPoll, setUpRetry = 5 * time.Millisecond, 200 * time.Millisecond
 
 // setUpPatience is how long refused writes keep a node unready, as on a low disk. It goes on trying afterwards.
 const setUpPatience = 10 * time.Second

@@ -7,12 +7,12 @@ import (
 	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
-// Started is nil once the node has caught up, admin can log in, and a lone node's --auth is in force.
+// Started is nil once the node has caught up, admin can log in, any password is printed, and a lone node's --auth is in force.
 func (n *Node) Started() error {
 	if err := n.raft.Ready(); err != nil {
 		return err
 	}
-	if !n.accountsSetUp.Load() && n.lacksFirstAccount() {
+	if !n.accountsSetUp.Load() {
 		return registry.ErrNotReady.Because("node is not ready: the first account is being made")
 	}
 	if n.authMode.Pending() {

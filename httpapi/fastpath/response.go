@@ -9,15 +9,13 @@ import (
 	"time"
 
 	"golang.org/x/net/http/httpguts"
+
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // maxBuffered is the longest body of a declared length that is copied to go out in one write with
 // its header. A longer one is sent from the handler's memory, which blocks the handler.
 const maxBuffered = 16 << 10
-
-// ReasonHeader is a header of a response whose value also goes into the status line. The Python SDKs log that line,
-// and drop the body of a refusal. net/http cannot write such a line, so it sends only the header.
-const ReasonHeader = "X-Rollcall-Reason"
 
 // buffers are shared, so that an idle connection holds none.
 var buffers = sync.Pool{New: func() any { return new(buffer) }}
@@ -60,7 +58,8 @@ func (r *response) WriteHeader(status int) {
 	r.out = buffers.Get().(*buffer)
 	b := strconv.AppendInt(append(r.out.head[:0], "HTTP/1.1 "...), int64(status), 10)
 	b = append(append(b, ' '), http.StatusText(status)...)
-	if reason := r.header[ReasonHeader]; len(reason) == 1 && httpguts.ValidHeaderFieldValue(reason[0]) {
+	// The Python SDKs log the status line of a refusal, and drop its body. net/http cannot write such a line.
+	if reason := r.header[apiv1.ReasonHeader]; len(reason) == 1 && httpguts.ValidHeaderFieldValue(reason[0]) {
 		b = append(append(b, ": "...), reason[0]...)
 	}
 	b = append(b, "\r\n"...)

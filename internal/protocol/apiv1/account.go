@@ -26,6 +26,9 @@ type Identity struct {
 	Permissions []Permission `json:"permissions"`
 }
 
+// ReasonHeader has the remedies in the refusal of a caller who needs a login only for being on another machine, or in a browser.
+const ReasonHeader = "X-Rollcall-Reason"
+
 // Password is the body with which an administrator sets a user's password.
 type Password struct {
 	Password string `json:"password"`

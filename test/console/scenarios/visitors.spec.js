@@ -98,7 +98,7 @@ test('a visitor logs in for what the mode keeps from other machines', async ({ u
     await test.step('a foreign host name gets the reason', async () => {
       await callAs(page, 'rebound.example');
       await page.reload();
-      await expect(ui.main).toContainText(/Without a login, a browser .* set --external-url/);
+      await expect(ui.main).toContainText(/Without a login, a browser.* set --external-url/);
       await ui.button('English / 中文').click();
       await expect(ui.main).toContainText(/未登录时.*--external-url/);
       await ui.shoot('visitor-foreign');

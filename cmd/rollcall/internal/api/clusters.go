@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"errors"
 	"sync"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -9,9 +10,10 @@ import (
 
 // Clusters asks all addresses at once, if there are several, and returns them by the id of their cluster. It leaves out an
 // address that is down or whose node has no cluster yet. refused are those that did not accept the caller.
-func (c *Client) Clusters(ctx context.Context) (clusters map[string][]string, refused []string) {
+// remote are the addresses that want a login only because the caller is on another machine, which says nothing of their cluster.
+func (c *Client) Clusters(ctx context.Context) (clusters map[string][]string, refused, remote []string) {
 	if len(c.bases) < 2 {
-		return nil, nil
+		return nil, nil, nil
 	}
 	statuses := make([]apiv1.Status, len(c.bases))
 	errs := make([]error, len(c.bases))
@@ -22,11 +24,13 @@ func (c *Client) Clusters(ctx context.Context) (clusters map[string][]string, re
 	asking.Wait()
 	clusters = map[string][]string{}
 	for node, base := range c.bases {
-		if IsDenied(errs[node]) {
+		if refusal, is := errors.AsType[*Error](errs[node]); is && refusal.Remote {
+			remote = append(remote, base)
+		} else if IsDenied(errs[node]) {
 			refused = append(refused, base)
 		} else if id := statuses[node].ClusterID; id != "" {
 			clusters[id] = append(clusters[id], base)
 		}
 	}
-	return clusters, refused
+	return clusters, refused, remote
 }

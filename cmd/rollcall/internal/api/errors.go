@@ -27,6 +27,8 @@ var (
 type Error struct {
 	Status               int
 	Code, Message, Field string
+	// Remote says that the node asks this caller for a login, but not its own machine.
+	Remote bool `json:"-"`
 }
 
 // Error returns the node's message.
@@ -67,6 +69,7 @@ func readError(resp *http.Response) *Error {
 			resp.Request.URL.Host, resp.Status, strings.TrimSpace(string(raw)))}
 	}
 	body.Error.Status = resp.StatusCode
+	body.Error.Remote = resp.Header.Get(apiv1.ReasonHeader) != ""
 	return &body.Error
 }
 

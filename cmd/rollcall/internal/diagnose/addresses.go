@@ -7,12 +7,12 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
-	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // checkAddresses fails if the addresses that the command was given lead to several clusters.
 func checkAddresses(ctx context.Context, c *api.Client) []finding {
-	problem, unchecked := compareAddresses(ctx, c)
+	clusters, refused, unchecked := c.Clusters(ctx)
+	problem := mixedClusters(clusters, refused)
 	if problem == "" && len(unchecked) > 0 {
 		return []finding{{"addresses", "", warned, "not checked without a login: the cluster of " + strings.Join(unchecked, ", "),
 			"run rollcall login --user admin"}}
@@ -23,19 +23,6 @@ func checkAddresses(ctx context.Context, c *api.Client) []finding {
 	return []finding{{"addresses", "", failed, problem,
 		"name only one cluster's nodes in --addr or the context, and in the clients' server lists; " +
 			"if they are meant to be one cluster, run rollcall doctor with each address alone"}}
-}
-
-// compareAddresses is mixedClusters for the addresses of a client. By default, only the node on this machine accepts
-// a caller without a login, so the others' refusals show nothing. Those addresses are unchecked.
-func compareAddresses(ctx context.Context, c *api.Client) (problem string, unchecked []string) {
-	clusters, refused := c.Clusters(ctx)
-	if len(refused) == 0 {
-		return mixedClusters(clusters, nil), nil
-	}
-	if caller, err := c.Whoami(ctx); err == nil && caller.User == "" && caller.AuthMode == account.AuthRemote.String() {
-		return mixedClusters(clusters, nil), refused
-	}
-	return mixedClusters(clusters, refused), nil
 }
 
 // mixedClusters says which address is in which cluster. It is empty if nothing shows that there are several.

@@ -96,7 +96,10 @@ func local(resource string, query ...string) api.Request {
 func readStatusAndAddresses(ctx context.Context, c *api.Client) (status, error) {
 	var problem string
 	var asking sync.WaitGroup
-	asking.Go(func() { problem, _ = compareAddresses(ctx, c) })
+	asking.Go(func() {
+		clusters, refused, _ := c.Clusters(ctx)
+		problem = mixedClusters(clusters, refused)
+	})
 	st, err := readStatus(ctx, c)
 	asking.Wait()
 	if problem != "" {

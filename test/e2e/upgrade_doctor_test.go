@@ -21,11 +21,15 @@ func TestUpgrade_DoctorComparesTheSettingsOfBothVersions(t *testing.T) {
 	for _, n := range c.Nodes() {
 		n.Command = append(previousCommand(t), "--empty-service-ttl=90s", "--trusted-proxies=10.0.0.0/8,192.0.2.1")
 	}
-	c.Nodes()[2].Command = []string{binary, "--grpc-addr=off", "--empty-service-ttl=1m30s", "--trusted-proxies=192.0.2.1/32,10.0.0.0/8",
-		"--context-path=nacos/", "--session-ttl=40s"}
 	for _, n := range c.Nodes() {
 		n.Start()
 	}
+	c.WaitReady(c.Nodes()...)
+	upgraded := c.Nodes()[2]
+	upgraded.Kill()
+	upgraded.Command = []string{binary, "--grpc-addr=off", "--empty-service-ttl=1m30s", "--trusted-proxies=192.0.2.1/32,10.0.0.0/8",
+		"--context-path=nacos/", "--session-ttl=40s"}
+	upgraded.Start()
 	c.WaitReady(c.Nodes()...)
 	difference := regexp.MustCompile(`--\S+ is [^:]*, but [^:]* on [\w,]+`)
 	want := []string{"--session-ttl is 40s, but 30s on n1,n2"}

@@ -80,6 +80,8 @@ func compareModes(nodes []apiv1.NodeDiagnostics) (findings []finding) {
 	if strictest.Auth {
 		advice = fmt.Sprintf("restart %s with --auth as on %s; if you are changing it, go on one member at a time until all have the new value",
 			idsWhere(nodes, isLax), strict)
+	} else if strictest.AuthStored == "" { // a new member of an open cluster that is not upgraded yet
+		advice = "applications without credentials are refused on " + strict + ": restart it with ROLLCALL_AUTH=false, or finish the upgrade"
 	}
 	for _, n := range nodes {
 		if isLax(n) {

@@ -46,7 +46,7 @@ func TestCheckAuthMode_JudgesTheModesInForce(t *testing.T) {
 		"on/off/on silent":                 {"n1 warn", "no response from n2"},
 		"off/off/on":                       {"n1 warn", "only because the client ports are on loopback"},
 		"old-open old-auth":                {"n1 FAIL nobody needs a login, but on n2 everybody", "restart n1 with --auth as on n2"},
-		"old-open remote//":                {"n1 FAIL", "on n2 only other machines", "the same ROLLCALL_AUTH"},
+		"old-open remote//":                {"n1 FAIL", "on n2 only other machines", "restart it with ROLLCALL_AUTH=false"},
 		"on/on/off off//off":               {"n2 FAIL only administration"},
 	} {
 		found := checkAuthMode(withModes(members))

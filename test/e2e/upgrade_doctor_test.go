@@ -31,7 +31,7 @@ func TestUpgrade_DoctorComparesTheSettingsOfBothVersions(t *testing.T) {
 		"--context-path=nacos/", "--session-ttl=40s"}
 	upgraded.Start()
 	c.WaitReady(c.Nodes()...)
-	difference := regexp.MustCompile(`--\S+ is [^:]*, but [^:]* on [\w,]+`)
+	difference := regexp.MustCompile(`--\S+ is [^:\n]*, but [^:\n]* on [\w,]+`)
 	want := []string{"--session-ttl is 40s, but 30s on n1,n2"}
 	for _, n := range c.Nodes() {
 		c.Until("a healthy cluster through "+n.ID, func() bool {

@@ -21,7 +21,8 @@ const optionalWait = time.Second
 func (a *authorizer) allowance(r *request.Context) anonymous.Allowance {
 	req := r.Gin.Request
 	peer, _ := netip.ParseAddrPort(req.RemoteAddr) // what is no address is not the node's own machine
-	forwarded := slices.ContainsFunc(anonymous.ForwardingHeaders, func(name string) bool { return req.Header[name] != nil })
+	sent := func(name string) bool { return req.Header[name] != nil }
+	forwarded := peer.Addr().IsLoopback() && slices.ContainsFunc(anonymous.ForwardingHeaders, sent) // no other caller can lose by one
 	allowance := a.anonymous(peer.Addr(), forwarded)
 	if allowance >= anonymous.Use && a.names.Foreign(req) {
 		return anonymous.ForeignPage

@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/internal/configapi"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/httpapi/v1/accounts"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 )
@@ -32,7 +33,7 @@ func subjectsOf(r *request.Context, rt request.Route) (subjects []mistakes.Subje
 
 func (a *authorizer) mistaken(r *request.Context) mistakes.Client {
 	agent, _ := r.AgentHeader()
-	return mistakes.Client{Host: a.clientAddress(r), App: r.Optional("app", r.Gin.GetHeader("Client-AppName")), Agent: agent}
+	return mistakes.Client{Host: a.clientAddress(r), App: r.Optional("app", r.Gin.GetHeader("Client-Appname")), Agent: agent}
 }
 
 // noteRefusal remembers an application that is refused for its credentials or permissions.
@@ -62,14 +63,15 @@ func (a *authorizer) noteLogin(r *request.Context, claimed, proven string, err e
 
 // rehearse remembers an application that needs no login, and that --auth would refuse. It passes a password or a signature unchecked.
 func (a *authorizer) rehearse(r *request.Context, rt request.Route) {
-	c := a.credentials(r)
-	if c.Token == "" && !c.Empty() {
+	client := a.mistaken(r)
+	// A real token may lack the permission for just one name, so each of its requests counts. Of the others a sample is enough.
+	token := r.Optional("accessToken", "")
+	mayBeReal := token != "" && token != accounts.PlaceholderToken || r.Gin.Request.Header["Authorization"] != nil
+	if !mayBeReal && !a.mistakes.Samples(client, rt.Method, rt.Path, r.Start) {
 		return
 	}
-	client := a.mistaken(r)
-	// A token that the cluster knows may lack the permission for just one name, so each of its requests counts.
-	known := c.Token != "" && a.authority.Claimed(c) != ""
-	if !known && !a.mistakes.Samples(client, rt.Method, rt.Path, r.Start) {
+	c := a.credentials(r)
+	if c.Token == "" && !c.Empty() {
 		return
 	}
 	for _, s := range subjectsOf(r, rt) {

@@ -67,8 +67,8 @@ func (h *Accounts) userRoutesUnder(prefix string) []request.Route {
 	}
 }
 
-// tokenWhenOff is what a client with wrong credentials gets for a token where it needs no login.
-const tokenWhenOff = "AUTH_DISABLED"
+// PlaceholderToken is what a client with wrong credentials gets for a token where it needs no login.
+const PlaceholderToken = "AUTH_DISABLED"
 
 // unprovenTTL makes such a client log in again soon: its account may be made in the meantime.
 const unprovenTTL = time.Minute
@@ -92,7 +92,7 @@ func (h *Accounts) login(r *request.Context) error {
 	}
 	switch {
 	case !r.NeedsLogin() && token == "":
-		return h.session(r, user, tokenWhenOff, true, unprovenTTL)
+		return h.session(r, user, PlaceholderToken, true, unprovenTTL)
 	case err != nil:
 		return loginRefused(err)
 	}

@@ -25,7 +25,7 @@ type origin struct {
 func (s *Server) originOf(ctx context.Context, c *conn.Conn) origin {
 	peer := c.Addr().Addr().Unmap()
 	sent := func(name string) bool { return metadata.ValueFromIncomingContext(ctx, name) != nil }
-	// Only a caller on loopback can lose by a header, so the others are spared the search.
+	// Forwarding headers matter only on loopback: every other address is another machine anyway.
 	return origin{s, peer, peer.IsLoopback() && slices.ContainsFunc(forwardingHeaders, sent)}
 }
 

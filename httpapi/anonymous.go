@@ -14,15 +14,17 @@ import (
 	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 )
 
-// optionalWait bounds the wait for a password's turn where no login is needed. SDKs give up on a login after 3 s.
+// optionalWait bounds the wait for a password's turn where no login is needed.
+// The config client of the Java SDK 1.4 gives up on a login after 3 s.
 const optionalWait = time.Second
 
 // allowance is what the sender of a request may do without a login.
 func (a *authorizer) allowance(r *request.Context) anonymous.Allowance {
 	req := r.Gin.Request
-	peer, _ := netip.ParseAddrPort(req.RemoteAddr) // what is no address is not the node's own machine
+	peer, _ := netip.ParseAddrPort(req.RemoteAddr) // an invalid address counts as another machine
 	sent := func(name string) bool { return req.Header[name] != nil }
-	forwarded := peer.Addr().IsLoopback() && slices.ContainsFunc(anonymous.ForwardingHeaders, sent) // no other caller can lose by one
+	// Forwarding headers matter only on loopback: every other address is another machine anyway.
+	forwarded := peer.Addr().IsLoopback() && slices.ContainsFunc(anonymous.ForwardingHeaders, sent)
 	allowance := a.anonymous(peer.Addr(), forwarded)
 	if allowance >= anonymous.Use && a.names.Foreign(req) {
 		return anonymous.ForeignPage

@@ -73,7 +73,7 @@ func Open(o Options) (*Keeper, error) {
 	return k, err
 }
 
-// Mode is the one in force, and never account.AuthUnset. It takes no lock.
+// Mode is the one in force, and never account.AuthUnset. Once the node serves, it takes no lock.
 func (k *Keeper) Mode() account.AuthMode {
 	if k.overrides() {
 		return account.AuthOff

@@ -41,6 +41,8 @@ type Finding struct {
 	Message      string
 	// Note marks a finding that is for information only, and no error even for a strict caller.
 	Note bool
+	// Fatal marks a finding that is certain to break an application. It is an error in a new text, and otherwise a warning.
+	Fatal bool
 }
 
 // Examine checks YAML, JSON, XML, properties and TOML, and accepts anything else. The type "text" is what clients

@@ -57,6 +57,11 @@ func NamespacesNamed(created []registry.Namespace, text string) (ids []string) {
 	return ids
 }
 
+// DisplayNameText says that a display name was given in place of a namespace's id.
+func DisplayNameText(given, id string) string {
+	return fmt.Sprintf("%q is the name of the namespace with the id %s. Commands and clients take the id.", given, id)
+}
+
 // family is the readable configurations with the stem of a key.
 func (s *Search) family(k config.Key) []config.Key {
 	if s.families == nil {

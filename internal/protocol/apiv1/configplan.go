@@ -22,6 +22,7 @@ const (
 	WarnLeftoverBeta     = "leftover-beta"
 	WarnAbsentAddress    = "absent-address"
 	WarnRefusedClient    = "refused-client"
+	WarnAbsentMember     = "absent-member"
 	WarnSyntax           = "syntax"
 	WarnType             = "type"
 	WarnNote             = "note"

@@ -71,3 +71,18 @@ type InstanceShare struct {
 
 	IgnoresWeight bool `json:"ignoresWeight,omitempty" doc:"Dubbo has registered it, so its share of the weights says nothing about its calls."`
 }
+
+// HostDrainResult is the response to the drain of a host, or to its end.
+type HostDrainResult struct {
+	Result
+	Items []HostDrainItem `json:"items" doc:"The instances at the address, sorted. After an end, also the drains whose instances are absent."`
+}
+
+// HostDrainItem is what the drain of a host, or its end, has done to one instance.
+type HostDrainItem struct {
+	InstanceKey
+	Outcome  string    `json:"outcome" enum:"drained,already_drained,ended,kept,not_drained" doc:"kept: somebody has drained it separately, and that stays."`
+	Changed  bool      `json:"changed"`
+	Override *Override `json:"override,omitempty" doc:"With already_drained and kept, the drain that is in force."`
+	Disabled string    `json:"disabled,omitempty" doc:"After an end, why consumers still do not get the instance."`
+}

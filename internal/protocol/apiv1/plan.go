@@ -58,8 +58,9 @@ const (
 	VerdictOutage        = "outage"
 )
 
-// Judgement is what a plan does to consumers. A node of 1.2.0 or earlier sends none.
+// Judgement is what a plan does to consumers.
 type Judgement struct {
+	Consent
 	Verdicts []ServiceVerdict `json:"verdicts,omitzero" doc:"The result for each affected service that the caller may read, including those that fall back to one. Each is followed by its known cluster filters."`
 	Unjudged []string         `json:"unjudged,omitempty" doc:"Why the result is unknown for further services, or for all."`
 }

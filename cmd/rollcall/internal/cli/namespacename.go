@@ -4,27 +4,60 @@ import (
 	"context"
 	"slices"
 
+	"github.com/spf13/cobra"
+
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// NoteNamespaceNames tells the user the id that was meant when one of ids is the name of another namespace, or
-// does not exist and resembles one. The command goes on with what was typed, since clients can use any id. It fails only if no node can be reached.
-func (s *Session) NoteNamespaceNames(ctx context.Context, ids ...string) error {
-	ids = slices.DeleteFunc(slices.Clone(ids), func(id string) bool {
-		return id == "" || id == "*" || id == "public"
-	})
-	if len(ids) == 0 {
-		return nil
+// AddNamespaceStops gives --allow to a command that calls CheckNamespace.
+func AddNamespaceStops(cmd *cobra.Command) {
+	AddAllow(cmd, apiv1.StopEmptyNamespace, apiv1.StopNamespaceName)
+}
+
+// CheckNamespace is NoteNamespaceNames for a command that writes to the namespace id, which its flag -n may have given.
+// It stops at an empty -n, which is most likely a variable that is not set, and at another namespace's display name.
+func (s *Session) CheckNamespace(ctx context.Context, id string) error {
+	var stops []apiv1.Stop
+	if flag := s.Cmd.Flag("namespace"); flag.Changed && flag.Value.String() == "" && id != "" {
+		stops = append(stops, apiv1.Stop{Name: apiv1.StopEmptyNamespace, Message: "-n is empty, so this would change namespace " + id + ". Name the namespace."})
+	}
+	all, err := s.namespacesFor(ctx, id)
+	if err != nil {
+		return err
+	}
+	named := NamespacesNamed(all, id)
+	for _, meant := range named {
+		stops = append(stops, apiv1.Stop{Name: apiv1.StopNamespaceName, Message: mistakes.DisplayNameText(id, meant)})
+	}
+	if len(named) == 0 {
+		s.NoteNamesAmong(all, []string{id})
+	}
+	return s.Pass(ExitUsage, stops)
+}
+
+// namespacesFor lists the namespaces if one of ids may be mistaken. It fails only if no node can be reached.
+func (s *Session) namespacesFor(ctx context.Context, ids ...string) ([]apiv1.Namespace, error) {
+	if !slices.ContainsFunc(ids, mayBeMistaken) {
+		return nil, nil
 	}
 	all, err := api.List[apiv1.Namespace](ctx, s.API, api.Path("namespaces"), nil)
 	if err != nil && api.Status(err) == 0 {
-		return err
+		return nil, err
 	}
-	s.NoteNamesAmong(all, ids)
-	return nil
+	return all, nil
+}
+
+func mayBeMistaken(id string) bool { return id != "" && id != "*" && id != registry.DefaultNamespace }
+
+// NoteNamespaceNames tells the user the id that was meant when one of ids is the name of another namespace, or
+// does not exist and resembles one. The command goes on with what was typed, since clients can use any id. It fails only if no node can be reached.
+func (s *Session) NoteNamespaceNames(ctx context.Context, ids ...string) error {
+	all, err := s.namespacesFor(ctx, ids...)
+	s.NoteNamesAmong(all, slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return !mayBeMistaken(id) }))
+	return err
 }
 
 // NoteNamesAmong is NoteNamespaceNames for a caller who has the namespaces.
@@ -38,7 +71,7 @@ func (s *Session) NoteNamesAmong(all []apiv1.Namespace, ids []string) {
 		named := NamespacesNamed(all, id)
 		for _, n := range all {
 			if slices.Contains(named, n.ID) {
-				s.Note("%q is the name of the namespace with the id %s. Commands and clients take the id.", n.Name, n.ID)
+				s.Note("%s", mistakes.DisplayNameText(n.Name, n.ID))
 			} else if !exists && Resembles(id, n.ID) {
 				s.Note("There is no namespace %q so far. Did you mean %s?", id, n.ID)
 			} else if onlyBorrows && n.Instances > 0 && Resembles(id, n.ID) { // the same typo in namespaces set has made it

@@ -19,9 +19,12 @@ func AddYes(cmd *cobra.Command) { cmd.Flags().BoolP("yes", "y", false, "do not a
 
 // Confirm asks a question and returns an error unless the answer is y or yes.
 func (s *Session) Confirm(question string) error {
-	return s.confirm(question+" [y/N] ", func(answer string) bool {
-		return strings.EqualFold(answer, "y") || strings.EqualFold(answer, "yes")
-	})
+	return s.confirm(question+" [y/N] ", isYes)
+}
+
+func isYes(answer string) bool {
+	answer = strings.TrimSpace(answer)
+	return strings.EqualFold(answer, "y") || strings.EqualFold(answer, "yes")
 }
 
 // ConfirmAtTerminal is Confirm for a change that scripts make without --yes. It asks only somebody who can see the question and type.

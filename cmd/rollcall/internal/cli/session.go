@@ -24,6 +24,8 @@ type Session struct {
 	Saved contexts.Context
 
 	answers input.Lines
+	// confirmed are the names of the stops that the user has passed at the terminal.
+	confirmed []string
 	// unmet fails a Remote command after it has printed its result, unless it is interrupted or fails anyway.
 	unmet error
 }

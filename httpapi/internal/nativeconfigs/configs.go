@@ -18,6 +18,9 @@ import (
 // maxChanges bounds a body of changes, in which JSON may spell each byte as six.
 const maxChanges = 6*config.MaxWrite + 2<<20
 
+// maxStep bounds a step that a caller sends back, with its attributes and the rules of all gray contents.
+const maxStep = 1 << 20
+
 type handlers struct {
 	namespaces Namespaces
 	lent       func(namespace string) bool
@@ -34,6 +37,8 @@ func Endpoints(b Binder, namespaces Namespaces, lent func(namespace string) bool
 	find := rest.Post("/configs/secrets", "findConfigSecrets", "Find what looks like a credential in a text", request.Shared)
 	propose := rest.Post("/configs/drafts", "createConfigDraft", "Store changes as a draft, which takes effect only when it is approved", request.UserWrite)
 	approve := rest.Post("/configs/draft/approve", "approveConfigDraft", "Publish a draft, all or nothing", request.UserWrite)
+	verdict := rest.Post("/config/rollout", "judgeConfigRollout", "Tell whether the clients that a change is for have it", request.Shared)
+	verdict.MaxBody = maxStep
 	propose.MaxBody = maxChanges
 	find.MaxBody = 6*config.MaxContent + 1<<10
 	plan.MaxBody, change.MaxBody, export.Produces, upload.Consumes = maxChanges, maxChanges, zipType, zipType
@@ -46,6 +51,7 @@ func Endpoints(b Binder, namespaces Namespaces, lent func(namespace string) bool
 		rest.JSON(rest.Get("/configs/trim", "planConfigTrim", "Plan the removal of old versions", request.RoutineReads), bound(b, h.trimPlan)),
 		rest.JSON(rest.Post("/configs/trim", "trimConfigs", "Remove old versions", request.AdminWrite), bound(b, h.trim)),
 		rest.JSON(rest.Get("/config/rollout", "getConfigRollout", "Show which clients have which revision", request.Shared), bound(b, h.rollout)),
+		rest.JSON(verdict, bound(b, h.verdict)),
 		rest.JSON(rest.Get("/configs/listeners", "listConfigWatches", "List the configurations that an address listens to", request.Shared), bound(b, h.listening)),
 		rest.JSON(rest.Get("/configs/hold", "getConfigHold", "Show empty-cluster protection, and the configurations that only clients have", request.RoutineReads), bound(b, h.hold)),
 		rest.JSON(rest.Delete("/configs/hold", "releaseConfigHold", "Turn off empty-cluster protection for good: listeners delete their local copies", request.AdminWrite), bound(b, h.release)),

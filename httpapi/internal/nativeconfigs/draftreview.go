@@ -25,7 +25,7 @@ type replaying struct {
 
 // replay plans a draft on a confirmed state. check may be nil.
 func (h handlers) replay(c *call, ref DraftRef, check configplan.Syntax) (*replaying, error) {
-	p, err := h.planning(c, configplan.Options{}, toDraft)
+	p, err := h.planning(c, configplan.Options{}, toApprove)
 	if err != nil {
 		return nil, err
 	}

@@ -60,9 +60,10 @@ func (h handlers) importZip(c *call, in *importInput) (out apiv1.ConfigImport, e
 	} else if err := p.store(entries, len(due)); err != nil {
 		return out, err
 	}
-	out = apiv1.ConfigImport{Entries: len(entries), Namespace: p.targets.of(in.Namespace), AsOf: p.asOf, Unanswered: p.unanswered}
+	plan := p.describe()
+	out = apiv1.ConfigImport{Entries: len(entries), Namespace: p.targets.of(in.Namespace), AsOf: p.asOf, Unanswered: p.unanswered, Consent: plan.Consent}
 	for i, item := range archive.Items {
-		step := describeStep(p.steps[i])
+		step := plan.Steps[i]
 		if note := archive.Notes[item.Name()]; note != "" {
 			step.Warnings = append(step.Warnings, apiv1.ConfigWarning{Code: apiv1.WarnNote, Message: note})
 		}

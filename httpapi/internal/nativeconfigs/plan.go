@@ -22,6 +22,7 @@ const (
 	toCommit purpose = iota
 	toShow
 	toDraft
+	toApprove
 )
 
 // planning is the changes of one request on a state that holds every acknowledged write.
@@ -36,6 +37,8 @@ type planning struct {
 	// asOf is the newest revision under the keys of the steps.
 	asOf       uint64
 	unanswered []string
+	lost       []string
+	strict     bool
 }
 
 func (h handlers) planning(c *call, o configplan.Options, why purpose) (*planning, error) {
@@ -47,7 +50,7 @@ func (h handlers) planning(c *call, o configplan.Options, why purpose) (*plannin
 	if err != nil {
 		return nil, err
 	}
-	return &planning{c: c, state: state, planner: planner, targets: h.newTargets(state), suspects: h.suspects, purpose: why}, nil
+	return &planning{c: c, state: state, planner: planner, targets: h.newTargets(state), suspects: h.suspects, purpose: why, strict: o.Strict}, nil
 }
 
 func (h handlers) plan(c *call, in *changeInput) (apiv1.ConfigPlan, error) {
@@ -85,11 +88,11 @@ func (p *planning) add(change apiv1.ConfigChange) (*configplan.Step, error) {
 		return nil, err
 	}
 	if writer := p.c.configs.Writer(); p.purpose == toShow && step.Changes() && !writer.Allows(step.Key) {
-		note := "you may read this configuration but not change it"
-		if writer.Drafts(step.Key) {
-			note = "this change needs an approval: you may draft it, but not publish it"
+		note := apiv1.ConfigWarning{Code: apiv1.WarnNote, Message: "you may read this configuration but not change it", Draft: writer.Drafts(step.Key)}
+		if note.Draft {
+			note.Message = "this change needs an approval: you may draft it, but not publish it" // 1.4.0's command line matches these words
 		}
-		step.Warnings = append(step.Warnings, apiv1.ConfigWarning{Code: apiv1.WarnNote, Message: note})
+		step.Warnings = append(step.Warnings, note)
 	}
 	if p.purgesDrafts(step) {
 		step.Warnings = append(step.Warnings, apiv1.ConfigWarning{Code: apiv1.WarnNote, Message: "the purge also drops every draft that changes this configuration"})
@@ -151,7 +154,13 @@ func actionOf(change apiv1.ConfigChange) config.Action {
 }
 
 func (p *planning) describe() apiv1.ConfigPlan {
-	return apiv1.ConfigPlan{Namespaces: p.targets.seen, Unanswered: p.unanswered, Steps: rest.Map(p.steps, describeStep)}
+	plan := apiv1.ConfigPlan{Namespaces: p.targets.seen, Unanswered: p.unanswered, Lost: p.lost, Steps: rest.Map(p.steps, describeStep)}
+	if p.purpose == toApprove {
+		configplan.DecideApproval(&plan)
+	} else {
+		configplan.Decide(&plan)
+	}
+	return plan
 }
 
 func describeStep(s *configplan.Step) apiv1.ConfigStep { return s.Describe(translator{}) }

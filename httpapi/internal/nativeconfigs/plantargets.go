@@ -7,6 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
+	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -20,8 +21,9 @@ type Namespaces interface {
 
 // targets describes the namespaces that one request changes.
 type targets struct {
-	state configservice.View
-	lent  func(namespace string) bool
+	state   configservice.View
+	lent    func(namespace string) bool
+	records []registry.Namespace
 	// names holds the display name, or "", of each namespace that has a record or services.
 	names map[string]string
 	// all holds every namespace by its id in lower case. It is made for the first new one.
@@ -31,11 +33,11 @@ type targets struct {
 }
 
 func (h handlers) newTargets(state configservice.View) *targets {
-	t := &targets{state: state, lent: h.lent, names: map[string]string{registry.DefaultNamespace: ""}, at: map[string]int{}, seen: []apiv1.ConfigTarget{}}
+	t := &targets{state: state, lent: h.lent, records: h.namespaces.Namespaces(), names: map[string]string{registry.DefaultNamespace: ""}, at: map[string]int{}, seen: []apiv1.ConfigTarget{}}
 	for _, id := range h.namespaces.NamespaceIDs() {
 		t.names[id] = ""
 	}
-	for _, record := range h.namespaces.Namespaces() {
+	for _, record := range t.records {
 		t.names[record.ID] = record.Name
 	}
 	return t
@@ -46,7 +48,7 @@ func (t *targets) of(id string) apiv1.ConfigTarget {
 		return t.seen[i]
 	}
 	name, known := t.names[id]
-	target := apiv1.ConfigTarget{ID: id, New: !known && !t.state.Inhabited(id), Lent: t.lent(id)}
+	target := apiv1.ConfigTarget{ID: id, New: !known && !t.state.Inhabited(id), Lent: t.lent(id), NameOf: mistakes.NamespacesNamed(t.records, id)}
 	if name != id {
 		target.Name = name
 	}

@@ -19,19 +19,44 @@ type rolloutInput struct {
 }
 
 func (h handlers) rollout(c *call, in *rolloutInput) (apiv1.ConfigRollout, error) {
-	e, stored, err := c.stored(in.Ref)
-	if err != nil {
-		return apiv1.ConfigRollout{}, err
-	}
-	out := rolloutOf(stored, e.Audience(c))
-	if len(out.Unanswered) > 0 {
-		out.Lost = slices.DeleteFunc(e.LostMembers(c), func(id string) bool { return !slices.Contains(out.Unanswered, id) })
-	}
-	if in.Share != "" {
+	stored, out, err := c.wholeRollout(in.Ref)
+	if err == nil && in.Share != "" {
 		out.Chosen, err = choose(in, stored, out)
 	}
 	out.Listeners = out.Listeners[:min(out.Total, in.Limit)]
 	return out, err
+}
+
+type verdictInput struct {
+	Ref
+	Limit int `query:"limit" default:"1000" minimum:"1" maximum:"100000"`
+	Body  apiv1.ConfigWait
+}
+
+func (h handlers) verdict(c *call, in *verdictInput) (apiv1.ConfigRollout, error) {
+	_, out, err := c.wholeRollout(in.Ref)
+	if err != nil {
+		return out, err
+	}
+	out.Verdict = new(configplan.Verdict(in.Body, out))
+	out.Listeners = out.Listeners[:min(out.Total, in.Limit)]
+	return out, nil
+}
+
+func (c *call) wholeRollout(ref Ref) (*config.Config, apiv1.ConfigRollout, error) {
+	e, stored, err := c.stored(ref)
+	if err != nil {
+		return nil, apiv1.ConfigRollout{}, err
+	}
+	out := rolloutOf(stored, e.Audience(c))
+	if len(out.Unanswered) > 0 {
+		out.Lost = c.lostAmong(e, out.Unanswered)
+	}
+	return stored, out, nil
+}
+
+func (c *call) lostAmong(e configservice.Entry, members []string) []string {
+	return slices.DeleteFunc(e.LostMembers(c), func(id string) bool { return !slices.Contains(members, id) })
 }
 
 // rolloutOf lists all listeners.

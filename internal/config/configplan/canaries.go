@@ -119,6 +119,12 @@ func (s *Step) JudgeCanaries(w Witnesses) {
 	}
 }
 
+// LeaveUnjudged warns that there was no time for JudgeCanaries.
+func (s *Step) LeaveUnjudged() {
+	s.Warnings = append(s.Warnings, apiv1.ConfigWarning{Code: apiv1.WarnLostCanary,
+		Message: fmt.Sprintf("there was no time to check the canaries of the gray content %s: change fewer configurations at once", s.Trial().Gray.Name)})
+}
+
 // serves reports whether a listener gets the trial. A beta is tried first, so its rule need not be parsed again for each listener.
 func (s *Step) serves(trial *config.Version, canaries map[netip.Addr]*canary, l Listener) bool {
 	if trial.Gray.Kind() == config.ByAddress {

@@ -14,7 +14,7 @@ import (
 const maxNamedClients = 10
 
 // Obstacles say which of the clients that a step is for cannot get it, however long one waits. They read the same before
-// and after the commit, so a plan, a check of --strict and a wait all call this. The rollout must list all listeners.
+// and after the commit, so both a plan and a wait call this. The rollout must list all listeners.
 func Obstacles(step apiv1.ConfigStep, r apiv1.ConfigRollout) (found []apiv1.ConfigWarning) {
 	warn := func(code string, addresses []string, format string) {
 		if len(addresses) > 0 {
@@ -48,14 +48,12 @@ func keptByBeta(step apiv1.ConfigStep, r apiv1.ConfigRollout) (addresses []strin
 
 // absentAddresses are only among those that the step adds. One that was there before must not block a corrected text.
 func absentAddresses(step apiv1.ConfigStep, r apiv1.ConfigRollout) (addresses []string) {
-	if grayOf(step).Name != config.BetaName || step.Deletes() {
+	if !isBeta(step) || step.Deletes() {
 		return nil
 	}
 	accounted := map[netip.Addr]bool{}
-	if step.Replaces != nil && step.Replaces.Gray != nil {
-		for _, address := range config.Gray(*step.Replaces.Gray).Addresses() {
-			accounted[address] = true
-		}
+	for _, address := range replacedGray(step).Addresses() {
+		accounted[address] = true
 	}
 	for _, l := range r.Listeners {
 		if !l.Disconnected {
@@ -103,6 +101,16 @@ func grayOf(step apiv1.ConfigStep) config.Gray {
 	}
 	return config.Gray(*step.Gray)
 }
+
+// replacedGray is zero unless the step replaces a gray content.
+func replacedGray(step apiv1.ConfigStep) config.Gray {
+	if step.Replaces == nil || step.Replaces.Gray == nil {
+		return config.Gray{}
+	}
+	return config.Gray(*step.Replaces.Gray)
+}
+
+func isBeta(step apiv1.ConfigStep) bool { return grayOf(step).Name == config.BetaName }
 
 func clientOf(l apiv1.ConfigListener) config.Client {
 	return config.Client{Claimed: l.Address, Address: l.Via, Tag: l.Tag, Labels: l.Labels}

@@ -7,9 +7,12 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-// Countable reports whether the listeners of a step are worth counting, and may be told.
-func (s *Step) Countable() bool {
-	return !s.Hidden && len(s.Ops) > 0 && (s.Outcome != apiv1.StepUnchanged || s.after != nil && len(s.after.Grays) > 0)
+// Countable reports whether a step has listeners that its author may be told of.
+func (s *Step) Countable() bool { return !s.Hidden && len(s.Ops) > 0 }
+
+// Idle reports whether the step changes nothing, and no gray content keeps its text from a client.
+func (s *Step) Idle() bool {
+	return s.Outcome == apiv1.StepUnchanged && (s.after == nil || len(s.after.Grays) == 0)
 }
 
 // Count works out which of a key's listeners a step reaches, and warns of a gray content that reaches none.

@@ -49,7 +49,7 @@ func Replay(ops []config.Op, stored *config.Config, target apiv1.ConfigTarget, s
 		err = p.examine(s)
 	}
 	if bad, is := errors.AsType[*apiv1.Error](err); is && bad.Code == apiv1.CodeSyntax {
-		p.warn(s, apiv1.ConfigWarning{Code: apiv1.WarnSyntax, Message: bad.Message, Line: bad.Line, Column: bad.Column})
+		p.warn(s, apiv1.ConfigWarning{Code: apiv1.WarnSyntax, Message: bad.Message, Line: bad.Line, Column: bad.Column, Fatal: s.hasNewText()})
 	} else if errors.Is(err, registry.ErrOverloaded) {
 		return nil, err
 	} else if err != nil {

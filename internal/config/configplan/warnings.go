@@ -10,6 +10,9 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
+// fieldAllow marks the refusal of a step that Options.Allow would pass.
+const fieldAllow = "allow"
+
 // review gives a step its warnings. The error is the first that stops it, or a failure of the syntax check.
 func (p *Planner) review(s *Step, c Change) error {
 	if s.Outcome == apiv1.StepCreated && c.Target.SimilarTo != "" && s.Action != apiv1.ConfigRollback {
@@ -51,7 +54,7 @@ func (p *Planner) review(s *Step, c Change) error {
 	if w.Code == apiv1.WarnSyntax || w.Code == apiv1.WarnType {
 		return &apiv1.Error{Code: apiv1.CodeSyntax, Field: "content", Message: w.Text(), Line: w.Line, Column: w.Column}
 	}
-	return &apiv1.Error{Code: apiv1.CodeConflict, Field: "allow",
+	return &apiv1.Error{Code: apiv1.CodeConflict, Field: fieldAllow,
 		Message: fmt.Sprintf("%s. Nothing was changed; --allow %s (in the API: allow) goes on", w.Message, w.Code)}
 }
 
@@ -93,11 +96,23 @@ func (p *Planner) examine(s *Step) error {
 		return &apiv1.Error{Code: apiv1.CodeSyntax, Field: "content", Message: bad.Error(), Line: bad.Line, Column: bad.Column}
 	}
 	for _, f := range report.Findings {
-		w := apiv1.ConfigWarning{Code: apiv1.WarnSyntax, Message: f.Message, Line: f.Line, Column: f.Column}
+		w := apiv1.ConfigWarning{Code: apiv1.WarnSyntax, Message: f.Message, Line: f.Line, Column: f.Column, Fatal: f.Fatal && s.hasNewText()}
 		if f.Note {
 			w.Code = apiv1.WarnNote
 		}
 		p.warn(s, w)
 	}
 	return nil
+}
+
+// hasNewText reports whether the step publishes a text that none of its key's contents has.
+func (s *Step) hasNewText() bool {
+	if s.Action != apiv1.ConfigPublish || !s.Changes() {
+		return false
+	}
+	if s.before == nil || s.Hidden {
+		return true
+	}
+	same := func(v *config.Version) bool { return v != nil && v.MD5 == s.MD5 }
+	return !same(s.before.Formal) && !slices.ContainsFunc(s.before.Grays, same)
 }

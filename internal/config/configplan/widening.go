@@ -8,8 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-// reviewBeta warns of a text that more clients should not get yet. These warnings stop nothing, so that scripts which
-// list addresses go on; the command line stops for them under --strict.
+// reviewBeta warns of a text that more clients should not get yet. The tools stop for these warnings, but a commit does not.
 func (s *Step) reviewBeta(stored *config.Config) {
 	warn := func(code string, about *config.Version, format string, args ...any) {
 		s.Warnings = append(s.Warnings, apiv1.ConfigWarning{Code: code, Revision: about.Revision, Message: fmt.Sprintf(format, args...)})

@@ -12,7 +12,7 @@ const (
 	StepRefused   = "refused"
 )
 
-// The values of ConfigWarning.Code. The first two stop a change unless ConfigChanges.Allow lists them.
+// The values of ConfigWarning.Code. They also name the stops of a plan. A commit refuses the first two unless ConfigChanges.Allow lists them.
 const (
 	WarnLaterChange      = "later-change"
 	WarnSimilarNamespace = "similar-namespace"
@@ -28,6 +28,17 @@ const (
 	WarnNote             = "note"
 )
 
+// The names of the questions of a plan for configurations.
+const (
+	QuestionInUse = "in-use"
+	QuestionPurge = "purge"
+)
+
+// AboutDelivery reports whether a stop is a doubt that a change reaches its clients, which says nothing against the change.
+func (s Stop) AboutDelivery() bool {
+	return s.Name == WarnLeftoverBeta || s.Name == WarnAbsentAddress || s.Name == WarnRefusedClient || s.Name == WarnAbsentMember
+}
+
 // ConfigWarning is something that the author of a change should know.
 type ConfigWarning struct {
 	Code     string `json:"code" enum:"later-change,similar-namespace,no-listener,lost-canary,untried,leftover-beta,absent-address,refused-client,syntax,type,note" doc:"later-change: a promotion or a wider beta undoes a formal change that is newer than the gray content. similar-namespace: the namespace is new and differs from an existing one only in case. no-listener: a gray rule reaches no listener. lost-canary: no listener has the gray text that would reach more clients, or some are lost; see canaries. untried: a beta would skip the narrowest step of a gray release, with a changed text or one that was called off. leftover-beta: the gray content beta keeps a formal change from listeners. absent-address: an address that joins beta does not listen. refused-client: clients want to listen, and are refused. syntax: applications may fail to load the content. type: the type contradicts the dataId's extension. note: for information, also with strict."`
@@ -36,6 +47,8 @@ type ConfigWarning struct {
 	Column   int    `json:"column,omitempty"`
 	Revision uint64 `json:"revision,omitempty" doc:"For later-change, the revision that would be undone. For untried, that of the narrowest step."`
 	Stops    bool   `json:"stops,omitempty" doc:"The change is refused for it, as the request stands."`
+	Fatal    bool   `json:"fatal,omitempty" doc:"For syntax: the text is new, and certain to break an application."`
+	Draft    bool   `json:"draft,omitempty" doc:"For note: the caller may only draft this change."`
 }
 
 // ConfigStay is a gray content that a change leaves in place.
@@ -98,18 +111,24 @@ type ConfigStep struct {
 
 // ConfigTarget is a namespace that a plan changes.
 type ConfigTarget struct {
-	ID        string `json:"id"`
-	Name      string `json:"name,omitempty" doc:"Its display name, if it has one."`
-	New       bool   `json:"new,omitempty" doc:"It has no record, no configuration and no service yet."`
-	SimilarTo string `json:"similarTo,omitempty" doc:"For a new one, an existing namespace whose id differs only in case."`
-	Lent      bool   `json:"lent,omitempty" doc:"A linked cluster mirrors its services, but does not get its configurations."`
+	ID        string   `json:"id"`
+	Name      string   `json:"name,omitempty" doc:"Its display name, if it has one."`
+	New       bool     `json:"new,omitempty" doc:"It has no record, no configuration and no service yet."`
+	SimilarTo string   `json:"similarTo,omitempty" doc:"For a new one, an existing namespace whose id differs only in case."`
+	NameOf    []string `json:"nameOf,omitempty" doc:"The namespaces whose display name this id is."`
+	Lent      bool     `json:"lent,omitempty" doc:"A linked cluster mirrors its services, but does not get its configurations."`
 }
 
-// ConfigPlan says what ConfigChanges would do, or in a result what they did.
+// ConfigPlan says what ConfigChanges would do, or in a result what they did. Its lists of stops do not depend on ConfigChanges.Allow.
 type ConfigPlan struct {
 	Namespaces []ConfigTarget `json:"namespaces"`
 	Steps      []ConfigStep   `json:"steps" doc:"One for each change, in the same order."`
 	Unanswered []string       `json:"unanswered,omitempty" doc:"Members that did not respond; their listeners are not counted."`
+	Lost       []string       `json:"lost,omitempty" doc:"Those of them that have been silent for so long that their clients have gone elsewhere."`
+
+	Consent
+	WaitStops []Stop `json:"waitStops,omitempty" doc:"Further strictStops for a caller who will wait for the listeners."`
+	Errors    []Stop `json:"errors,omitempty" doc:"New texts that are certain to break an application. A tool publishes them only with force, which empties this list, or in an import. A draft's review has them among its stops."`
 }
 
 // ConfigSource names the formal content that a clone copies.

@@ -121,7 +121,7 @@ type ConfigChange struct {
 // ConfigChanges take effect together, in one log entry, or not at all.
 type ConfigChanges struct {
 	Changes []ConfigChange `json:"changes" minItems:"1" maxItems:"4096" doc:"At most 5 MiB together."`
-	Force   bool           `json:"force,omitempty" doc:"Publish YAML, JSON or XML that does not parse."`
+	Force   bool           `json:"force,omitempty" doc:"Do not check the syntax of any content."`
 	Strict  bool           `json:"strict,omitempty" doc:"Refuse a content that gets a warning about its syntax or type."`
 	Allow   []string       `json:"allow,omitempty" maxItems:"8" doc:"Codes of the warnings that should not stop the changes: later-change, similar-namespace."`
 }
@@ -160,6 +160,7 @@ type ConfigImport struct {
 	Namespace  ConfigTarget       `json:"namespace"`
 	AsOf       uint64             `json:"asOf" doc:"Pass it with the import, so that nothing is stored over a change that was made after this plan."`
 	Unanswered []string           `json:"unanswered,omitempty" doc:"Members that did not respond; their listeners are not counted."`
+	Consent
 }
 
 // ConfigListener is one client that listens to a configuration.
@@ -200,6 +201,24 @@ type ConfigRollout struct {
 	Returning  bool             `json:"returning,omitempty" doc:"This node has just restarted, so listeners may be missing that are about to return."`
 	Refused    []string         `json:"refused,omitempty" doc:"Where clients want to listen, and are refused for their credentials or permissions: ADDRESS, or ADDRESS via CONNECTION."`
 	Chosen     []string         `json:"chosen,omitempty" doc:"With the parameter share: the addresses for the rule of a beta."`
+	Verdict    *ConfigVerdict   `json:"verdict,omitempty" doc:"In the response to a POST."`
+}
+
+// ConfigWait asks whether a change has arrived.
+type ConfigWait struct {
+	Step    *ConfigStep `json:"step,omitempty" doc:"The step of a committed change, as its result or its plan has it. Without one, listeners need only have what they are served."`
+	OwnBeta bool        `json:"ownBeta,omitempty" doc:"The key's beta was published along with the step, so it is no leftover."`
+	Allow   []string    `json:"allow,omitempty" maxItems:"16" doc:"The doubts that should not fail the wait: leftover-beta, absent-address, refused-client, absent-member, no-listener."`
+}
+
+// ConfigVerdict says whether the clients that a change is for have it. Ask again until it is done or has a failure.
+type ConfigVerdict struct {
+	Done     bool     `json:"done"`
+	Failure  string   `json:"failure,omitempty" doc:"Why waiting longer is of no use."`
+	Pending  []string `json:"pending,omitempty" doc:"Why it is not done, besides the listeners that are behind."`
+	Doubts   []string `json:"doubts,omitempty" doc:"The names with which allow would pass some of those reasons, or the failure."`
+	Warnings []string `json:"warnings,omitempty" doc:"The doubts that allow has passed."`
+	LeftOut  []string `json:"leftOut,omitempty" doc:"The members whose listeners were not waited for."`
 }
 
 // MaxConfigCopies is how many of the Copies of a ConfigHold one node names.

@@ -131,13 +131,18 @@ type outcome int
 const (
 	silent outcome = iota // or only a note
 	warned
-	refused
+	refused // by an error, or as a text that Spring cannot load
 )
 
 func examine(t trial) (outcome, string) {
 	report := configsyntax.Examine(t.name, "", t.content)
 	if report.Err != nil {
 		return refused, report.Err.Error()
+	}
+	for _, f := range report.Findings {
+		if f.Fatal && strings.HasPrefix(f.Message, "Spring cannot load") {
+			return refused, f.Message
+		}
 	}
 	for _, f := range report.Findings {
 		if !f.Note {

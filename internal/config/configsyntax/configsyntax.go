@@ -1,14 +1,12 @@
 // Package configsyntax finds syntax errors in configurations, before an operator publishes them. It is pure.
 //
-// An error is what neither Go's parser nor Spring loads. A warning is what only Spring fails on, or what loads but
-// is probably not what its author meant. Properties and TOML only get warnings.
+// An error is what neither Go's parser nor Spring loads. A fatal finding is what else is certain to break an
+// application, such as what only Spring fails on. Any other warning is a guess that the author meant something else.
 package configsyntax
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"unicode"
@@ -32,6 +30,7 @@ func (e *Error) Error() string {
 type Report struct {
 	Err *Error
 	// Findings are in the order of the text: at most maxWarnings warnings, one for a line, and notes.
+	// Fatal ones take the places of others.
 	Findings []Finding
 }
 
@@ -45,12 +44,15 @@ type Finding struct {
 	Fatal bool
 }
 
-// Examine checks YAML, JSON, XML, properties and TOML, and accepts anything else. The type "text" is what clients
-// send when they name none, and frameworks go by the dataId's extension, so then the extension decides.
+// Examine checks YAML, JSON, XML, properties and TOML, and any text for conflict markers and masks. The type "text" is
+// what clients send when they name none, and frameworks go by the dataId's extension, so then the extension decides.
 func Examine(dataID, kind, content string) Report {
 	f := findings{content: strings.TrimPrefix(content, "\ufeff")}
+	format := formatOf(dataID, kind)
+	examineConflicts(&f, format)
+	examineMasks(&f, format)
 	var err *Error
-	switch formatOf(dataID, kind) {
+	switch format {
 	case "yaml":
 		err = examineYAML(&f)
 	case "json":
@@ -65,8 +67,7 @@ func Examine(dataID, kind, content string) Report {
 	if err != nil {
 		return Report{Err: err}
 	}
-	slices.SortStableFunc(f.list, func(a, b Finding) int { return cmp.Or(a.Line-b.Line, a.Column-b.Column) })
-	return Report{Findings: f.list}
+	return Report{Findings: f.sorted()}
 }
 
 func formatOf(dataID, contentType string) string {
@@ -74,46 +75,6 @@ func formatOf(dataID, contentType string) string {
 		return config.TypeOfName(dataID)
 	}
 	return contentType
-}
-
-const maxWarnings = 10
-
-// findings collects the findings about a content. Offsets count bytes.
-type findings struct {
-	content string
-	list    []Finding
-	// warned are the lines that have a warning, by the offsets of their first byte and of their end.
-	warned [][2]int
-}
-
-// takes reports whether a warning at an offset would be kept.
-func (f *findings) takes(offset int) bool {
-	return len(f.warned) < maxWarnings && !slices.ContainsFunc(f.warned, func(line [2]int) bool { return line[0] <= offset && offset <= line[1] })
-}
-
-func (f *findings) warn(offset int, message string) {
-	if offset = min(offset, len(f.content)); !f.takes(offset) {
-		return
-	}
-	f.warned = append(f.warned, [2]int{lineStart(f.content, offset), offset + len(firstLine(f.content[offset:]))})
-	line, column := position(f.content, offset)
-	f.list = append(f.list, Finding{Line: line, Column: column, Message: message})
-}
-
-// springFails warns of something that Spring's loader throws an exception for.
-func (f *findings) springFails(offset int, problem string) {
-	if f.takes(offset) {
-		f.warn(offset, "Spring cannot load "+problem)
-	}
-}
-
-func (f *findings) note(line, column int, message string) {
-	f.list = append(f.list, Finding{line, column, message, true})
-}
-
-func (f *findings) errorAt(format string, offset int, problem string) *Error {
-	line, column := position(f.content, offset)
-	return &Error{format, line, column, problem}
 }
 
 // position is the line and column of an offset. Lines end in LF, CRLF or CR.

@@ -18,6 +18,8 @@ const (
 	perJSONLevel = 48
 	// perTOMLSign is for a key or an item. perTOMLByte allows for the excerpt in the parser's error.
 	perTOMLSign, perTOMLByte = 800, 12
+	// perKey is for a key that is kept to find its repeats.
+	perKey = 100
 	// maxDepth is where the parsers of JSON and YAML stop, and examineXML too.
 	maxDepth = 10_000
 )
@@ -26,9 +28,11 @@ const (
 func Cost(dataID, contentType, content string) int {
 	switch formatOf(dataID, contentType) {
 	case "yaml":
-		return YAMLCost(content)
+		return YAMLCost(content) + perKey*min(count(content, ":"), maxKeys)
+	case "properties":
+		return perKey * min(count(content, "\n", "\r"), maxKeys)
 	case "json":
-		return perByte*len(content) + perJSONLevel*min(len(content), maxDepth)
+		return perByte*len(content) + perJSONLevel*min(len(content), maxDepth) + perKey*min(count(content, ":"), maxKeys)
 	case "xml":
 		return perByte*len(content) + perXMLSign*(min(count(content, "<"), maxDepth)+mostAttributes(content))
 	case "toml":

@@ -69,6 +69,8 @@ func TestCost_OfPropertiesAndTOMLIsSmallAtAnySize(t *testing.T) {
 	for _, c := range [][2]string{
 		{"properties", strings.Repeat("a=\\u4e2d,\\\n b\n", 20_000)},
 		{"properties", strings.Repeat(`\u\x`, 50_000)},
+		{"properties", numbered("k%d=1\n", 4*maxKeys)},
+		{"properties", numbered("k%d=1\n", 3600)},
 		{"toml", numbered("k%d=1\n", 100_000)},
 		{"toml", strings.Repeat("a.", maxTOMLSigns-1) + "a=1"},
 		{"toml", "a=[" + strings.Repeat("1,", maxTOMLSigns-5) + "]"},

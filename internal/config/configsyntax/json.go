@@ -10,6 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/rollcall-io/rollcall/internal/config/configsyntax/snakeyaml"
 	"github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
 )
 
@@ -32,14 +33,15 @@ func examineJSON(f *findings) *Error {
 		return f.errorAt("JSON", startOfInvalidJSON(f.content, o.text), jsonProblem(bad.Error()))
 	}
 	switch {
-	case !object && root[0] != '[':
-		f.springFails(start, "a single value; write an object, or use the type text")
+	case !object && root[0] != '[': // not fatal, since a flag or a limit for another reader is written so
+		f.warn(start, "Spring cannot load a single value; write an object, or use the type text")
 	case o.tooDeep > 0:
 		f.springFails(o.tooDeep, "more than 1,000 levels of nesting")
 	case object && !o.values:
 		line, column := position(f.content, start)
 		f.note(line, column, "Spring cannot load an object without any value, but other loaders can")
 	}
+	repeatedJSONKeys(f, o.text)
 	if o.comment >= 0 {
 		if i := strings.IndexFunc(f.content[:len(o.text)], isControl); i >= 0 {
 			f.springFails(i, controlCharacter)
@@ -48,6 +50,33 @@ func examineJSON(f *findings) *Error {
 		f.note(line, column, "Spring and .NET load JSON with comments, but strict parsers refuse it")
 	}
 	return nil
+}
+
+// commentKey finds the keys that stand in for comments, and are repeated on purpose.
+var commentKey = pattern(`^"(?://|#|[_$]*comment|")`)
+
+// repeatedJSONKeys goes through the outline of valid JSON, whose strings are empty.
+func repeatedJSONKeys(f *findings, outline []byte) {
+	var keys seenKeys
+	var objects []int // the offsets of the open ones
+	lastString := 0
+	for i, c := range outline {
+		switch {
+		case c == '{':
+			objects = append(objects, i)
+		case c == '}':
+			objects = objects[:len(objects)-1]
+		case c == '"' && i > 0 && outline[i-1] == '"':
+			lastString = i - 1
+		case c == ':':
+			_, rest, _ := jsonscan.ReadValue(f.content[lastString:])
+			key := f.content[lastString : len(f.content)-len(rest)]
+			first, repeated := keys.add(snakeyaml.PathAt(objects[len(objects)-1]).Child(key), lastString)
+			if repeated && !commentKey().MatchString(key) {
+				f.repeatedKey(lastString, first)
+			}
+		}
+	}
 }
 
 // startOfInvalidJSON is the offset at which the outline of a content stops being JSON, or that of its last character if it ends too early.

@@ -3,36 +3,35 @@ package configsyntax
 import (
 	"strings"
 	"unicode/utf8"
+
+	"github.com/rollcall-io/rollcall/internal/config/configsyntax/snakeyaml"
 )
 
 const propertySpace = " \t\f"
 
-var (
-	conflictMarker = pattern(`^(?:(?:<{7}|>{7}|\|{7})(?: |$)|={7}$)`)
-	// badCommentStart is a bad \u escape in the two characters that Spring reads of the first comment line of
-	// a block, in search of #---.
-	badCommentStart = pattern(`^(?:[ \t]+[#!]|[#!]-{0,3}(?:[^\\]|\\[^u])?)(\\u)`)
-)
+// badCommentStart is a bad \u escape in the two characters that Spring reads of the first comment line of
+// a block, in search of #---.
+var badCommentStart = pattern(`^(?:[ \t]+[#!]|[#!]-{0,3}(?:[^\\]|\\[^u])?)(\\u)`)
 
-// examineProperties goes through the lines in constant memory. marked says that a byte order mark was before them.
+// examineProperties goes through the lines. marked says that a byte order mark was before them.
 func examineProperties(f *findings, marked bool) {
 	if first := strings.TrimLeft(firstLine(f.content), propertySpace); marked && first != "" && first[0] != '#' && first[0] != '!' {
 		f.warn(0, "Spring reads the byte order mark as part of the first key; save the file without it")
 	}
 	continued, previous := false, ""
+	var keys seenKeys
 	heading := -1 // the indentation of the last key, if its line was "key:" alone
-	for offset := 0; offset < len(f.content) && len(f.warned) < maxWarnings; {
+	for offset := 0; offset < len(f.content); {
 		line := firstLine(f.content[offset:])
 		text := strings.TrimLeft(line, propertySpace)
 		indent := len(line) - len(text)
 		switch start := offset + indent; {
 		case text == "":
 			continued = false
-		case strings.IndexByte("<=>|", line[0]) >= 0 && conflictMarker().MatchString(line):
-			f.warn(offset, "a conflict marker of Git; finish the merge")
-			continued = false
 		case continued:
 			continued = f.escapes(start, text)
+		case isDocumentSeparator(line):
+			keys = nil
 		case text[0] == '#' || text[0] == '!':
 			if m := badCommentStart().FindStringSubmatchIndex(line); m != nil && !isUnicodeEscape(line[m[2]:]) && !strings.HasPrefix(previous, text[:1]) {
 				f.springFails(offset+m[2], badUnicodeEscape)
@@ -42,14 +41,62 @@ func examineProperties(f *findings, marked bool) {
 				f.warn(start, "this looks like YAML, but indentation means nothing in properties; write the whole key, or use the type yaml")
 			}
 			continued, heading = f.escapes(start, text), -1
-			if key := f.propertyKey(start, text); strings.TrimRight(text[len(key):], propertySpace) == ":" {
+			key := f.propertyKey(start, text)
+			if strings.TrimRight(text[len(key):], propertySpace) == ":" {
 				heading = indent
+			}
+			if first, repeated := keys.add(snakeyaml.PathAt(0).Child(key), start); repeated {
+				f.repeatedKey(start, first)
+			}
+			if !continued {
+				f.propertyValue(start+len(key), key, text[len(key):])
 			}
 		}
 		offset, previous = offset+len(line)+1, text
 		if strings.HasPrefix(f.content[offset-1:], "\r\n") {
 			offset++
 		}
+	}
+}
+
+func isDocumentSeparator(line string) bool {
+	line = strings.TrimRight(line, propertySpace)
+	return line == "#---" || line == "!---"
+}
+
+var (
+	// commentAfterValue is one word and a comment. A sentence, "Order #1" and "a #{b}" are texts.
+	commentAfterValue = pattern(`^\S+[ \t]+(#[^{\d]|//\s)`)
+	// spaceIsHarmless finds what Spring trims as it converts it, and what a space is meant to follow, such as a prompt.
+	spaceIsHarmless = pattern(`^(?:-?\d+|true|false)$|[\s:,>\\]$|^[^=]*\s`)
+)
+
+// propertyValue checks how a value ends. The rest of its line after the key begins at the offset.
+func (f *findings) propertyValue(offset int, key, rest string) {
+	value := strings.TrimLeft(rest, propertySpace)
+	if strings.HasPrefix(value, "=") || strings.HasPrefix(value, ":") {
+		value = strings.TrimLeft(value[1:], propertySpace)
+	}
+	offset += len(rest) - len(value)
+	if value == "" || !f.takes(offset) {
+		return
+	}
+	if strings.Contains(value, "#") || strings.Contains(value, "// ") {
+		if m := commentAfterValue().FindStringSubmatchIndex(value); m != nil {
+			f.warn(offset+m[2], "a comment after a value becomes part of the value; put it on a line of its own")
+		}
+	}
+	bare := strings.TrimRight(value, propertySpace)
+	last, size := utf8.DecodeLastRuneInString(bare)
+	spaced := len(bare) < len(value) && last != '\\'
+	quoted := len(bare) > 1 && strings.ContainsRune(`"'`, last) && rune(bare[0]) == last
+	switch {
+	case falseSpace(last):
+		f.falseSpaceAt(offset + len(bare) - size)
+	case spaced && (holdsSecret(key) || !spaceIsHarmless().MatchString(bare)):
+		f.warn(offset+len(bare), `the space at the end becomes part of the value; remove it, or write \u0020`)
+	case quoted && holdsSecret(key):
+		f.warn(offset, "in properties, quotes become part of the value; remove them")
 	}
 }
 

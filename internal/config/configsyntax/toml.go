@@ -24,6 +24,9 @@ func checksTOML(content string) bool {
 // tomlQuotation finds where the parser's messages repeat the text.
 var tomlQuotation = pattern(`(?s)(?:(?: but got|:)? U\+|: ).*`)
 
+// beyondRange finds the messages about numbers that do not fit 64 bits, which some parsers take.
+var beyondRange = pattern(`out of range|too large`)
+
 func examineTOML(f *findings) {
 	if !checksTOML(f.content) {
 		f.note(1, 1, "this TOML is too large for the syntax check, and was not checked")
@@ -44,5 +47,10 @@ func examineTOML(f *findings) {
 	if strings.HasPrefix(problem, "key ") || strings.HasPrefix(problem, "table ") {
 		problem = "this key or table is already defined"
 	}
-	f.warn(offset, "not valid TOML: "+tomlQuotation().ReplaceAllString(problem, ""))
+	message := "not valid TOML: " + tomlQuotation().ReplaceAllString(problem, "")
+	if beyondRange().MatchString(problem) {
+		f.warn(offset, message)
+		return
+	}
+	f.fatal(offset, message)
 }

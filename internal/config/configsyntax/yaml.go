@@ -95,6 +95,9 @@ type springYAML struct {
 	problem string
 	// lookalike is the first warning of a false space or colon, a likely cause of an error at or after it.
 	lookalike Finding
+	// The keys of the document, and its anchors that look like values and have no alias so far.
+	keys    seenKeys
+	anchors map[string]strayAnchor
 }
 
 func (s *springYAML) Fault(offset int, problem string) {
@@ -113,7 +116,7 @@ var (
 
 // Plain looks for a scalar that was meant as structure.
 func (s *springYAML) Plain(offset int, text string, role snakeyaml.Role) {
-	if len(s.warned) == maxWarnings {
+	if len(s.warnings) == maxWarnings {
 		return
 	}
 	before := strings.TrimRight(s.content[:offset], " ")
@@ -146,7 +149,7 @@ func (s *springYAML) lineOfScalar(offset int, line string) {
 	if !strings.ContainsFunc(line, func(r rune) bool { return r >= utf8.RuneSelf }) {
 		return
 	}
-	known := len(s.list)
+	known := len(s.warnings)
 	undashed := strings.TrimPrefix(line, "-")
 	if first, _ := utf8.DecodeRuneInString(undashed); falseSpace(first) {
 		s.falseSpaceAt(offset + len(line) - len(undashed))
@@ -155,7 +158,7 @@ func (s *springYAML) lineOfScalar(offset int, line string) {
 	} else if m != nil {
 		s.warn(offset+m[2], `a full-width colon does not end a key; write ": ", or put the text in quotes`)
 	}
-	if len(s.list) > known && s.lookalike.Line == 0 {
-		s.lookalike = s.list[known]
+	if len(s.warnings) > known && s.lookalike.Line == 0 {
+		s.lookalike = s.warnings[known].Finding
 	}
 }

@@ -18,6 +18,12 @@ type Observer interface {
 	Fault(offset int, problem string)
 	// Plain is a scalar without quotes or a tag, as it is written.
 	Plain(offset int, text string, role Role)
+	// Setting is the value of a key or an item of a list, unless it is a collection.
+	Setting(Setting)
+	// Alias is a use of an anchor.
+	Alias(name string)
+	// EndOfDocument follows all else about a document.
+	EndOfDocument()
 }
 
 // Role is what a node is to its parent.
@@ -67,6 +73,8 @@ type parser struct {
 	scanner
 	anchors map[string]node
 	depth   int
+	// place is that of the node that is being read.
+	place place
 }
 
 func (p *parser) sees(kinds ...tokenKind) bool { return slices.Contains(kinds, p.peek().kind) }
@@ -110,6 +118,7 @@ func (p *parser) directives() {
 func (p *parser) document() {
 	p.anchors = nil
 	p.flatten(p.node(Root, false))
+	p.observer.EndOfDocument()
 }
 
 // nodeBefore reads a node, which is empty if one of some tokens comes first.
@@ -168,6 +177,7 @@ func (p *parser) define(name string, n node) {
 }
 
 func (p *parser) aliased(t token) node {
+	p.observer.Alias(t.text)
 	n, known := p.anchors[t.text]
 	if !known {
 		p.observer.Fault(t.offset, "an alias without an anchor before it in the same document; if it is a value, put it in quotes")
@@ -201,8 +211,9 @@ func (p *parser) content(inBlockMapping bool) (n node, found bool) {
 
 func (p *parser) blockItems(ends ...tokenKind) node {
 	n := node{shape: sequence}
-	for p.accept(blockEntry) {
-		n.add(p.nodeBefore(Item, false, ends...))
+	for p.sees(blockEntry) {
+		sign := p.next().offset
+		n.add(p.member(p.place.item(sign), sign, Item, false, ends...))
 	}
 	return n
 }
@@ -211,8 +222,9 @@ func (p *parser) blockPairs() node {
 	m := newPairs()
 	for p.accept(keySign) {
 		key, value := p.nodeBefore(Key, true, keySign, valueSign, blockEnd), node{}
+		sign := p.peek().offset
 		if p.accept(valueSign) || p.sees(plainScalar, textScalar) {
-			value = p.nodeBefore(Value, true, keySign, valueSign, blockEnd)
+			value = p.member(p.place.below(key), sign, Value, true, keySign, valueSign, blockEnd)
 		}
 		p.put(&m, key, value)
 	}
@@ -223,12 +235,13 @@ func (p *parser) blockPairs() node {
 func (p *parser) flowItems() node {
 	n := node{shape: sequence}
 	for more := true; more && !p.sees(flowSequenceEnd); more = p.accept(flowEntry) {
+		start := p.peek().offset
 		if p.accept(keySign) {
 			m := newPairs()
-			p.flowPair(&m, flowSequenceEnd)
+			p.flowPair(&m, p.place.item(start), flowSequenceEnd)
 			n.add(m.node)
 		} else {
-			n.add(p.node(Item, false))
+			n.add(p.member(p.place.item(start), start, Item, false))
 		}
 	}
 	p.expect(flowSequenceEnd, "a list that lacks a comma or its ]; put values with special characters in quotes")
@@ -239,7 +252,7 @@ func (p *parser) flowPairs() node {
 	m := newPairs()
 	for more := true; more && !p.sees(flowMappingEnd); more = p.accept(flowEntry) {
 		if p.accept(keySign) {
-			p.flowPair(&m, flowMappingEnd)
+			p.flowPair(&m, p.place, flowMappingEnd)
 		} else {
 			p.put(&m, p.node(Key, false), node{})
 		}
@@ -248,10 +261,11 @@ func (p *parser) flowPairs() node {
 	return m.node
 }
 
-func (p *parser) flowPair(m *pairs, end tokenKind) {
+func (p *parser) flowPair(m *pairs, at place, end tokenKind) {
 	key, value := p.nodeBefore(Key, false, valueSign, flowEntry, end), node{}
+	sign := p.peek().offset
 	if p.accept(valueSign) {
-		value = p.nodeBefore(Value, false, flowEntry, end)
+		value = p.member(at.below(key), sign, Value, false, flowEntry, end)
 	}
 	p.put(m, key, value)
 }

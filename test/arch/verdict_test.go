@@ -12,11 +12,11 @@ import (
 )
 
 // configVerdict gives the parts of a configuration's wait.
-const configVerdict = "cmd/rollcall/internal/configs/verdict.go"
+const configVerdict = "internal/config/configplan/verdict.go"
 
 // mayGrant says which files or folders may use each means of making a wait succeed.
 var mayGrant = map[string][]string{
-	"Done":          {"internal/observe/waits/verdict.go", "cmd/rollcall/internal/loadgen"}, // the latter counts requests
+	"Done":          {"internal/observe/waits/verdict.go", configVerdict, "cmd/rollcall/internal/loadgen"}, // the last counts requests
 	"waits.Decide":  {"httpapi/internal/waiting/wait.go", configVerdict},
 	"waits.Proved":  {"httpapi/internal/waiting", "server/internal/reach/look.go", configVerdict},
 	"waits.Excused": {"httpapi/internal/waiting", configVerdict},

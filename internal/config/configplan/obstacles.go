@@ -69,9 +69,9 @@ func absentAddresses(step apiv1.ConfigStep, r apiv1.ConfigRollout) (addresses []
 	return addresses
 }
 
-// Overtaken reports whether a listener that a committed step is for is served something else. Another change has then
+// overtaken reports whether a listener that a committed step is for is served something else. Another change has then
 // followed, or the node that responds has yet to apply this one.
-func Overtaken(step apiv1.ConfigStep, r apiv1.ConfigRollout) bool {
+func overtaken(step apiv1.ConfigStep, r apiv1.ConfigRollout) bool {
 	if step.Action == "" {
 		return false
 	}

@@ -25,7 +25,13 @@ func Verdict(wait apiv1.ConfigWait, r apiv1.ConfigRollout) apiv1.ConfigVerdict {
 			waits.Require(&out, j.doubt(w.Code, w.Message))
 		}
 	}
-	return apiv1.ConfigVerdict{Done: out.Done, Failure: out.Failure, Pending: out.Incomplete, Doubts: j.doubts, Warnings: out.Warnings, LeftOut: out.Lost}
+	verdict := apiv1.ConfigVerdict{Done: out.Done, Failure: out.Failure, Pending: out.Incomplete, Doubts: j.doubts, Warnings: out.Warnings, LeftOut: out.Lost}
+	for _, l := range r.Listeners {
+		if l.Gray != nil {
+			verdict.Gray++
+		}
+	}
+	return verdict
 }
 
 // judge makes the parts of one verdict.
@@ -79,7 +85,7 @@ func absentMemberText(id string) string {
 // inForce is the part that says that the step is still what its clients are served, and that a gray content has any.
 func (j *judge) inForce() waits.Part {
 	step, r := j.step, j.rollout
-	if Overtaken(step, r) {
+	if overtaken(step, r) {
 		return waits.Pending("it has been changed again: see its history")
 	}
 	gets := func(l apiv1.ConfigListener) bool { return l.Gray != nil && l.Gray.Name == step.Gray.Name }

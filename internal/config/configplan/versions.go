@@ -56,13 +56,13 @@ func lastGood(k config.Key, stored *config.Config) (*config.Version, error) {
 		return nil, failure(apiv1.CodeNotFound, "the history of %s has no other content to go back to, so nothing was changed", k)
 	}
 	if done := rollbackInForce(stored, target); done != nil {
-		return nil, SecondRollback(k, done.Revision, target.Revision)
+		return nil, secondRollback(k, done.Revision, target.Revision)
 	}
 	return target, nil
 }
 
-// SecondRollback refuses a rollback to a target, because the revision done is one already. The error is an apiv1.CodeInvalid.
-func SecondRollback(k config.Key, done, target uint64) error {
+// secondRollback refuses a rollback to a target, because the revision done is one already. The error is an apiv1.CodeInvalid.
+func secondRollback(k config.Key, done, target uint64) error {
 	return failure(apiv1.CodeInvalid, "revision %d of %s was a rollback already, and its content is still in force, so nothing was changed. "+
 		"To publish revision %d all the same: rollcall configs rollback %s/%s %[3]d -n %[6]s", done, k, target, k.Group, k.DataID, k.Namespace)
 }

@@ -219,6 +219,7 @@ type ConfigVerdict struct {
 	Doubts   []string `json:"doubts,omitempty" doc:"The names with which allow would pass some of those reasons, or the failure."`
 	Warnings []string `json:"warnings,omitempty" doc:"The doubts that allow has passed."`
 	LeftOut  []string `json:"leftOut,omitempty" doc:"The members whose listeners were not waited for."`
+	Gray     int      `json:"gray,omitempty" doc:"The listeners that are served a gray content."`
 }
 
 // MaxConfigCopies is how many of the Copies of a ConfigHold one node names.

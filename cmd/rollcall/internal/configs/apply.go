@@ -32,7 +32,7 @@ func newApply() *cobra.Command {
 		Long: `Publish the files DIR/GROUP/DATAID, and DIR/DATAID in the group of -g or DEFAULT_GROUP. Hidden files and a
 README are left out. Up to 4,096 changes of 5 MiB together are one log entry: all take effect or none.
 Nothing is published over a change that someone makes after the plan.`,
-		Example: "  rollcall configs apply ./configs -n prod --strict --dry-run --diff\n  rollcall configs apply ./configs -n prod --strict --prune --yes --wait",
+		Example: "  rollcall configs apply ./configs -n prod --dry-run --diff\n  rollcall configs apply ./configs -n prod --prune --yes --wait",
 	})
 	prune := cmd.Flags().Bool("prune", false, "also delete the configurations that have no file, in the groups that the folder has")
 	addDiffFlags(cmd)
@@ -40,7 +40,7 @@ Nothing is published over a change that someone makes after the plan.`,
 	addDraft(cmd)
 	addChecks(cmd)
 	addForceFile(cmd)
-	addAllow(cmd, stopEmptyNamespace, stopHiddenLink, apiv1.WarnSimilarNamespace)
+	addStops(cmd, apiv1.WarnLostCanary, apiv1.WarnSimilarNamespace, cli.StopHiddenLink)
 	cli.AddYes(cmd)
 	addWait(cmd)
 	return scoped(cmd, func(ctx context.Context, s session, args []string) error {
@@ -86,7 +86,7 @@ func (s session) folderEntries(ctx context.Context, f *folder, prune bool) (entr
 		return entries, err
 	}
 	for _, k := range s.withoutFile(f, stored) {
-		if err := s.checkNamedNamespace(); err != nil {
+		if err := s.checkVariable(); err != nil {
 			return nil, err
 		}
 		entries = append(entries, entry{change: change(apiv1.ConfigDelete, k)})
@@ -153,8 +153,8 @@ func (s session) withoutFile(f *folder, stored sides) (doomed []apiv1.ConfigKey)
 
 // refusals reports all problems of a folder at once.
 func (b *batch) refusals() error {
-	var problems []error
-	broken := false
+	problems := errorsOf(b.planned)
+	broken := len(problems) > 0
 	for _, e := range b.entries {
 		if e.step.Outcome == apiv1.StepRefused {
 			err := refusalOf(e.step)
@@ -169,7 +169,7 @@ func (b *batch) refusals() error {
 
 // apply shows the plan of a folder, asks, and commits it.
 func (b *batch) apply(ctx context.Context) (err error) {
-	result, where := applied{Namespace: b.namespaces[0], Changes: b.differences()}, namespacesText(b.namespaces)
+	result, where := applied{Namespace: b.planned.Namespaces[0], Changes: b.differences()}, namespacesText(b.planned.Namespaces)
 	if err := b.show(nil); err != nil {
 		return err
 	}
@@ -178,12 +178,12 @@ func (b *batch) apply(ctx context.Context) (err error) {
 	}
 	for _, d := range result.Changes {
 		if l := d.Step.Listeners; d.Action == actionDelete && (l == nil || l.Total > 0) {
-			if _, err := b.noteUse(ctx, d.ConfigKey, ""); err != nil {
+			if err := b.noteUse(ctx, d.ConfigKey, ""); err != nil {
 				return err
 			}
 		}
 	}
-	if err := b.checkStrict(ctx); err != nil {
+	if err := b.pass(ctx, b, b.planned); err != nil {
 		return err
 	}
 	switch changes := output.Count(len(result.Changes), "change"); {
@@ -194,7 +194,7 @@ func (b *batch) apply(ctx context.Context) (err error) {
 	case b.given("dry-run"):
 		err = b.Done(result, "%s planned; nothing was changed. Namespace: %s.", changes, where)
 	default:
-		if err := b.Confirm(fmt.Sprintf("Apply %s to namespace %s?", changes, where)); err != nil {
+		if err := b.confirm(ctx, b, b.planned, fmt.Sprintf("Apply %s to namespace %s?", changes, where)); err != nil {
 			return err
 		}
 		if result.Applied, err = b.commitAll(ctx); err != nil {

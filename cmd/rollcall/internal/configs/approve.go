@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -19,16 +18,17 @@ func newApprove() *cobra.Command {
 		Use: "approve ID", Short: "Review a draft and publish it",
 		Long: "Show the plan and the diff of a draft, ask, and publish exactly that. A stale draft is refused whatever the flags.\n" +
 			"It takes the permission rda and an account other than the author's, or rw.",
-		Example: "  rollcall configs approve 412 --wait\n  rollcall configs approve 412 -n prod --strict --yes --wait",
+		Example: "  rollcall configs approve 412 --wait\n  rollcall configs approve 412 -n prod --yes --wait",
 	})
-	cmd.Flags().Bool("strict", false, "publish nothing and exit with 7 if the plan has a warning, such as of lost canaries, also with --yes")
-	addAllow(cmd, apiv1.WarnLaterChange, apiv1.WarnSimilarNamespace, apiv1.WarnUntried, apiv1.WarnNoListener)
+	cmd.Flags().Bool("strict", false, "publish nothing and exit with 7 if the plan has any warning")
+	cli.AddAllow(cmd, apiv1.WarnLostCanary, apiv1.WarnUntried, apiv1.WarnLaterChange, apiv1.WarnSimilarNamespace, apiv1.WarnSyntax, apiv1.WarnType)
+	cli.AddNamespaceStops(cmd)
 	addShowSecrets(cmd)
 	cli.AddYes(cmd)
 	addWait(cmd)
 	return onDrafts(cmd, func(ctx context.Context, s session, args []string) error {
 		r, err := s.review(ctx, args[0])
-		if err == nil && s.awaitReturn(ctx, r.Changes[0].ConfigKey) {
+		if err == nil && s.awaitReturnFor(ctx, r.ConfigPlan) {
 			r, err = s.review(ctx, args[0])
 		}
 		switch {
@@ -41,6 +41,9 @@ func newApprove() *cobra.Command {
 		case !r.Approve.Allowed:
 			return cli.Exitf(cli.ExitDenied, "%s", r.Approve.Message)
 		}
+		if err := s.CheckNamespace(ctx, r.Namespace); err != nil {
+			return err
+		}
 		w := s.W
 		if s.Format != output.Table { // standard output has only the result
 			w = cmd.ErrOrStderr()
@@ -48,50 +51,32 @@ func newApprove() *cobra.Command {
 		if err := s.showReview(ctx, w, r); err != nil {
 			return err
 		}
-		if err := s.checkDraft(ctx, r); err != nil {
-			return err
-		}
-		if err := s.Confirm("Publish " + output.Escape(draftText(r.ConfigDraft)) + "?"); err != nil {
-			return err
-		}
-		if err := s.recheckDraft(ctx, r); err != nil {
-			return err
+		if err := (reviewed{s, r}).agree(ctx); err != nil {
+			return fmt.Errorf("%w\nDraft %d still waits. To discard it: rollcall configs discard %[2]d -n %s", err, r.ID, r.Namespace)
 		}
 		return s.approve(ctx, r)
 	})
 }
 
-// recheckDraft reads the review again after the question, if --strict is given or it tells of canaries.
-func (s session) recheckDraft(ctx context.Context, shown apiv1.ConfigDraftReview) error {
-	hasCanaries := slices.ContainsFunc(shown.Steps, func(step apiv1.ConfigStep) bool { return step.Canaries != nil })
-	if !s.given("strict") && (s.given("yes") || !hasCanaries) {
-		return nil
-	}
-	now, err := s.review(ctx, fmt.Sprint(shown.ID))
-	if err != nil {
-		return err
-	}
-	if err := checkNoNewLoss(shown.Steps, now.Steps); err != nil {
-		return err
-	}
-	return s.checkDraft(ctx, now)
+// reviewed is a draft whose review has been shown.
+type reviewed struct {
+	session
+	shown apiv1.ConfigDraftReview
 }
 
-// checkDraft lets --strict stop at every warning.
-func (s session) checkDraft(ctx context.Context, r apiv1.ConfigDraftReview) error {
-	var more []string
-	for _, step := range r.Steps {
-		for _, w := range step.Warnings {
-			if w.Code != apiv1.WarnNote && !slices.Contains(liveStops, w.Code) {
-				more = append(more, w.Code)
-			}
-		}
+func (d reviewed) tell() {}
+
+func (d reviewed) planAgain(ctx context.Context) (apiv1.ConfigPlan, error) {
+	now, err := d.review(ctx, fmt.Sprint(d.shown.ID))
+	return now.ConfigPlan, err
+}
+
+// agree obeys the stops of the review, and then asks.
+func (d reviewed) agree(ctx context.Context) error {
+	if err := d.pass(ctx, d, d.shown.ConfigPlan); err != nil {
+		return err
 	}
-	err := s.checkStrict(ctx, r.Steps, func() {}, more...)
-	if err != nil {
-		return fmt.Errorf("%w\nDraft %d still waits. To discard it: rollcall configs discard %[2]d -n %s", err, r.ID, r.Namespace)
-	}
-	return nil
+	return d.confirm(ctx, d, d.shown.ConfigPlan, "Publish "+output.Escape(draftText(d.shown.ConfigDraft))+"?")
 }
 
 func (s session) approve(ctx context.Context, r apiv1.ConfigDraftReview) error {

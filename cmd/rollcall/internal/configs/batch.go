@@ -32,60 +32,51 @@ func (e entry) load() config.Load {
 	return configplan.SizeOf(e.change).Plus(config.Load{Bytes: e.copied})
 }
 
+func (e entry) leftOut() bool { return isLeftOut(e.step) }
+
 // batch is many changes, on their way from the plan to the listeners.
 type batch struct {
 	session
-	entries    []entry
-	namespaces []apiv1.ConfigTarget
-	unanswered []string
+	entries []entry
+	// planned has the plans of all pieces. The entries have their own copies of its steps.
+	planned apiv1.ConfigPlan
 	// complete is set by store once all that was due is committed.
 	complete bool
 }
 
-// planBatch plans any number of changes, in pieces. It fails if one meets a stop that is about its namespace.
+// planBatch plans any number of changes.
 func (s session) planBatch(ctx context.Context, entries []entry) (*batch, error) {
 	if err := s.exempt(entries); err != nil {
 		return nil, err
 	}
-	b := &batch{session: s, entries: entries}
-	for _, piece := range config.Split(entries, entry.load, config.Load{}) {
-		plan, err := b.plan(ctx, changesOf(piece)...)
-		if err != nil {
-			return nil, err
-		}
-		for i, step := range plan.Steps {
-			if piece[i].step = step; stopsFor(step, apiv1.WarnSimilarNamespace) && step.Error.Code == apiv1.CodeConflict {
-				return nil, refusalOf(step)
-			}
-		}
-		for _, t := range plan.Namespaces {
-			if !slices.ContainsFunc(b.namespaces, func(known apiv1.ConfigTarget) bool { return known.ID == t.ID }) {
-				b.namespaces = append(b.namespaces, t)
-			}
-		}
-		b.unanswered = slices.Compact(slices.Sorted(slices.Values(append(b.unanswered, plan.Unanswered...))))
+	planned, err := s.planPieces(ctx, entries)
+	if err != nil {
+		return nil, err
 	}
-	if len(b.namespaces) > 1 { // two that are new may be similar to each other, which only the second commit would find
-		b.accepted = []string{apiv1.WarnSimilarNamespace}
+	for i, step := range planned.Steps {
+		entries[i].step = step
 	}
+	b := &batch{session: s, entries: entries, planned: planned}
 	if b.given("draft") && b.logEntries() > 1 {
 		return nil, cli.Usagef("these %d changes are too large for a draft, which holds 1 MiB and is never split. Nothing was stored: "+
 			"draft fewer at a time, or ask somebody who may publish", len(b.due()))
-	}
-	b.ownBetas = map[apiv1.ConfigKey]bool{}
-	for _, step := range b.awaited() {
-		if isBeta(step.Gray) {
-			b.ownBetas[step.ConfigKey] = true
-		}
 	}
 	b.noteTwins()
 	return b, nil
 }
 
+// tell has nothing to do, because show comes before the stops.
+func (b *batch) tell() {}
+
+// planAgain covers the entries that are not left out.
+func (b *batch) planAgain(ctx context.Context) (apiv1.ConfigPlan, error) {
+	return b.planPieces(ctx, slices.DeleteFunc(slices.Clone(b.entries), entry.leftOut))
+}
+
 // noteTwins names new namespaces that differ from each other only in case.
 func (b *batch) noteTwins() {
 	first := map[string]string{}
-	for _, t := range b.namespaces {
+	for _, t := range b.planned.Namespaces {
 		if folded := strings.ToLower(t.ID); t.New && first[folded] == "" {
 			first[folded] = t.ID
 		} else if t.New {
@@ -106,7 +97,7 @@ func changesOf(entries []entry) []apiv1.ConfigChange {
 // nameOf is GROUP/DATAID, with the namespace if there are several and with the name of a gray content.
 func (b *batch) nameOf(e entry) string {
 	text := e.change.Group + "/" + e.change.DataID
-	if len(b.namespaces) > 1 {
+	if len(b.planned.Namespaces) > 1 {
 		text = e.change.Namespace + "/" + text
 	}
 	if e.change.Gray != nil {
@@ -139,8 +130,8 @@ var actionOfOutcome = map[string]string{apiv1.StepCreated: actionCreate, apiv1.S
 
 // show prints the plan for people; scripts get it with the result. skipped never got into the plan.
 func (b *batch) show(skipped []apiv1.ConfigImportItem) error {
-	if len(b.namespaces) > 0 {
-		b.Note("Plan for namespace %s:", namespacesText(b.namespaces))
+	if len(b.planned.Namespaces) > 0 {
+		b.Note("Plan for namespace %s:", namespacesText(b.planned.Namespaces))
 	}
 	if b.Format == output.Table {
 		err := b.Print(nil, func(t *output.Text) {
@@ -168,8 +159,8 @@ func (b *batch) show(skipped []apiv1.ConfigImportItem) error {
 			steps = append(steps, e.step)
 		}
 	}
-	b.noteLent(b.namespaces, steps)
-	b.noteUnanswered(b.unanswered)
+	b.noteLent(b.planned.Namespaces, steps)
+	b.noteUnanswered(b.planned.Unanswered)
 	if n := b.logEntries(); n > 1 {
 		b.Note("This is too large for one log entry and takes %d. It is not all or nothing: after a failure, run the command again.", n)
 	}
@@ -251,20 +242,15 @@ func (b *batch) correct(planned entry, done apiv1.ConfigStep) {
 	b.noteStep(b.nameOf(planned), done)
 }
 
-// awaited are the steps that --strict and --wait cover. Unchanged entries count too: a run that is repeated after a missed
+// awaited are the steps that --wait covers. Unchanged entries count too: a run that is repeated after a missed
 // --wait has nothing left to change.
 func (b *batch) awaited() (steps []apiv1.ConfigStep) {
 	for _, e := range b.entries {
-		if e.step.Changes() || e.step.Outcome == apiv1.StepUnchanged {
+		if !e.leftOut() {
 			steps = append(steps, e.step)
 		}
 	}
 	return steps
-}
-
-// checkStrict follows show.
-func (b *batch) checkStrict(ctx context.Context) error {
-	return b.session.checkStrict(ctx, b.awaited(), func() {})
 }
 
 // store is the end of an import or a clone: it shows the plan, asks, stores what it can and names the rest.
@@ -276,17 +262,17 @@ func (b *batch) store(ctx context.Context, verb string, skipped []apiv1.ConfigIm
 	if err := b.showDiffs(ctx, b.differences()); err != nil {
 		return false, err
 	}
-	if err := b.checkStrict(ctx); err != nil {
+	if err := b.pass(ctx, b, b.planned); err != nil {
 		return false, err
 	}
 	if b.given("draft") && !b.given("dry-run") {
 		return false, cmp.Or(b.proposeAll(ctx), b.errSkipped(b.items()))
 	}
-	result, where := apiv1.ConfigImport{Entries: b.logEntries(), Unanswered: b.unanswered}, namespacesText(b.namespaces)
+	result, where := apiv1.ConfigImport{Entries: b.logEntries(), Unanswered: b.planned.Unanswered}, namespacesText(b.planned.Namespaces)
 	if committed = !b.given("dry-run"); !committed {
 		verb = "Planned"
 	} else if changes := len(b.due()); changes > 0 {
-		if err := b.Confirm(fmt.Sprintf("Store %s in namespace %s?", output.Count(changes, "configuration"), where)); err != nil {
+		if err := b.confirm(ctx, b, b.planned, fmt.Sprintf("Store %s in namespace %s?", output.Count(changes, "configuration"), where)); err != nil {
 			return false, err
 		}
 		if done, err := b.commitAll(ctx); err != nil {
@@ -299,8 +285,8 @@ func (b *batch) store(ctx context.Context, verb string, skipped []apiv1.ConfigIm
 	for _, item := range result.Items {
 		counts[item.Outcome]++
 	}
-	if len(b.namespaces) > 0 {
-		result.Namespace, where = b.namespaces[0], " Namespace: "+where+"."
+	if len(b.planned.Namespaces) > 0 {
+		result.Namespace, where = b.planned.Namespaces[0], " Namespace: "+where+"."
 	}
 	err = b.Done(result, "%s: %d created, %d updated, %d unchanged, %d skipped.%s", verb,
 		counts[apiv1.ImportCreated], counts[apiv1.ImportUpdated], counts[apiv1.ImportUnchanged], counts[apiv1.ImportSkipped], where)

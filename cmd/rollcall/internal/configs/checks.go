@@ -3,6 +3,7 @@ package configs
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
@@ -14,8 +15,8 @@ import (
 
 // addChecks adds the flags of the syntax check.
 func addChecks(cmd *cobra.Command) {
-	cmd.Flags().Bool("force", false, "do not check the syntax: publish YAML, JSON or XML that does not parse")
-	cmd.Flags().Bool("strict", false, "treat a warning about the syntax or the type as an error; "+strictUsage)
+	cmd.Flags().Bool("force", false, "do not check the syntax: publish a text that applications may fail to load")
+	addStrict(cmd, "treat a warning about the syntax or the type as an error; ")
 }
 
 func addForceFile(cmd *cobra.Command) {
@@ -42,6 +43,14 @@ func (s session) exempt(entries []entry) error {
 }
 
 const forceAdvice = "nothing was published; --force publishes it as it is"
+
+// errorsOf has a syntax error for each of a plan's errors.
+func errorsOf(plan apiv1.ConfigPlan) (errs []error) {
+	for _, e := range plan.Errors {
+		errs = append(errs, &api.Error{Status: http.StatusBadRequest, Code: apiv1.CodeSyntax, Message: e.Message})
+	}
+	return errs
+}
 
 func isSyntaxError(err error) bool {
 	e, ok := errors.AsType[*api.Error](err)

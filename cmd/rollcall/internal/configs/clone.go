@@ -24,14 +24,14 @@ func newClone() *cobra.Command {
 	addDiffFlags(cmd)
 	addDryRun(cmd)
 	addDraft(cmd)
-	addAllow(cmd, apiv1.WarnSimilarNamespace)
+	addStops(cmd, apiv1.WarnLostCanary, apiv1.WarnSimilarNamespace)
 	cli.AddYes(cmd)
 	addWait(cmd)
 	return scoped(cmd, func(ctx context.Context, s session, args []string) error {
 		if *to == "" || *to == s.namespace {
 			return cli.Usagef("clone needs --to-namespace with the id of a namespace other than %s", s.namespace)
 		}
-		if err := s.NoteNamespaceNames(ctx, *to); err != nil {
+		if err := s.CheckNamespace(ctx, *to); err != nil {
 			return err
 		}
 		sources, err := s.cloneSources(ctx, args)

@@ -37,13 +37,7 @@ type session struct {
 	namespace string
 	// group is empty unless -g was given.
 	group string
-	// accepted are the stops that the user has passed by answering a question.
-	accepted []string
-	// older is set once the node has turned out to make no plans.
-	older *olderNode
-	// ownBetas are the keys whose beta is among the changes of a batch.
-	ownBetas map[apiv1.ConfigKey]bool
-	// warned holds the warnings that have been printed, since a plan, --strict and a wait can find the same.
+	// warned holds the warnings that have been printed, since a plan and a wait can find the same.
 	warned map[warning]bool
 }
 
@@ -57,7 +51,7 @@ func scoped(cmd *cobra.Command, run func(ctx context.Context, s session, args []
 		if err := scope.checkDraftFlags(); err != nil {
 			return err
 		}
-		if err := s.NoteNamespaceNames(ctx, scope.namespace); err != nil {
+		if err := scope.checkNamespace(ctx); err != nil {
 			return err
 		}
 		return run(ctx, scope, args)

@@ -34,7 +34,7 @@ func newDiff() *cobra.Command {
 	cluster := cmd.Flags().String("to-context", "", "compare with the saved cluster of this `name`; addresses and credentials in flags and variables do not apply to it")
 	cli.CompleteFlag(cmd, "to-context", cli.CompleteContexts)
 	all := cmd.Flags().BoolP(allNamespacesFlag, "A", false, "with --to-context: compare all namespaces")
-	addAllow(cmd, stopHiddenLink)
+	cli.AddAllow(cmd, cli.StopHiddenLink)
 	addShowSecrets(cmd)
 	gray := addGray(cmd, "compare with the gray content of this `name`", "to-namespace", "to-context")
 	cli.CompleteFlag(cmd, "to-namespace", cli.CompleteNamespaces())

@@ -16,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/config/configplan"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
@@ -78,7 +79,7 @@ func newDrafts() *cobra.Command {
 		case r.Stale:
 			s.Note("It is stale, so nobody can publish it. %s", redraftAdvice(r))
 		case r.Approve.Allowed:
-			s.Note("It is not published yet. To publish it: rollcall configs approve %d -n %s --strict --wait", r.ID, r.Namespace)
+			s.Note("It is not published yet. To publish it: rollcall configs approve %d -n %s --wait", r.ID, r.Namespace)
 		default:
 			s.Note("It is not published: %s.", r.Approve.Message)
 		}
@@ -113,8 +114,7 @@ func redraftAdvice(r apiv1.ConfigDraftReview) string {
 }
 
 func (s session) drafts(ctx context.Context) ([]apiv1.ConfigDraft, error) {
-	all, err := api.List[apiv1.ConfigDraft](ctx, s.API, api.Path("configs", "drafts"), nil)
-	return all, unlessOlder(err)
+	return api.List[apiv1.ConfigDraft](ctx, s.API, api.Path("configs", "drafts"), nil)
 }
 
 func (s session) listDrafts(ctx context.Context) error {
@@ -186,7 +186,11 @@ func (s session) review(ctx context.Context, typed string) (r apiv1.ConfigDraftR
 	case len(r.Steps) != len(r.Changes) || len(r.Texts) != len(r.Changes):
 		return r, errors.New("the node's review does not have a step and a text for each change")
 	}
-	return r, s.checkChosen(r.ConfigDraft)
+	if err := s.checkChosen(r.ConfigDraft); err != nil {
+		return r, err
+	}
+	err = s.completePlan(ctx, &r.ConfigPlan, configplan.DecideApproval)
+	return r, err
 }
 
 // draftError words the failure of a request about one draft. One that is gone may have been published, also by an
@@ -194,7 +198,6 @@ func (s session) review(ctx context.Context, typed string) (r apiv1.ConfigDraftR
 func draftError(id uint64, err error) error {
 	history := fmt.Sprintf("If it was published, rollcall configs changes -A lists versions whose reason begins with \"draft %d by\". "+
 		"If it still waits, rollcall configs drafts -A lists it", id)
-	err = unlessOlder(err)
 	switch {
 	case api.IsNotFound(err):
 		return cli.Exitf(cli.ExitNotFound, "there is no draft %d that you may see: it may have been approved or discarded already.\n%s", id, history)
@@ -212,6 +215,7 @@ func newDiscard() *cobra.Command {
 		Long:    "Remove a draft and its text for good. Its author may do that, and whoever may approve it.\nFor the draft of another account it asks first.",
 		Example: "  rollcall configs discard 412 --reason 'too large'",
 	})
+	addStops(cmd)
 	cli.AddYes(cmd)
 	return onDrafts(cmd, func(ctx context.Context, s session, args []string) error {
 		id, err := s.draftID(ctx, args[0])

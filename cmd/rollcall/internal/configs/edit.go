@@ -27,7 +27,7 @@ func newEdit() *cobra.Command {
 	gray := addGray(cmd, "edit the gray content of this `name`")
 	addDraft(cmd)
 	addChecks(cmd)
-	addAllow(cmd, apiv1.WarnNoListener)
+	addStops(cmd, apiv1.WarnLostCanary, apiv1.WarnUntried)
 	addShowSecrets(cmd)
 	addWait(cmd)
 	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
@@ -41,8 +41,6 @@ func newEdit() *cobra.Command {
 			return cli.Exitf(cli.ExitDenied, "you may read %s but not change it: ask an administrator", k)
 		case !before.Writable && !s.given("draft"):
 			return s.errOnlyDrafts(k)
-		case !before.Draftable && s.given("draft"): // whoever may write may draft, at a node that knows drafts
-			return errNoDrafts
 		}
 		path, err := scratchFile(before)
 		if err != nil {
@@ -84,10 +82,11 @@ func (o *single) editFile(ctx context.Context, before apiv1.Config, path string)
 		if err := o.plan(ctx); err != nil {
 			return result, err
 		}
-		if err := o.checkStrict(ctx); err != nil {
-			return result, err
+		err = o.check(ctx)
+		if err == nil {
+			result, err = o.run(ctx)
 		}
-		switch result, err = o.run(ctx); {
+		switch {
 		case err == nil:
 			after := k.String() + " (draft)"
 			if !s.given("draft") {

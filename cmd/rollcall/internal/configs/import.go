@@ -42,7 +42,7 @@ The exit code is 7 if anything was skipped. To copy from a running Nacos, use ro
 	addDryRun(cmd)
 	addChecks(cmd)
 	addForceFile(cmd)
-	addAllow(cmd, apiv1.WarnSimilarNamespace)
+	addStops(cmd, apiv1.WarnLostCanary, apiv1.WarnUntried, apiv1.WarnLaterChange, apiv1.WarnSimilarNamespace)
 	cli.AddYes(cmd)
 	addWait(cmd)
 	scoped(cmd, func(ctx context.Context, s session, args []string) error {

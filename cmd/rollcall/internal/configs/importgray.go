@@ -34,6 +34,7 @@ func (b *batch) guardGrays(ctx context.Context, hasFormal map[apiv1.ConfigKey]bo
 		}
 	}
 	existing := existingKeys{api: b.API, listed: map[string]bool{}, keys: map[apiv1.ConfigKey]bool{}}
+	due := len(b.due())
 	for i, e := range b.entries {
 		if e.change.Gray == nil || !e.step.Changes() {
 			continue
@@ -59,7 +60,12 @@ func (b *batch) guardGrays(ctx context.Context, hasFormal map[apiv1.ConfigKey]bo
 				Message: fmt.Sprintf("this starts a gray release: its clients (%s) get it instead of the formal content", audience(*e.change.Gray))})
 		}
 	}
-	return nil
+	if len(b.due()) == due {
+		return nil
+	}
+	rest, err := b.planAgain(ctx) // what is left out must stop nothing
+	b.planned.Consent, b.planned.WaitStops = rest.Consent, rest.WaitStops
+	return err
 }
 
 func leaveOut(step *apiv1.ConfigStep, outcome, reason string) {

@@ -18,7 +18,7 @@ var volumeFolder = regexp.MustCompile(`^\.\.(data$|\d{4}_\d\d_\d\d_)`)
 // checkLink refuses a link that leads into a hidden path, such as .git/config with a CI system's token.
 // inner must resolve within root.
 func (s session) checkLink(root *os.Root, inner string, kind fs.FileMode) error {
-	if kind.IsRegular() || kind.IsDir() || s.allows(stopHiddenLink) {
+	if kind.IsRegular() || kind.IsDir() || s.Allows(cli.StopHiddenLink) {
 		return nil
 	}
 	shown := filepath.Join(root.Name(), inner)
@@ -31,7 +31,7 @@ func (s session) checkLink(root *os.Root, inner string, kind fs.FileMode) error 
 	if path.Join(names...) == inner || !slices.ContainsFunc(names, hidden) {
 		return nil
 	}
-	return cli.Usagef("%s is a link into the hidden path %s, which may hold secrets: remove the link, or add --allow %s", shown, target, stopHiddenLink)
+	return cli.Usagef("%s is a link into the hidden path %s, which may hold secrets: remove the link, or add --allow %s", shown, target, cli.StopHiddenLink)
 }
 
 // resolve is the path without links, from the root.

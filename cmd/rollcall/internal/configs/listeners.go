@@ -130,9 +130,8 @@ func (s session) noteRefused(k apiv1.ConfigKey, r apiv1.ConfigRollout) {
 	}
 }
 
-// noteUse names the listeners that would lose a configuration, or its gray content of a name. It reports
-// whether there are any, or may be.
-func (s session) noteUse(ctx context.Context, k apiv1.ConfigKey, gray string) (used bool, err error) {
+// noteUse names the listeners that would lose a configuration, or its gray content of a name.
+func (s session) noteUse(ctx context.Context, k apiv1.ConfigKey, gray string) error {
 	r, err := s.rollout(ctx, k, allListeners)
 	var users []string
 	for _, l := range r.Listeners {
@@ -144,5 +143,5 @@ func (s session) noteUse(ctx context.Context, k apiv1.ConfigKey, gray string) (u
 		s.Note("%s is in use by %s: %s.", name(k), output.Count(len(users), "listener"), cli.SomeOf(users, len(users), ", "))
 	}
 	s.noteUnanswered(r.Unanswered)
-	return len(users)+len(r.Unanswered) > 0, err
+	return err
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -35,9 +34,7 @@ func (s session) checkDraftFlags() error {
 }
 
 // asksForApproval finds the note that a plan has for a caller who may only draft the change.
-func asksForApproval(w apiv1.ConfigWarning) bool {
-	return w.Code == apiv1.WarnNote && strings.HasPrefix(w.Message, "this change needs an approval")
-}
+func asksForApproval(w apiv1.ConfigWarning) bool { return w.Draft }
 
 // checkApproval stops a caller who has forgotten --draft before any question. With the flag, it drops the plan's reminders.
 func (s session) checkApproval(steps []apiv1.ConfigStep) error {
@@ -60,17 +57,6 @@ func (s session) errOnlyDrafts(k apiv1.ConfigKey) error {
 	return cli.Exitf(cli.ExitDenied, "you may not change %s without an approval, so nothing was changed.\nTo propose the change, %s", k, advice)
 }
 
-var errNoDrafts = errors.New("the node runs a release without drafts, so this command stored and published nothing.\n" +
-	"Drafts need every member to be upgraded; rollcall status names those that the next feature level waits for")
-
-// unlessOlder tells the 404 of a node that lacks the routes of drafts from that of a missing draft or revision.
-func unlessOlder(err error) error {
-	if api.IsNotFound(err) && strings.HasPrefix(err.Error(), "no such route") {
-		return errNoDrafts
-	}
-	return err
-}
-
 // proposal is what --draft prints.
 type proposal struct {
 	// Published is always false. The steps alone read like those of a publish.
@@ -85,7 +71,7 @@ func (s session) propose(ctx context.Context, changes ...apiv1.ConfigChange) (p 
 	if errors.Is(err, api.ErrOutcomeUnknown) {
 		return p, fmt.Errorf("%w\nNothing was published, but the draft may be stored. Run the command again: it makes no second draft", err)
 	}
-	return p, withForceAdvice(unlessOlder(err))
+	return p, withForceAdvice(err)
 }
 
 // proposed reports a proposal, and says what to do next.
@@ -99,7 +85,7 @@ func (s session) proposed(p proposal, namespace string) error {
 		state = "already waits"
 	}
 	err := s.Done(p, "Draft %d %s for approval: %s in namespace %s.", d.ID, state, changesText(*d), d.Namespace)
-	s.Note("NOTHING is published yet. To review and publish it, an approver runs: rollcall configs approve %d -n %s --strict --wait", d.ID, d.Namespace)
+	s.Note("NOTHING is published yet. To review and publish it, an approver runs: rollcall configs approve %d -n %s --wait", d.ID, d.Namespace)
 	s.Note("To take it back: rollcall configs discard %d -n %s", d.ID, d.Namespace)
 	return err
 }
@@ -121,5 +107,5 @@ func (b *batch) proposeAll(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	return b.proposed(p, namespacesText(b.namespaces))
+	return b.proposed(p, namespacesText(b.planned.Namespaces))
 }

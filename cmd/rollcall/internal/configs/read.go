@@ -48,7 +48,7 @@ func newList(use string) *cobra.Command {
 		}
 		return l.Fetch(ctx, s.Session, "configs",
 			api.Query("namespace", s.namespace, "group", s.group, "search", *search, "content", *content, "deleted", strconv.FormatBool(*deleted),
-				"sort", strings.TrimPrefix(*order, "name"))) // an older server knows no such parameter
+				"sort", strings.TrimPrefix(*order, "name")))
 	})
 }
 

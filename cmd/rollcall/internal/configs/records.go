@@ -28,7 +28,7 @@ func (s session) missingRecords(ctx context.Context, from *source, sel selection
 	return slices.DeleteFunc(records, func(n registry.Namespace) bool {
 		return slices.ContainsFunc(present, func(p apiv1.Namespace) bool {
 			// An empty namespace has no change in the plan that could stop for its similar id.
-			return p.ID == n.ID && p.Manual || p.ID != n.ID && strings.EqualFold(p.ID, n.ID) && !s.allows(apiv1.WarnSimilarNamespace)
+			return p.ID == n.ID && p.Manual || p.ID != n.ID && strings.EqualFold(p.ID, n.ID) && !s.Allows(apiv1.WarnSimilarNamespace)
 		})
 	}), err
 }

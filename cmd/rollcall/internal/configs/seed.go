@@ -103,6 +103,11 @@ func (seed *Seed) Store(ctx context.Context, address string) (stored int, err er
 	if err != nil {
 		return 0, err
 	}
+	for _, stop := range b.planned.Stops {
+		if stop.Name == apiv1.WarnSimilarNamespace { // nobody can listen yet, so the others do not apply
+			return 0, errors.New(stop.Message)
+		}
+	}
 	for i, e := range b.entries {
 		b.entries[i].change.Force = true // the plan has checked the syntax, which is most of the time of a start
 		if e.step.Outcome == apiv1.StepRefused {

@@ -18,10 +18,10 @@ func newSet() *cobra.Command {
 	cmd := cli.AddReason(&cobra.Command{
 		Use: "set NAME", Short: "Publish a file, for all clients or as a gray release",
 		Long: "Publish the exact bytes of a UTF-8 file. Attributes that you do not name stay as they are.\n" +
-			"YAML, JSON and XML must parse. A gray content reaches only some clients, until promote or delete --gray ends it.",
-		Example: `  rollcall configs set shop.yaml -f shop.yaml --strict --wait
+			"A new text must have no syntax error. A gray content reaches only some clients, until promote or delete --gray ends it.",
+		Example: `  rollcall configs set shop.yaml -f shop.yaml --wait
   rollcall configs set shop.yaml -f next.yaml --draft --reason 'larger pool'
-  rollcall configs set shop.yaml -f next.yaml --gray-share 25% --strict --wait
+  rollcall configs set shop.yaml -f next.yaml --gray-share 25% --wait
   rollcall configs set shop.yaml -f next.yaml --gray-ips 10.0.0.7,10.0.0.8
   rollcall configs set shop.yaml -f next.yaml --gray east --gray-labels zone=east`,
 	})
@@ -40,7 +40,7 @@ func newSet() *cobra.Command {
 	addDryRun(cmd)
 	addDraft(cmd)
 	addChecks(cmd)
-	addAllow(cmd, apiv1.WarnSimilarNamespace, apiv1.WarnLaterChange, apiv1.WarnUntried, apiv1.WarnNoListener)
+	addStops(cmd, apiv1.WarnLostCanary, apiv1.WarnUntried, apiv1.WarnLaterChange, apiv1.WarnSimilarNamespace)
 	addWait(cmd)
 	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
 		c, err := publishOf(f, k)

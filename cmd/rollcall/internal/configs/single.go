@@ -2,6 +2,7 @@ package configs
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -18,8 +19,6 @@ type single struct {
 	told bool
 	// proposal is set by run, in place of its result, if --draft is given.
 	proposal proposal
-	// moreStops are the warnings at which --strict stops this kind of change, besides the usual ones.
-	moreStops []string
 }
 
 func addDryRun(cmd *cobra.Command) {
@@ -46,12 +45,16 @@ func (o *single) tell() {
 	o.told = true
 }
 
-// checkStrict leaves a refused change to the commit, which says why.
-func (o *single) checkStrict(ctx context.Context) error {
-	if o.step().Outcome == apiv1.StepRefused {
-		return nil
+func (o *single) planAgain(ctx context.Context) (apiv1.ConfigPlan, error) {
+	return o.session.plan(ctx, o.change)
+}
+
+// check obeys the plan's errors and stops. A refused change has none: its commit says why.
+func (o *single) check(ctx context.Context) error {
+	if errs := errorsOf(o.planned); len(errs) > 0 {
+		return withForceAdvice(errors.Join(errs...))
 	}
-	return o.session.checkStrict(ctx, o.planned.Steps, o.tell, o.moreStops...)
+	return o.pass(ctx, o, o.planned)
 }
 
 // rehearse is the end of a dry run.
@@ -77,17 +80,12 @@ func (o *single) run(ctx context.Context) (_ apiv1.ConfigResult, err error) {
 		o.proposal, err = o.propose(ctx, o.change)
 		return apiv1.ConfigResult{}, err
 	}
-	if step := o.step(); o.older != nil && step.Error != nil { // that node makes only some of the checks
-		return apiv1.ConfigResult{}, withForceAdvice(refusalOf(step))
-	}
 	result, err := o.commit(ctx, o.change)
-	if err == nil && o.older != nil {
-		result.ConfigPlan = o.planned
-	}
 	if planned := o.step(); err == nil && len(result.Steps) == 1 && planned.Listeners != nil {
 		done := &result.Steps[0]
 		done.Listeners, done.Warnings, result.Unanswered = planned.Listeners, planned.Warnings, o.planned.Unanswered
 		done.Canaries = planned.Canaries
+		result.Consent, result.WaitStops, result.Lost = o.planned.Consent, o.planned.WaitStops, o.planned.Lost
 		if done.Gray != nil {
 			done.Stays = planned.Stays
 		}
@@ -105,7 +103,7 @@ func (o *single) run(ctx context.Context) (_ apiv1.ConfigResult, err error) {
 
 // publish carries out a change that makes one content. verb begins its result.
 func (o *single) publish(ctx context.Context, gray *apiv1.ConfigGray, verb string) error {
-	if err := o.checkStrict(ctx); err != nil {
+	if err := o.check(ctx); err != nil {
 		return err
 	}
 	if o.given("dry-run") {

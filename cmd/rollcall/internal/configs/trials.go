@@ -8,7 +8,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
@@ -57,40 +56,6 @@ func (s session) trial(ctx context.Context, k apiv1.ConfigKey, gray string) apiv
 	return plan.Steps[0]
 }
 
-// withCanaries adds the warning of lost canaries to a step that spreads a gray text, if its plan has not judged them. A
-// plan of many changes runs out of time, and an older node judges fewer kinds of change.
-func (s session) withCanaries(ctx context.Context, step apiv1.ConfigStep) apiv1.ConfigStep {
-	if step.Canaries != nil || step.Deletes() || step.Hidden {
-		return step
-	}
-	sameText := step.Replaces != nil && step.Replaces.MD5 == step.MD5
-	widens := isBeta(step.Gray) && sameText
-	spreads := widens || step.Action == apiv1.ConfigPromote
-	besideBeta := slices.ContainsFunc(step.Stays, func(stay apiv1.ConfigStay) bool { return stay.Name == config.BetaName })
-	maySpread := step.Gray == nil && besideBeta && !sameText && step.Action != apiv1.ConfigRollback
-	if !spreads && !maySpread {
-		return step
-	}
-	trial := s.trial(ctx, step.ConfigKey, trialOf(step))
-	loss := warningOf(trial, apiv1.WarnLostCanary)
-	if trial.Canaries == nil {
-		loss = "the node cannot check canaries. rollcall configs listeners shows who has the gray content"
-	}
-	otherText := trial.MD5 != "" && trial.MD5 != step.MD5
-	if loss != "" && !otherText {
-		step.Warnings = append(slices.Clone(step.Warnings), apiv1.ConfigWarning{Code: apiv1.WarnLostCanary, Message: loss})
-	}
-	return step
-}
-
-// trialOf names the gray content whose text a step spreads.
-func trialOf(step apiv1.ConfigStep) string {
-	if step.Action == apiv1.ConfigPromote && step.Source != nil {
-		return step.Source.GrayName()
-	}
-	return config.BetaName
-}
-
 func (s session) noteTrials(k apiv1.ConfigKey, trials map[string]apiv1.ConfigStep) {
 	for _, gray := range slices.Sorted(maps.Keys(trials)) {
 		step := trials[gray]
@@ -104,5 +69,3 @@ func (s session) noteTrials(k apiv1.ConfigKey, trials map[string]apiv1.ConfigSte
 		}
 	}
 }
-
-func isBeta(gray *apiv1.ConfigGray) bool { return gray != nil && gray.Name == config.BetaName }

@@ -1,7 +1,6 @@
 package configs
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,10 +37,14 @@ contents. Present and previous contents always stay, and no client notices.`,
 		ValidArgsFunction: cli.Positional(cli.Complete(completeNames)),
 	})
 	dryRun := cmd.Flags().Bool("dry-run", false, "show the plan without removing anything")
+	cli.AddAllow(cmd, apiv1.StopNamespaceName)
 	cli.AddYes(cmd)
 	return scoped(cmd, func(ctx context.Context, s session, args []string) error {
 		selection, where, err := s.trimSelection(ctx, args)
 		if err != nil {
+			return err
+		}
+		if err := s.CheckNamespace(ctx, selection.Get("namespace")); err != nil {
 			return err
 		}
 		var out trimOutcome
@@ -88,7 +91,8 @@ func (s session) trimSelection(ctx context.Context, args []string) (selection ur
 		return nil, "", cli.Usagef("NAME is empty: name a configuration, or leave it out")
 	case len(args) > 0:
 		k, err := s.key(args[0])
-		return query(k), k.String(), cmp.Or(err, s.checkNamespaceOfKey())
+		s.noteVariable()
+		return query(k), k.String(), err
 	case s.Cmd.Flags().Changed("group"):
 		return nil, "", cli.Usagef("-g needs a NAME")
 	case flag.Changed:

@@ -12,8 +12,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/config/configplan"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
@@ -38,13 +36,11 @@ func newDelete() *cobra.Command {
 	purge := cmd.Flags().Bool("purge", false, "erase the history too, for example after a password was published by mistake (administrators)")
 	addDryRun(cmd)
 	addDraft(cmd)
-	addAllow(cmd, stopEmptyNamespace)
+	addStops(cmd)
 	cli.AddYes(cmd)
 	addWait(cmd)
 	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, args []string) error {
-		if err := s.checkNamespaceOfKey(); err != nil {
-			return err
-		}
+		s.noteVariable()
 		history, err := s.history(ctx, k)
 		if err != nil {
 			return err
@@ -71,20 +67,23 @@ func newDelete() *cobra.Command {
 	})
 }
 
-// delete asks first if clients listen, or if the history goes too.
+// delete asks first if the plan has a question.
 func (o *single) delete(ctx context.Context, gray, what string) error {
 	k := keyOf(o.change)
 	o.tell()
-	used, err := o.noteUse(ctx, k, gray)
-	switch {
-	case err == nil && o.given("dry-run"):
-		return o.rehearse()
-	case o.given("draft"): // the approver is asked
-	case err == nil && (used || o.change.Action == apiv1.ConfigPurge):
-		err = o.Confirm("Delete " + what + " in namespace " + k.Namespace + "?")
-	}
-	if err != nil {
+	if err := o.noteUse(ctx, k, gray); err != nil {
 		return err
+	}
+	if err := o.check(ctx); err != nil {
+		return err
+	}
+	if o.given("dry-run") {
+		return o.rehearse()
+	}
+	if len(o.planned.Questions) > 0 && !o.given("draft") { // the approver of a draft is asked
+		if err := o.Confirm("Delete " + what + " in namespace " + k.Namespace + "?"); err != nil {
+			return err
+		}
 	}
 	result, err := o.run(ctx)
 	if err != nil {
@@ -118,8 +117,8 @@ func newRollback() *cobra.Command {
 			"The revision of a gray content comes back as that gray content.",
 	})
 	revision := cmd.Flags().String("revision", "", "the `revision` to publish again; the same as REVISION")
-	cmd.Flags().Bool("strict", false, strictUsage)
-	addAllow(cmd, apiv1.WarnNoListener)
+	addStrict(cmd, "stop at lost canaries too; ")
+	addStops(cmd, apiv1.WarnLostCanary)
 	addDryRun(cmd)
 	addDraft(cmd)
 	addWait(cmd)
@@ -141,25 +140,8 @@ func newRollback() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if c.Revision == 0 && o.step().Replaces != nil {
-			if err := s.checkFirstRollback(ctx, k, source.Revision); err != nil {
-				return err
-			}
-		}
 		return o.publish(ctx, source.Gray, "Restored revision "+strconv.FormatUint(source.Revision, 10)+" of")
 	})
-}
-
-// checkFirstRollback makes the planner's check for a node of 1.3.0 or earlier, which lacks it.
-func (s session) checkFirstRollback(ctx context.Context, k apiv1.ConfigKey, target uint64) error {
-	history, err := s.history(ctx, k)
-	for _, v := range history {
-		undoes := v.Kind == apiv1.ConfigKindRollback || v.Kind == apiv1.ConfigKindRestore
-		if undoes && isFormal(v) && v.Revision > target {
-			return cli.Usagef("%v", configplan.SecondRollback(config.Key(k), v.Revision, target))
-		}
-	}
-	return err
 }
 
 // chooseRevision binds a rollback to the version that the plan has chosen, and to the one that it replaces.
@@ -208,14 +190,13 @@ func newPromote() *cobra.Command {
 	cmd := cli.AddReason(&cobra.Command{
 		Use: "promote NAME [GRAY]", Short: "Give a gray content to all clients",
 		Long: "Make a gray content the formal one and end the gray release, in one step. GRAY is needed only if there are several.\n" +
-			"If the formal content has changed since the gray text was written, this would undo that change: it asks first.\n" +
-			"It warns if no listener has the text or canaries are lost, and then asks on a terminal.",
+			"It stops if canaries are lost, if no listener has the text, or if it would undo a later change of the formal content.",
 	})
 	gray := addGray(cmd, "the gray content of this `name`")
-	cmd.Flags().Bool("strict", false, strictUsage+", also with --yes")
+	addStrict(cmd, "")
 	addDryRun(cmd)
 	addDraft(cmd)
-	addAllow(cmd, apiv1.WarnLaterChange)
+	addStops(cmd, apiv1.WarnLostCanary, apiv1.WarnLaterChange)
 	cli.AddYes(cmd)
 	addWait(cmd)
 	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
@@ -240,12 +221,6 @@ func newPromote() *cobra.Command {
 		}
 		c.Gray, c.Revision, c.IfRevision = &apiv1.ConfigGray{Name: grays[0]}, now[grays[0]].Revision, new(now[""].Revision)
 		o, err := s.prepare(ctx, c)
-		if err == nil && stopsFor(o.step(), apiv1.WarnLaterChange) && !s.given("dry-run") {
-			err = o.confirmUndoing(ctx)
-		}
-		if err == nil {
-			err = o.confirmCanaries(ctx)
-		}
 		if err != nil {
 			return err
 		}
@@ -267,23 +242,4 @@ func lastEnding(history []apiv1.ConfigVersion, gray string) string {
 		verb = "promoted"
 	}
 	return fmt.Sprintf(": %s was %s at %s. rollcall configs history shows what followed", ending.Gray.Name, verb, output.Cell(ending.Time))
-}
-
-// confirmUndoing asks before a promotion over a later change.
-func (o *single) confirmUndoing(ctx context.Context) error {
-	o.accepted = []string{apiv1.WarnLaterChange}
-	if err := o.plan(ctx); err != nil {
-		return err
-	}
-	o.tell()
-	k := keyOf(o.change)
-	o.Note("rollcall configs diff %s %d %d -n %s shows what all clients would get.", name(k), *o.change.IfRevision, o.change.Revision, k.Namespace)
-	question := "Promote it all the same?"
-	if o.given("draft") {
-		question = "Draft the promotion all the same?"
-	}
-	if err := o.Confirm(question); err != nil {
-		return fmt.Errorf("%w\nAdd the later change to the gray content first, or pass --allow %s", err, apiv1.WarnLaterChange)
-	}
-	return o.recheckCanaries(ctx)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/config/configplan"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
@@ -20,13 +22,19 @@ import (
 // rolloutInterval lies between two looks at the listeners.
 const rolloutInterval = 200 * time.Millisecond
 
-func addWait(cmd *cobra.Command) { cli.AddWait(cmd, "every listener has the new content") }
+// doubts are the names that a wait can be allowed.
+var doubts = []string{apiv1.WarnLeftoverBeta, apiv1.WarnAbsentAddress, apiv1.WarnRefusedClient, apiv1.WarnAbsentMember, apiv1.WarnNoListener}
+
+func addWait(cmd *cobra.Command) {
+	cli.AddWait(cmd, "every listener has the new content")
+	cli.AddAllow(cmd, doubts...)
+}
 
 // arrival is the last look at the clients of a step.
 type arrival struct {
 	step    apiv1.ConfigStep
 	rollout apiv1.ConfigRollout
-	verdict apiv1.Rollout
+	verdict apiv1.ConfigVerdict
 }
 
 // await does what --wait asks for. A step with only a key awaits whatever its listeners are served.
@@ -37,18 +45,16 @@ func (s session) await(ctx context.Context, steps ...apiv1.ConfigStep) error {
 	}
 	start := time.Now()
 	arrivals := make([]arrival, len(steps))
+	ownBetas := configplan.OwnBetas(steps)
 	err := api.Each(ctx, steps, func(ctx context.Context, i int, step apiv1.ConfigStep) error {
 		for {
-			r, err := s.rollout(ctx, step.ConfigKey, maxNamed)
-			waited := time.Since(start)
-			last := waited > timeout
-			if err == nil && r.Total > len(r.Listeners) && (r.Current == r.Total || last) { // a verdict needs all of them
-				r, err = s.rollout(ctx, step.ConfigKey, allListeners)
-			}
-			verdict := s.decide(step, r, last || waited > memberTimeout)
-			arrivals[i] = arrival{step, r, verdict}
-			if err != nil || verdict.Done || verdict.Failure != "" || last {
+			r, err := s.judge(ctx, step, ownBetas[step.ConfigKey])
+			if err != nil {
 				return err
+			}
+			arrivals[i] = arrival{step, r, *r.Verdict}
+			if r.Verdict.Done || r.Verdict.Failure != "" || time.Since(start) > timeout {
+				return nil
 			}
 			if !clock.Sleep(ctx, rolloutInterval) {
 				return ctx.Err()
@@ -69,11 +75,29 @@ func (s session) await(ctx context.Context, steps ...apiv1.ConfigStep) error {
 	return err
 }
 
+// judge asks the node for its verdict on a step. The rollout names the first of the listeners that are behind.
+func (s session) judge(ctx context.Context, step apiv1.ConfigStep, ownBeta bool) (r apiv1.ConfigRollout, err error) {
+	wait := apiv1.ConfigWait{OwnBeta: ownBeta, Allow: slices.DeleteFunc(slices.Clone(doubts), func(name string) bool { return !s.Allows(name) })}
+	if step.Action != "" {
+		step.Warnings, step.Error = nil, nil
+		wait.Step = &step
+	}
+	err = s.API.Do(ctx, api.Request{Method: http.MethodPost, Path: api.Path("config", "rollout"),
+		Query: query(step.ConfigKey, "limit", fmt.Sprint(maxNamed)), Body: wait, Repeatable: true}, &r)
+	if api.IsNotFound(err) || api.Status(err) == http.StatusMethodNotAllowed {
+		return s.judgeHere(ctx, wait, step.ConfigKey)
+	}
+	if err == nil && r.Verdict == nil {
+		err = errors.New("the node's response has no verdict")
+	}
+	return r, err
+}
+
 // noteExcuses names whom the verdicts leave out.
 func (s session) noteExcuses(arrivals []arrival) {
 	var members []string
 	for _, a := range arrivals {
-		members = append(members, a.verdict.Lost...)
+		members = append(members, a.verdict.LeftOut...)
 		for _, excuse := range a.verdict.Warnings {
 			s.warnOnce(subjectOf(a.step, len(arrivals)), a.step.ConfigKey, excuse)
 		}
@@ -96,11 +120,11 @@ func missed(arrivals []arrival, timeout time.Duration) error {
 	total, current := 0, 0
 	for _, a := range arrivals {
 		if a.verdict.Failure != "" {
-			return cli.Exitf(cli.ExitDiffers, "%s", a.verdict.Failure)
+			return failedWait([]string{output.Escape(a.verdict.Failure)}, []arrival{a})
 		}
 		total += a.rollout.Total
 		current += a.rollout.Current
-		for _, cause := range a.verdict.Incomplete {
+		for _, cause := range a.verdict.Pending {
 			causes = append(causes, output.Escape(subjectOf(a.step, len(arrivals))+cause))
 		}
 		for _, l := range a.rollout.Listeners {
@@ -121,6 +145,26 @@ func missed(arrivals []arrival, timeout time.Duration) error {
 		lines = append(lines, fmt.Sprintf("after %s not all clients that the change is for are known to have it:\n  %s",
 			timeout, cli.SomeOf(causes, len(causes), "\n  ")))
 	}
+	return failedWait(lines, arrivals)
+}
+
+// failedWait adds to the lines of a failure how to remove its doubts, or to accept them.
+func failedWait(lines []string, arrivals []arrival) error {
+	var names []string
+	for _, a := range arrivals {
+		for _, doubt := range a.verdict.Doubts {
+			if !slices.Contains(names, doubt) {
+				names = append(names, doubt)
+				lines = append(lines, remedy(doubt, a.step))
+			}
+		}
+	}
+	if len(names) > 0 {
+		lines = append(lines, "To wait only for the other clients, pass --allow "+strings.Join(names, ","))
+	}
+	if arrivals[0].step.Changes() {
+		lines = append(lines, "The change is stored all the same.")
+	}
 	return cli.Exitf(cli.ExitDiffers, "%s", strings.Join(lines, "\n"))
 }
 
@@ -137,11 +181,7 @@ func (s session) noteArrived(arrivals []arrival) {
 		}
 		counted[a.step.ConfigKey] = true
 		total += a.rollout.Total
-		for _, l := range a.rollout.Listeners {
-			if l.Gray != nil {
-				gray++
-			}
-		}
+		gray += a.verdict.Gray
 	}
 	switch {
 	case total == 0:

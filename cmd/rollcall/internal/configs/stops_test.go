@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -147,6 +149,7 @@ func TestStops_ARestartedNodeDoesNotSayThatNobodyListens(t *testing.T) {
 
 // writingLines has each command that changes something in the namespace of -n.
 func (f *fleet) writingLines() []string {
+	f.T.Setenv("EDITOR", "false")
 	f.write("all/orders.yaml", "v: 2")
 	f.Must("configs export $DIR/all.zip")
 	id := f.draft("configs set other.yaml -f $DIR/next")
@@ -170,7 +173,7 @@ func TestStops_AnEmptyNamespace(t *testing.T) {
 
 func TestStops_ADisplayName(t *testing.T) {
 	withFleet(t, 1, func(f *fleet) {
-		f.nameNamespace("prod", "Production")
+		f.propose(command.NamespaceCreate{Namespace: registry.Namespace{ID: "prod", Name: "Production"}})
 		f.write("all/orders.yaml", "v: 2")
 		lines := f.writingLines()
 		lines[len(lines)-1] = "configs trim --yes" // an approval takes its namespace from the draft

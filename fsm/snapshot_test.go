@@ -89,6 +89,7 @@ func TestRestore_Golden(t *testing.T) {
 		"snapshot-v19.bin": richLinks(t), "snapshot-v20.bin": richEndedClaims(t), "snapshot-v21.bin": richCalls(t),
 		"snapshot-v22.bin": richKeeps(t), "snapshot-v23.bin": richDrafts(t), "snapshot-v24.bin": richDiscards(t),
 		"snapshot-v25.bin": richAuthMode(t),
+		"snapshot-v26.bin": richHostDrains(t),
 	} {
 		path := filepath.Join("testdata", name)
 		if _, err := os.Stat(path); *update && err != nil {
@@ -142,6 +143,7 @@ func TestApply_LogsOfLaterLevels(t *testing.T) {
 	replay(t, "log-v23-drafts.txt")
 	replay(t, "log-v24.txt")
 	replay(t, "log-v25.txt")
+	replay(t, "log-v26.txt")
 }
 
 func replay(t *testing.T, name string) {

@@ -15,6 +15,36 @@ type Drain struct {
 // Drained reports whether the override, which may be nil, disables its instance.
 func (o *Override) Drained() bool { return o != nil && o.Enabled != nil && !*o.Enabled }
 
+// DrainedSeparately reports whether the override, which may be nil, has a drain that is known not to be a host's.
+func (o *Override) DrainedSeparately() bool { return o != nil && o.Drain != nil && !o.Drain.Host }
+
+// WithDrain is a drain, of which the key, the terms and Drain.Host count, together with the other values of o, which may be nil.
+func (o *Override) WithDrain(drain Override) *Override {
+	drain.Enabled = new(false)
+	if o == nil {
+		return &drain
+	}
+	if o.Drained() {
+		drain.Reason = cmp.Or(drain.Reason, o.Reason)
+	}
+	if others, left := o.Undrained(); left {
+		drain.Weight, drain.Metadata = others.Weight, others.Metadata
+		drain.Drain = &Drain{Host: drain.Drain.Host, Reason: others.Reason, Author: others.Author, Until: others.Until}
+	}
+	return &drain
+}
+
+// WithoutDrain is what the end of its drain leaves of o: nil for nothing, and o itself if it has no drain.
+func (o *Override) WithoutDrain() *Override {
+	if !o.Drained() {
+		return o
+	}
+	if others, left := o.Undrained(); left {
+		return &others
+	}
+	return nil
+}
+
 // Undrained is the override without its Enabled, and whether any value is left.
 func (o Override) Undrained() (rest Override, left bool) {
 	if d := o.Drain; d != nil {

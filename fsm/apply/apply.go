@@ -60,6 +60,7 @@ var commands = [command.KindEnd]func(*txn.Tx, command.Command) command.Result{
 	command.KindOverrideSet:    on(overrideSet),
 	command.KindOverrideClear:  on(overrideClear),
 	command.KindOverrideExpire: on(overrideExpire),
+	command.KindHostDrain:      on(hostDrain),
 	command.KindStandingDrain:  on(standingDrain),
 	command.KindFallback:       on(fallbackSet),
 	command.KindMirror:         on(mirrorUpdate),

@@ -20,11 +20,14 @@ func overrideSet(t *txn.Tx, c command.OverrideSet) command.Result {
 		t.Overrides.Renew(c.Override)
 		return t.Done(false)
 	case before == nil && t.State.Overrides.Len() >= registry.MaxOverrides:
-		return t.Refuse(registry.Invalid("override", c.Override.Key.String(),
-			fmt.Sprintf("the limit of %d overrides is reached: clear those that are unused", registry.MaxOverrides)))
+		return t.Refuse(tooManyOverrides(c.Override.Key))
 	}
 	t.Overrides.Set(c.Override)
 	return t.Done(true)
+}
+
+func tooManyOverrides(key registry.InstanceKey) error {
+	return registry.Invalid("override", key.String(), fmt.Sprintf("the limit of %d overrides is reached: clear those that are unused", registry.MaxOverrides))
 }
 
 // dateOverride gives each part of a command's override its age. before may be nil.

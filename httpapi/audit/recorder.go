@@ -104,6 +104,10 @@ func (w *Recorder) commit(ctx context.Context, req Request, c command.Command) (
 		subjects, req.Reason = w.draftSubjects(change, req.Reason)
 		return w.commitEach(ctx, req, c, subjects)
 	}
+	if drain, ok := inner.(command.HostDrain); ok {
+		req.Reason = cmp.Or(req.Reason, drain.Reason)
+		return w.commitEach(ctx, req, c, w.hostSubjects(drain))
+	}
 	s := w.subjectOf(inner)
 	record := apiv1.AuditRecord{Action: s.action, Target: s.target, Old: s.value()}
 	switch set := inner.(type) {

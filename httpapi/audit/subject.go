@@ -196,6 +196,22 @@ func (w *Recorder) override(action string, key registry.InstanceKey) subject {
 	}}
 }
 
+// hostSubjects are those of the single drains, so that a search for an instance finds them. An end leaves out what it does not change.
+func (w *Recorder) hostSubjects(c command.HostDrain) (subjects []subject) {
+	for _, key := range c.Keys {
+		old := w.Override(key)
+		next := c.Step(key, old)
+		switch {
+		case c.End && next == old:
+		case next == nil:
+			subjects = append(subjects, w.override("override.clear", key))
+		default:
+			subjects = append(subjects, w.override("override.set", key))
+		}
+	}
+	return subjects
+}
+
 func (w *Recorder) standingDrain(c standing.Change) subject {
 	action := "standing_drain.set"
 	if c.End {

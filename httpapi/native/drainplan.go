@@ -38,7 +38,7 @@ func (h drains) plan(c *rest.Call, q *planQuery) (apiv1.DrainPlan, error) {
 		return apiv1.DrainPlan{}, err
 	}
 	selects := func(_ registry.ServiceKey, in *registry.Instance) bool { return filter.matches(in) }
-	plan, err := planReport{API: h.API, call: c, Forecast: f, detail: true, selects: selects}.build()
+	plan, err := planReport{API: h.API, call: c, Forecast: f, detail: true, room: maxShares, selects: selects}.build()
 	plan.OneLimit = !h.separatesDrains()
 	return plan, err
 }
@@ -62,7 +62,7 @@ func (q *planQuery) overrideOf(in *registry.Instance, weight *float64) *registry
 		o.Weight = weight
 	}
 	switch {
-	case q.Enabled == ownValue && q.Host && (separate(&o) || !o.Drained()), q.Enabled == "" && q.Weight != "":
+	case q.Enabled == ownValue && q.Host && (o.DrainedSeparately() || !o.Drained()), q.Enabled == "" && q.Weight != "":
 	case q.Enabled == ownValue:
 		o.Enabled = nil
 	default:

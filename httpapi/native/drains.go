@@ -29,11 +29,13 @@ func (h drains) endpoints() []rest.Endpoint {
 // leveled is what a State may offer besides.
 type leveled interface{ FeatureLevel() uint32 }
 
-// separatesDrains reports whether a drain has terms of its own, and any instance can have an edit.
-func (a *API) separatesDrains() bool {
+func (a *API) hasLevel(level uint32) bool {
 	state, has := a.State.(leveled)
-	return has && state.FeatureLevel() >= command.LevelLastingEdits
+	return has && state.FeatureLevel() >= level
 }
+
+// separatesDrains reports whether a drain has terms of its own, and any instance can have an edit.
+func (a *API) separatesDrains() bool { return a.hasLevel(command.LevelLastingEdits) }
 
 // DrainRef is the input of a drain or its undo.
 type DrainRef struct {
@@ -58,65 +60,61 @@ func (h drains) begin(c *rest.Call, in *putDrain) (apiv1.DrainResult, error) {
 			return apiv1.DrainResult{}, err
 		}
 	}
-	body, origin := valueOr(in.Body, apiv1.DrainSpec{}), c.Request.Origin.Clean()
-	until, err := endOf(apiv1.OverrideSpec{For: body.For, OverrideValues: apiv1.OverrideValues{Until: body.Until}}, h.Now())
-	drain := registry.Override{
-		Key: in.Key(), Enabled: new(false), Reason: cmp.Or(body.Reason, c.Reason()), Author: cmp.Or(origin.User, origin.Addr), Until: until,
-		Drain: &registry.Drain{Host: in.Host},
-	}
+	terms, err := h.termsFrom(c, in.Body)
+	drain := registry.Override{Key: in.Key(), Enabled: new(false), Reason: terms.Reason, Author: terms.Author, Until: terms.Until, Drain: &registry.Drain{}}
 	if err := cmp.Or(err, registry.ValidateOverride(drain)); err != nil {
 		return apiv1.DrainResult{}, err
 	}
+	if in.Host {
+		return h.step(c, in.Key(), terms)
+	}
 	return h.change(c, in.Key(), command.OverrideSet{KeepsValues: true}, func(old *registry.Override) (*registry.Override, string) {
-		if !in.Host || !old.Drained() {
-			return drained(old, drain, h.separatesDrains()), apiv1.Drained
+		if old != nil && !h.separatesDrains() {
+			drain.Reason = cmp.Or(drain.Reason, old.Reason)
 		}
-		// A second drain of the host may prolong the first, but never cuts it short.
-		if !separate(old) && old.Until != 0 && (until == 0 || until > old.Until) {
-			return drained(old, drain, h.separatesDrains()), apiv1.Drained
-		}
-		return old, apiv1.AlreadyDrained
+		return old.WithDrain(drain), apiv1.Drained
 	})
 }
 
-// separate reports whether a drain is known not to be a host's.
-func separate(o *registry.Override) bool { return o.Drain != nil && !o.Drain.Host }
-
-// drained is a drain together with the other values of an override, which may be nil.
-func drained(old *registry.Override, drain registry.Override, ownTerms bool) *registry.Override {
-	if old == nil {
-		return &drain
-	}
-	if old.Drained() || !ownTerms {
-		drain.Reason = cmp.Or(drain.Reason, old.Reason)
-	}
-	if others, left := old.Undrained(); left {
-		drain.Weight, drain.Metadata = others.Weight, others.Metadata
-		drain.Drain = &registry.Drain{Host: drain.Drain.Host, Reason: others.Reason, Author: others.Author, Until: others.Until}
-	}
-	return &drain
-}
-
-func (h drains) end(c *rest.Call, in *DrainRef) (apiv1.DrainResult, error) {
+func (h drains) end(c *rest.Call, in *DrainRef) (out apiv1.DrainResult, err error) {
 	if err := respell(c, &in.InstanceRef, h.overrideIP); err != nil {
-		return apiv1.DrainResult{}, err
+		return out, err
 	}
-	out, err := h.change(c, in.Key(), command.OverrideSet{KeepsEnabled: true, KeepsValues: true}, func(old *registry.Override) (*registry.Override, string) {
-		switch {
-		case !old.Drained():
-			return old, apiv1.NotDrained
-		case in.Host && separate(old):
-			return old, apiv1.DrainKept
-		}
-		if others, left := old.Undrained(); left {
-			return &others, apiv1.DrainEnded
-		}
-		return nil, apiv1.DrainEnded
-	})
+	if in.Host {
+		out, err = h.step(c, in.Key(), command.HostDrain{End: true})
+	} else {
+		out, err = h.change(c, in.Key(), command.OverrideSet{KeepsEnabled: true, KeepsValues: true}, func(old *registry.Override) (*registry.Override, string) {
+			rest := old.WithoutDrain()
+			return rest, outcomeOf(old, rest, true)
+		})
+	}
 	if err == nil && out.Outcome != apiv1.DrainKept {
 		err = h.unlessHeld(in.Key())
 	}
 	return out, err
+}
+
+// step makes the change of a host's drain for one key.
+func (h drains) step(c *rest.Call, key registry.InstanceKey, drain command.HostDrain) (apiv1.DrainResult, error) {
+	return h.change(c, key, command.OverrideSet{KeepsEnabled: drain.End, KeepsValues: true}, func(old *registry.Override) (*registry.Override, string) {
+		next := drain.Step(key, old)
+		return next, outcomeOf(old, next, drain.End)
+	})
+}
+
+// outcomeOf names what a drain, or its end, has made of an override. next is old itself if nothing changes.
+func outcomeOf(old, next *registry.Override, ends bool) string {
+	switch {
+	case !ends && next == old:
+		return apiv1.AlreadyDrained
+	case !ends:
+		return apiv1.Drained
+	case next != old:
+		return apiv1.DrainEnded
+	case old.Drained():
+		return apiv1.DrainKept
+	}
+	return apiv1.NotDrained
 }
 
 // change replaces a key's override by what decide makes of it; nil stands for none. set tells which parts the request leaves alone.
@@ -157,7 +155,7 @@ func withDrain(o registry.Override, old *registry.Override, keep bool) *registry
 	sameDrain := old.Drained() && o.Drained() && old.Reason == o.Reason && old.Until == o.Until
 	switch {
 	case keep && old.Drained():
-		terms.Host = !separate(old)
+		terms.Host = !old.DrainedSeparately()
 		o.Enabled, o.Reason, o.Author, o.Until, o.Drain = old.Enabled, old.Reason, old.Author, old.Until, &terms
 	case sameDrain && (old.Drain == nil || sameValues(old, &o)):
 		o.Drain = old.Drain

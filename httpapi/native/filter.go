@@ -60,6 +60,10 @@ type AddressFilter struct {
 	Port    uint16 `query:"port" maximum:"65535"`
 }
 
+func (f *AddressFilter) hasAddress(a registry.Address) bool {
+	return fits(f.Cluster, a.Cluster) && fitsAddress(f.IP, a.IP, a.Port) && fits(f.Port, a.Port)
+}
+
 // InstanceFilter selects instances; all given conditions must hold.
 type InstanceFilter struct {
 	Scope
@@ -72,7 +76,7 @@ type InstanceFilter struct {
 }
 
 func (f *InstanceFilter) matches(in *registry.Instance) bool {
-	return fits(f.Cluster, in.Cluster) && fitsAddress(f.IP, in.IP, in.Port) && fits(f.Port, in.Port) && fits(f.Owner, view.Owner(in)) &&
+	return f.hasAddress(in.Address) && fits(f.Owner, view.Owner(in)) &&
 		hasMetadata(in.Metadata, f.Metadata) && hasHealth(in, f.Health) && hasClient(in, f.Client) && (f.Q == "" || newSearch(f.Q).inAddress(in.IP, in.Port))
 }
 

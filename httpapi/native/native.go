@@ -88,7 +88,7 @@ type API struct {
 // Endpoints returns all endpoints of the package.
 func (a *API) Endpoints() []rest.Endpoint {
 	return slices.Concat(described(), overview{a}.endpoints(), namespaces{a}.endpoints(), services{a}.endpoints(),
-		instances{a}.endpoints(), overrides{a}.endpoints(), drains{a}.endpoints(), events{a}.endpoints(), clients{a}.endpoints(),
+		instances{a}.endpoints(), overrides{a}.endpoints(), drains{a}.endpoints(), hostDrains{a}.endpoints(), events{a}.endpoints(), clients{a}.endpoints(),
 		standingDrains{a}.endpoints(), fallbacks{a}.endpoints(), plans{a}.endpoints(), links{a}.endpoints(), subscribers{a}.endpoints(), troubles{a}.endpoints(), applications{a}.endpoints())
 }
 

@@ -57,7 +57,7 @@ func (h plans) plan(c *rest.Call, in *postPlan) (out apiv1.DrainPlan, err error)
 	r.Forecast, err = planner.Run(h.planState(c), changes, also...)
 	if errors.Is(err, planner.ErrTooLarge) {
 		out.Services = []apiv1.ServicePlan{}
-		out.Judgement = apiv1.Judgement{Verdicts: []apiv1.ServiceVerdict{}, Unjudged: []string{err.Error()}}
+		out.Judgement = planner.Unjudged(in.Body.Changes, err.Error())
 		return out, nil
 	}
 	if err != nil {

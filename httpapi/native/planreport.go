@@ -39,6 +39,8 @@ type planReport struct {
 	named map[registry.ServiceKey]bool
 
 	audience map[registry.ServiceKey][]*consumers.Consumer
+	// partialCensus says that consumers may be missing from the audience.
+	partialCensus bool
 	// unreachable are the mirrors whose sites did not respond.
 	unreachable []string
 }
@@ -82,6 +84,7 @@ func (r *planReport) findAudience(keys []registry.ServiceKey) (incomplete []stri
 	for i, one := range census.Consumers {
 		r.audience[one.Service] = append(r.audience[one.Service], &census.Consumers[i])
 	}
+	r.partialCensus = len(census.Incomplete) > 0
 	return census.Incomplete
 }
 
@@ -102,6 +105,7 @@ func (r *planReport) judgement(keys []registry.ServiceKey) apiv1.Judgement {
 			out.Verdicts = append(out.Verdicts, r.filterVerdicts(k)...)
 		}
 	}
+	out.Consent = planner.Consent(out)
 	return out
 }
 
@@ -132,7 +136,22 @@ func (r *planReport) verdictOf(k registry.ServiceKey, o planner.Outcome, audienc
 		ServiceKey: view.ServiceKey(k), Verdict: r.verdictName(o.Verdict, o.Source), Worse: o.Worse, Step: o.Step,
 		Before: r.verdictName(o.Before, present), After: r.verdictName(o.After, r.Source(k)), Serving: o.Serving, MinInstances: o.Minimum,
 		Source: fallback.SourceName(k, o.Source), LosesLast: o.LosesLast, Consumers: len(audience),
+		Repair: o.Repair, Unused: r.needsConsumers(k) && !r.partialCensus && !slices.ContainsFunc(audience, r.isLive),
 	}
+}
+
+// isLive is false for a person's one look at a list, and for the process of an instance that the plan takes out:
+// Spring Cloud subscribes to its own name.
+func (r *planReport) isLive(c *consumers.Consumer) bool {
+	if c.SingleRead() {
+		return false
+	}
+	provides := func(in *registry.Instance) bool { return in.Session != "" && in.Session == c.Connection }
+	has := func(s *registry.Service, test func(*registry.Instance) bool) bool {
+		return s != nil && slices.ContainsFunc(s.Instances(), test)
+	}
+	goesOn := func(in *registry.Instance) bool { return provides(in) && consumers.Serves(in) }
+	return !has(r.Before(c.Service), provides) || has(r.After(c.Service), goesOn)
 }
 
 // servicePlans has the shares of the selected services. Those who borrow a service count as its consumers.

@@ -47,7 +47,7 @@ func (h standingDrains) selectorFrom(c *rest.Call, ref apiv1.SelectorQuery, anyO
 	if err := mayCover(c, &s, anyOf...); err != nil {
 		return nil, err
 	}
-	if state, has := h.State.(leveled); !has || h.Standing == nil || state.FeatureLevel() < command.LevelStandingDrains {
+	if h.Standing == nil || !h.hasLevel(command.LevelStandingDrains) {
 		return nil, needsLevel("standing drains", command.LevelStandingDrains)
 	}
 	return &s, nil
@@ -170,9 +170,8 @@ func (h standingDrains) put(c *rest.Call, in *putStandingDrain) (out apiv1.Stand
 	if err != nil {
 		return out, err
 	}
-	body, origin := valueOr(in.Body, apiv1.DrainSpec{}), c.Request.Origin.Clean()
-	until, badEnd := endOf(apiv1.OverrideSpec{For: body.For, OverrideValues: apiv1.OverrideValues{Until: body.Until}}, h.Now())
-	rule, err := standing.NewRule(standing.Rule{Selector: *s, Reason: cmp.Or(body.Reason, c.Reason()), Author: cmp.Or(origin.User, origin.Addr), Until: until})
+	terms, badEnd := h.termsFrom(c, in.Body)
+	rule, err := standing.NewRule(standing.Rule{Selector: *s, Reason: terms.Reason, Author: terms.Author, Until: terms.Until})
 	if err := cmp.Or(badEnd, err, h.room(c, s)); err != nil {
 		return out, err
 	}

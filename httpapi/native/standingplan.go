@@ -12,7 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// maxShares bounds the instances that a plan with a standing drain lists.
+// maxShares bounds the instances that the plan of a host or a standing drain lists.
 const maxShares = 1000
 
 type standingPlanQuery struct {

@@ -34,6 +34,7 @@ var entryFiles = map[uint32]string{
 	command.LevelKeyRotation:    "entry-v1-level23.hex",
 	command.LevelDiscards:       "entry-v1-level24.hex",
 	command.LevelAuthMode:       "entry-v1-level25.hex",
+	command.LevelHostDrains:     "entry-v1-level26.hex",
 }
 
 // sampleEntry is an entry of the samples of one level, of all with level 0.

@@ -111,6 +111,10 @@ var samples = map[string]command.Command{
 	"webhook-remove":    outbox.Subscribe{Name: "ops"},
 	"webhook-advance":   outbox.Advance{Name: "ops", Progress: sampleHook.Progress},
 	"webhook-sighting":  outbox.Sighting{Member: "n3", Presence: outbox.Silent},
+	"host-drain": command.HostDrain{
+		Keys: []registry.InstanceKey{{Service: registry.NewServiceKey("prod", "SHOP", "orders"), Cluster: "east", IP: "10.0.0.1", Port: 8080}},
+		End:  true, Reason: "kernel", Author: "ann", Until: 1_700_000_000_000,
+	},
 	"auth-mode":         command.AuthModeSet{Mode: account.AuthRemote},
 	"admin-withdraw":    command.AdminSet{User: "alice"},
 	"role-add":          command.RoleAdd{Binding: sampleBinding},

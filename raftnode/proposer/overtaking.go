@@ -60,6 +60,12 @@ func eachEffect(cmd command.Command, visit func(registry.InstanceKey, effects)) 
 		}
 	case command.OverrideSet:
 		visit(c.Override.Key, overrides)
+	case command.HostDrain:
+		for _, key := range c.Keys {
+			if !c.End {
+				visit(key, overrides)
+			}
+		}
 	case command.SessionPublish:
 		for i := range c.Specs {
 			visit(c.Specs[i].In(c.Service), sets)

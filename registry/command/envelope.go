@@ -29,7 +29,7 @@ type Note struct {
 // services and overrides. Sessions carry their own origin.
 func (k Kind) Recorded() bool {
 	return k >= KindRegister && k <= KindClusterUpdate || k == KindOverrideSet || k == KindOverrideClear || k == KindServiceMinimum ||
-		k == KindStandingDrain || k == KindFallback
+		k == KindStandingDrain || k == KindFallback || k == KindHostDrain
 }
 
 // IfRevision makes c conditional: Apply refuses it with ErrGuardFailed unless its target has that

@@ -100,8 +100,10 @@ const (
 
 	KindAuthModeSet Kind = 67
 
+	KindHostDrain Kind = 68
+
 	// KindEnd is above all kinds.
-	KindEnd Kind = 68
+	KindEnd Kind = 69
 )
 
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
@@ -203,10 +205,15 @@ const LevelDiscards = 24
 // LevelAuthMode is the feature level from which the cluster stores who needs a login, and a restore keeps an administrator.
 const LevelAuthMode = 25
 
+// LevelHostDrains is the feature level from which one command drains all instances of a host.
+const LevelHostDrains = 26
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {
 	switch {
+	case k > KindAuthModeSet:
+		return LevelHostDrains
 	case k > KindConfigDraft:
 		return LevelAuthMode
 	case k > KindKeep:

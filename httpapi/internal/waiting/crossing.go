@@ -2,7 +2,7 @@ package waiting
 
 import (
 	"context"
-	"strings"
+	"slices"
 	"sync"
 
 	"github.com/rollcall-io/rollcall/auth"
@@ -11,38 +11,42 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// crossing is the part of a wait that runs in the clusters to which its namespace is lent. Call stop.
+// crossing is the part of a wait that runs in the clusters to which its namespaces are lent. Call stop.
 type crossing struct {
 	*Wait
-	// namespace is "" for a change that crosses no link.
-	namespace string
-	results   []*crossed
-	running   sync.WaitGroup
-	cancel    context.CancelFunc
+	namespaces []string
+	results    []*crossed
+	running    sync.WaitGroup
+	cancel     context.CancelFunc
 }
 
 // crossed is the result of one link.
 type crossed struct {
-	link          string
-	ignored, lost bool
+	namespace, link string
+	ignored, lost   bool
 	apiv1.Rollout
 }
 
-// cross starts the waits of the other clusters. change may be nil.
-func (w *Wait) cross(change *apiv1.LinkWait) *crossing {
+// cross starts the waits of the other clusters.
+func (w *Wait) cross(changes []*apiv1.LinkWait) *crossing {
 	ctx, cancel := context.WithCancel(w.Call.Context)
 	x := &crossing{Wait: w, cancel: cancel}
-	if change == nil {
-		return x
+	for _, change := range changes {
+		x.start(ctx, change)
 	}
-	x.namespace = change.Namespace
+	return x
+}
+
+func (x *crossing) start(ctx context.Context, change *apiv1.LinkWait) {
+	w := x.Wait
+	x.namespaces = append(x.namespaces, change.Namespace)
 	change.Revision = w.Request.Revision
 	change.TimeoutMs = w.Request.Timeout.Milliseconds()
 	change.SpentMs = w.Request.Spent.Milliseconds()
 	change.Ignore = w.Ignore
 	change.Limit = w.Limit
-	for _, name := range w.lentTo(x.namespace) {
-		result := &crossed{link: name, ignored: w.Request.Ignore.Link(name)}
+	for _, name := range w.lentTo(change.Namespace) {
+		result := &crossed{namespace: change.Namespace, link: name, ignored: w.Request.Ignore.Link(name)}
 		x.results = append(x.results, result)
 		if result.ignored {
 			continue
@@ -51,7 +55,6 @@ func (w *Wait) cross(change *apiv1.LinkWait) *crossing {
 		own.Link = name
 		x.running.Go(func() { result.Rollout, result.lost = w.Links.Cross(ctx, own) })
 	}
-	return x
 }
 
 func (x *crossing) stop() {
@@ -61,12 +64,12 @@ func (x *crossing) stop() {
 
 // join waits for the other clusters, adds their consumers to a result, and returns their parts.
 func (x *crossing) join(out *apiv1.Rollout) (parts []waits.LinkPart) {
-	if x.isMirror(x.namespace) && out.Revision != 0 { // otherwise nothing there has matched
+	if slices.ContainsFunc(x.namespaces, x.isMirror) && out.Revision != 0 { // otherwise nothing there has matched
 		out.Warnings = append(out.Warnings, "This namespace is a mirror, so the consumers in the cluster of its source are not covered. To stop an instance, drain it there.")
 	}
 	x.running.Wait()
 	for _, result := range x.results {
-		trusted := x.Call.May(auth.Read, auth.Namespace(x.namespace))
+		trusted := x.Call.May(auth.Read, auth.Namespace(result.namespace))
 		if !trusted {
 			result.redact()
 		}
@@ -84,7 +87,7 @@ func (c *crossed) part() waits.Part {
 		return waits.Excused("Link " + c.link + " was left out: its other cluster has long stopped reading, and does not respond or has no such mirror. " +
 			"Consumers that still run there may call the instances that they had.")
 	case c.Failure != "":
-		return waits.Refuted(c.prefix() + c.Failure)
+		return waits.Refuted(c.prefix() + c.Failure).As(c.FailureCode)
 	case c.Done:
 		return waits.Proved()
 	}
@@ -93,7 +96,7 @@ func (c *crossed) part() waits.Part {
 
 // redact leaves no more than a caller could read if the other cluster's namespaces were local.
 func (c *crossed) redact() {
-	if strings.HasSuffix(c.Failure, apiv1.RegisteredTwice) {
+	if c.FailureCode == apiv1.FailureRegisteredTwice {
 		c.Failure = "a provider" + apiv1.RegisteredTwice
 	} else if c.Failure != "" {
 		c.Failure = "consumers there can still call the instances"

@@ -11,20 +11,20 @@ import (
 	"github.com/rollcall-io/rollcall/registry"
 )
 
-// servedElsewhere says why an instance that was taken out of its service still gets calls, or is "".
-func (w *Wait) servedElsewhere() string {
+// servedElsewhere is refuted if an instance that was taken out of its service still gets calls.
+func (w *Wait) servedElsewhere() waits.Part {
 	if !w.Request.Removes() {
-		return ""
+		return waits.Proved()
 	}
 	for _, key := range w.Request.Services {
 		if a, found := w.registeredTwice(key); found {
-			return w.nameOf(key, a) + apiv1.RegisteredTwice
+			return waits.Refuted(w.nameOf(key, a) + apiv1.RegisteredTwice).As(apiv1.FailureRegisteredTwice)
 		}
 		if a, found := w.bridgedCopy(key); found {
-			return w.nameOf(key, a) + apiv1.BridgedCopy
+			return waits.Refuted(w.nameOf(key, a) + apiv1.BridgedCopy).As(apiv1.FailureBridgedCopy)
 		}
 	}
-	return ""
+	return waits.Proved()
 }
 
 func (w *Wait) nameOf(key registry.ServiceKey, a registry.Address) string {

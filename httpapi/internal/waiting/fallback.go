@@ -39,7 +39,7 @@ func (f *Fallback) aim(w *Wait) string {
 }
 
 // across is nil, because a link carries only a namespace's own instances.
-func (f *Fallback) across(*Wait) *apiv1.LinkWait { return nil }
+func (f *Fallback) across(*Wait) []*apiv1.LinkWait { return nil }
 
 func (f *Fallback) holds(w *Wait) (waits.Part, error) {
 	if err := CatchUp(w.Call); err != nil {

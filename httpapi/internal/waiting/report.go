@@ -27,7 +27,7 @@ func (r report) addTo(out *apiv1.Rollout) {
 	out.LeftOutTotal = len(r.LeftOut) + r.Unlisted
 	out.RemembersVanished = r.RemembersVanished || len(r.Crashed) > 0
 	if !r.Failed() {
-		out.Warnings = slices.Concat(out.Warnings, r.aboutServices(out.Total+out.LeftOutTotal), r.aboutTargets(), r.unseen(), r.aboutMembers())
+		out.Warnings = slices.Concat(out.Warnings, r.aboutServices(out.Total+out.LeftOutTotal), r.unseen(), r.aboutMembers())
 	}
 	if r.missesSomething() {
 		out.Warnings = append(out.Warnings, r.aboutNamespace(out.Namespace)...)
@@ -61,7 +61,7 @@ func (r report) addTo(out *apiv1.Rollout) {
 func (r report) failure() string {
 	needsServing := func(c consumers.Consumer) bool { return c.Why == consumers.OldList && c.NeedsServing() }
 	switch {
-	case len(r.Served) > 0 && r.selected:
+	case len(r.Served) > 0 && r.Request.Selector != nil:
 		return "consumers get an instance that the selector matches"
 	case len(r.Served) > 0:
 		return r.served(r.Served[0])

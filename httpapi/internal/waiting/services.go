@@ -19,12 +19,14 @@ import (
 	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
-// Services is a change of some services of one namespace, which the caller names.
+// Services is a change of some services. Those that a caller names have one namespace.
 type Services struct {
 	// Keys are sorted and distinct.
 	Keys []registry.ServiceKey
 	// Instances, unless empty, were drained or deregistered. They have the same cluster.
 	Instances waits.Targets
+	// Found says that the same request has found the instances registered.
+	Found bool
 }
 
 func (s *Services) subject() apiv1.ServiceKey { return view.ServiceKey(s.Keys[0]) }
@@ -38,16 +40,23 @@ func (s *Services) aim(w *Wait) string {
 	return ""
 }
 
-func (s *Services) across(*Wait) *apiv1.LinkWait {
-	out := &apiv1.LinkWait{Namespace: s.Keys[0].Namespace}
+// maxLinkServices is the limit of apiv1.LinkWait.Services.
+const maxLinkServices = 256
+
+func (s *Services) across(*Wait) (all []*apiv1.LinkWait) {
+	var last *apiv1.LinkWait
 	for _, key := range s.Keys {
-		out.Services = append(out.Services, key.Grouped)
+		if last == nil || last.Namespace != key.Namespace || len(last.Services) == maxLinkServices {
+			last = &apiv1.LinkWait{Namespace: key.Namespace}
+			for _, target := range s.Instances {
+				last.Instances = append(last.Instances, targetText(target))
+				last.InCluster = target.Cluster
+			}
+			all = append(all, last)
+		}
+		last.Services = append(last.Services, key.Grouped)
 	}
-	for _, target := range s.Instances {
-		out.Instances = append(out.Instances, targetText(target))
-		out.InCluster = target.Cluster
-	}
-	return out
+	return all
 }
 
 func targetText(target registry.Address) string {
@@ -58,8 +67,14 @@ func targetText(target registry.Address) string {
 }
 
 func (s *Services) holds(w *Wait) (waits.Part, error) {
-	// Nothing can undo "all changes so far". And without a link, the last look has just read the services linearizably.
-	if len(s.Instances) == 0 || len(w.lentTo(s.Keys[0].Namespace)) == 0 {
+	if len(s.Instances) == 0 { // nothing can undo "all changes so far"
+		return waits.Proved(), nil
+	}
+	looked := len(w.result.Members) > 0
+	if why := s.unknown(w); why != "" && looked {
+		return unknownInstance(why), nil
+	}
+	if len(w.lentTo(s.Keys[0].Namespace)) == 0 { // the last look has just read the services linearizably
 		return waits.Proved(), nil
 	}
 	if err := CatchUp(w.Call); err != nil {

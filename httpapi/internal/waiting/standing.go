@@ -3,7 +3,6 @@ package waiting
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -68,7 +67,7 @@ func (d *StandingDrain) aim(w *Wait) string {
 	return apiv1.MatchesNothing
 }
 
-func (d *StandingDrain) across(w *Wait) *apiv1.LinkWait {
+func (d *StandingDrain) across(w *Wait) []*apiv1.LinkWait {
 	s := d.Selector
 	selector := &apiv1.DrainSelector{Namespace: s.Namespace, Group: s.Group, Service: s.Service, Select: s.Terms}
 	out := &apiv1.LinkWait{Namespace: s.Namespace, Selector: selector, End: d.Ended}
@@ -77,7 +76,7 @@ func (d *StandingDrain) across(w *Wait) *apiv1.LinkWait {
 			out.Services = append(out.Services, key.Grouped)
 		}
 	}
-	return out
+	return []*apiv1.LinkWait{out}
 }
 
 func (d *StandingDrain) holds(w *Wait) (waits.Part, error) {
@@ -86,7 +85,7 @@ func (d *StandingDrain) holds(w *Wait) (waits.Part, error) {
 	}
 	why := d.undoneBy(w.Standing().Get(d.Selector))
 	if why == "" && !d.Ended {
-		why = d.Escapes()
+		return provedUnless(d.Escapes()).As(apiv1.FailureEscapes), nil
 	}
 	return provedUnless(why), nil
 }
@@ -110,7 +109,6 @@ func (d *StandingDrain) undoneBy(rule *standing.Rule) string {
 // concerns reports whether a service has or had a matching instance, or has lately lost one whose values this node no longer knows,
 // as after its restart. That instance may still run, and be in the list of a consumer that is behind.
 func (w *Wait) concerns(s *standing.Selector, svc *registry.Service) (matched, unknown bool) {
-	const lately = 10 * time.Minute
 	if slices.ContainsFunc(svc.Instances(), s.Matches) {
 		return true, false
 	}

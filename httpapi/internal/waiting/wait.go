@@ -24,6 +24,8 @@ const (
 	responseMargin = 20 * time.Second
 	// serviceBytes is the memory that a wait takes for each service.
 	serviceBytes = 800
+	// lately is for how long after its removal an instance may still run, and be in the list of a consumer that is behind.
+	lately = 10 * time.Minute
 
 	noMajority  = "this node cannot reach a majority, so it cannot tell which lists consumers have"
 	emptyMirror = "The mirror there is empty, because that cluster has stopped reading this one: run rollcall doctor there, and repair the link. " +
@@ -83,16 +85,18 @@ type Wait struct {
 	crossed bool
 	// coversEmpty says that a standing drain covers an empty service, of whose last instances nothing is known.
 	coversEmpty bool
+	// result is that of this cluster's last look, if there was one.
+	result waits.Result
 }
 
-// Change is what a wait is for: *Services, *StandingDrain or *Fallback.
+// Change is what a wait is for: *Services, *Host, *StandingDrain or *Fallback.
 type Change interface {
 	// subject is what the result names.
 	subject() apiv1.ServiceKey
 	// aim gives the request its services and instances. It returns the excuse in case there is no service.
 	aim(*Wait) (ifNone string)
-	// across describes the change to the clusters that mirror its namespace. It is nil if their consumers are not concerned.
-	across(*Wait) *apiv1.LinkWait
+	// across describes the change to the clusters that mirror its namespaces. It is empty if their consumers are not concerned.
+	across(*Wait) []*apiv1.LinkWait
 	// missing says why there is nothing to wait for, or is "". The node has caught up.
 	missing(*Wait) string
 	// holds checks after the wait that the change is still in force. Its errors are those of CatchUp.
@@ -163,8 +167,8 @@ func (w *Wait) awaitHere(out *apiv1.Rollout, ifNone string) (waits.Proof, error)
 		out.Warnings = append(out.Warnings, w.aboutNamespace(out.Namespace)...)
 		return waits.Proof{Consumers: waits.Excused(ifNone)}, nil
 	}
-	if why := w.servedElsewhere(); why != "" {
-		return waits.Proof{Consumers: waits.Refuted(why)}, nil
+	if elsewhere := w.servedElsewhere(); elsewhere.IsRefuted() {
+		return waits.Proof{Consumers: elsewhere}, nil
 	}
 	if w.crossed && w.Request.Removes() {
 		w.Request.Mirrored = w.processesIn(w.Request.Services...)
@@ -177,11 +181,12 @@ func (w *Wait) awaitHere(out *apiv1.Rollout, ifNone string) (waits.Proof, error)
 	if err != nil {
 		return waits.Proof{}, request.LateRead(err, noMajority)
 	}
-	r := report{Wait: w, Result: &result}
+	w.result = result
+	r := report{Wait: w, Result: &w.result}
 	r.addTo(out)
 	proof := result.Proof(r.failure())
-	if why := w.servedElsewhere(); why != "" {
-		proof.Consumers = waits.Refuted(why)
+	if elsewhere := w.servedElsewhere(); elsewhere.IsRefuted() {
+		proof.Consumers = elsewhere
 	}
 	return proof, nil
 }

@@ -33,9 +33,6 @@ func (r report) aboutServices(consumers int) (warnings []string) {
 		switch service := r.State.Service(key); {
 		case r.crossed && service == nil:
 			continue
-		case !r.crossed && service != nil && slices.Contains(r.Unknown, key):
-			warning = "No such instance is known, so the propagation check covered all changes so far: check its address and cluster. " +
-				"No provider has recently been available at " + targetsText(r.Request.Instances) + " under this name, group and namespace."
 		case service == nil && len(r.Request.Services) > 1:
 			warning = "This service does not exist: check its name, group and namespace."
 		case service == nil && consumers == 0:
@@ -55,17 +52,6 @@ func (r report) aboutServices(consumers int) (warnings []string) {
 		warnings = append(warnings, warning)
 	}
 	return warnings
-}
-
-// aboutTargets names the wrong addresses among right ones. If all are wrong, aboutServices says so.
-func (r report) aboutTargets() []string {
-	unknown := slices.DeleteFunc(slices.Clone(r.Request.Instances), func(target registry.Address) bool {
-		return slices.ContainsFunc(r.Known, waits.Targets{target}.Has)
-	})
-	if r.crossed || len(unknown) == 0 || len(r.Known) == 0 {
-		return nil
-	}
-	return []string{"No such instance is known at " + targetsText(unknown) + ": check its address and cluster."}
 }
 
 func targetsText(targets waits.Targets) string {
@@ -179,5 +165,5 @@ func (r report) missesSomething() bool {
 		s := r.State.Service(k).Served()
 		return s == nil || s.Len() == 0
 	}
-	return len(r.Unknown) > 0 || len(r.aboutTargets()) > 0 || slices.ContainsFunc(r.Request.Services, empty)
+	return len(r.Unknown) > 0 || slices.ContainsFunc(r.Request.Services, empty)
 }

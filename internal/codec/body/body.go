@@ -97,6 +97,7 @@ var bodies = [command.KindEnd]Body{
 	command.KindKeep:          row("keep", 1, value.WriteKeep, value.ReadKeep),
 	command.KindSigningKey:    row("signing_key", 1, value.WriteKeyChange, value.ReadKeyChange),
 	command.KindConfigDraft:   row("config_draft", 1, value.WriteDraftChange, value.ReadDraftChange),
+	command.KindHostDrain:     row("host_drain", 1, value.WriteHostDrain, value.ReadHostDrain),
 	command.KindAuthModeSet:   row("auth_mode_set", 1, writeAuthModeSet, readAuthModeSet),
 }
 

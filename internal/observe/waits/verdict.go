@@ -1,7 +1,6 @@
 package waits
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -24,6 +23,8 @@ type Part struct {
 	why []string
 	// lost marks an excuse that is the name of a member.
 	lost bool
+	// code is the apiv1 failure code of a refuted part.
+	code string
 }
 
 // Pending is a part without proof so far. It needs no reason if the result shows one, such as a consumer that is behind.
@@ -33,7 +34,15 @@ func Pending(why ...string) Part { return Part{why: why} }
 func Proved() Part { return Part{status: proved} }
 
 // Refuted is a part that waiting longer cannot prove.
-func Refuted(why string) Part { return Part{status: refuted, why: []string{why}} }
+func Refuted(why string) Part {
+	return Part{status: refuted, why: []string{why}, code: apiv1.FailureUndone}
+}
+
+// As gives a refuted part another of the failure codes of apiv1 than FailureUndone.
+func (p Part) As(code string) Part {
+	p.code = code
+	return p
+}
 
 // Excused is a part without which the wait may succeed. The result has the excuse as a warning. Without one the part stays pending.
 func Excused(excuse string) Part {
@@ -104,8 +113,8 @@ func Require(out *apiv1.Rollout, p Part) {
 	switch {
 	case p.status == pending:
 		out.Incomplete = appendNew(out.Incomplete, p.why)
-	case p.status == refuted:
-		out.Failure = cmp.Or(out.Failure, p.why[0])
+	case p.status == refuted && out.Failure == "":
+		out.Failure, out.FailureCode = p.why[0], p.code
 	case p.lost:
 		out.Lost = appendNew(out.Lost, p.why)
 	case p.status == excused:

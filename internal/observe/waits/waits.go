@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
@@ -165,8 +166,10 @@ func (r *Result) Failed() bool {
 func (r *Result) Proof(failure string) Proof {
 	p := Proof{Members: r.Members}
 	switch {
-	case r.Failed():
+	case len(r.Served) > 0:
 		p.Consumers = Refuted(failure)
+	case r.Failed():
+		p.Consumers = Refuted(failure).As(apiv1.FailureOldList)
 	case len(r.Consumers) == 0:
 		p.Consumers = Proved()
 	}

@@ -13,6 +13,21 @@ const (
 	RegisteredTwice = " is also registered in the other site, and goes on serving: drain it in both sites"
 )
 
+// The values of Rollout.FailureCode.
+const (
+	// FailureUndone: the change is not in force.
+	FailureUndone = "undone"
+	// FailureUnknownInstance: nothing shows that the service has had a provider at the address.
+	FailureUnknownInstance = "unknown_instance"
+	// FailureOldList: a consumer's SDK ignores the empty list.
+	FailureOldList = ReasonOldList
+	// FailureEscapes: a standing drain misses a provider that it matches.
+	FailureEscapes = "escapes"
+	// FailureBridgedCopy and FailureRegisteredTwice: the provider gets calls through another registry.
+	FailureBridgedCopy     = "bridged_copy"
+	FailureRegisteredTwice = "registered_twice"
+)
+
 // WaitQuery is the parameters that all waits for consumers take.
 type WaitQuery struct {
 	Ignore   []string `query:"ignore,explode" maxItems:"32" doc:"Consumers to leave out: silent, app=NAME, agent=NAME, network=CIDR, or those in other clusters with links or link=NAME. A name may contain *."`
@@ -28,6 +43,7 @@ type Rollout struct {
 	ServiceKey
 	Done         bool         `json:"done" doc:"Every consumer that counts has a list with the change, or without the named instances, and none can be missing."`
 	Failure      string       `json:"failure,omitempty" doc:"Why waiting longer is of no use."`
+	FailureCode  string       `json:"failureCode,omitempty" enum:"undone,unknown_instance,keeps_old_list,escapes,bridged_copy,registered_twice" doc:"The kind of the failure."`
 	Revision     uint64       `json:"revision" doc:"The revision that was awaited; pass it to go on waiting. 0 if the service does not exist."`
 	Total        int          `json:"total" doc:"Without those that were left out."`
 	Current      int          `json:"current"`

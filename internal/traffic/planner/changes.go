@@ -14,6 +14,21 @@ type Change interface {
 	apply(*world) ([]registry.ServiceKey, error)
 }
 
+// repairs reports whether a change, which is yet to be made, takes no instance out of traffic by its nature. The end of a
+// drain can still leave consumers worse off, as when it ends a failover, but nothing may stand in its way.
+func repairs(change Change, w *world) bool {
+	switch c := change.(type) {
+	case Override:
+		hides := c.Values.Drained() || c.Values != nil && c.Values.Weight != nil && *c.Values.Weight == 0
+		return w.override(c.Key).Drained() && !hides
+	case Drain:
+		return c.End
+	case Minimum:
+		return true
+	}
+	return false
+}
+
 // Override replaces the override of a key, which need not have an instance.
 type Override struct {
 	Key registry.InstanceKey

@@ -67,12 +67,13 @@ func Run(state State, changes []Change, also ...registry.ServiceKey) (*Forecast,
 		f.courseOf(k)
 	}
 	for step, change := range changes {
+		repair := repairs(change, f.after)
 		affected, err := change.apply(f.after)
 		if err != nil {
 			return nil, err
 		}
 		for _, k := range affected {
-			f.judge(step, k)
+			f.judge(step, repair, k)
 			if err := f.account(reserveStep); err != nil {
 				return nil, err
 			}
@@ -87,10 +88,10 @@ func Run(state State, changes []Change, also ...registry.ServiceKey) (*Forecast,
 	return f, nil
 }
 
-func (f *Forecast) judge(step int, k registry.ServiceKey) {
+func (f *Forecast) judge(step int, repair bool, k registry.ServiceKey) {
 	c := f.courseOf(k)
 	turns := len(c.turns)
-	c.add(step, f.after.outlook(k))
+	c.add(moment{step, repair, f.after.outlook(k)})
 	if turns > 0 && len(c.turns) > turns {
 		f.unreserved += turnBytes + clusterBytes*len(c.after.clusters)
 	}

@@ -82,6 +82,8 @@ func (o outlook) within(clusters []string) outlook {
 // moment is the outlook after a step.
 type moment struct {
 	step int
+	// repair says that the step is one; see repairs.
+	repair bool
 	outlook
 }
 
@@ -98,18 +100,19 @@ type course struct {
 
 func newCourse(before outlook) *course { return &course{before: before, after: before} }
 
-func (c *course) add(step int, o outlook) {
+func (c *course) add(m moment) {
+	o := m.outlook
 	if o.source != c.after.source || !slices.Equal(o.clusters, c.after.clusters) {
-		c.turns = append(c.turns, moment{step, o})
+		c.turns = append(c.turns, m)
 	}
 	harm := o.harm(c.before)
 	switch {
 	case harm > c.harm:
 		c.harm = harm
-		c.worst = moment{step, o}
+		c.worst = m
 	case harm < c.harm:
 	case harm == BelowMinimum && o.shortfall() > c.worst.shortfall(), harm == Failover && o.source != c.worst.source:
-		c.worst = moment{step, o}
+		c.worst = m
 	}
 	if c.before.own > 0 && o.own == 0 {
 		c.losesLast = true
@@ -126,6 +129,8 @@ type Outcome struct {
 	// Verdict is the worst that such a step causes, and Step its index. Without Worse it is After.
 	Verdict Verdict
 	Step    int
+	// Repair says that this step only ends a drain or changes a minimum.
+	Repair bool
 	// Serving, Minimum and Source are those of Verdict. An Outage has a Source if that has only addresses which the plan takes out.
 	Serving, Minimum int
 	Source           registry.ServiceKey
@@ -144,6 +149,7 @@ func (c *course) outcome() Outcome {
 		out.Worse = true
 		out.Verdict = c.harm
 		out.Step = c.worst.step
+		out.Repair = c.worst.repair
 		shown = c.worst.outlook
 	}
 	out.Serving = shown.serving
@@ -161,7 +167,8 @@ func (f *Forecast) OutcomeIn(k registry.ServiceKey, clusters []string) Outcome {
 	whole := f.courseOf(k)
 	part := newCourse(whole.before.within(clusters))
 	for _, turn := range whole.turns {
-		part.add(turn.step, turn.within(clusters))
+		turn.outlook = turn.within(clusters)
+		part.add(turn)
 	}
 	part.after = whole.after.within(clusters)
 	return part.outcome()

@@ -58,6 +58,9 @@ func newQuotas() *cobra.Command {
 func inNamespace(cmd *cobra.Command, run func(ctx context.Context, s *cli.Session, namespace string) error) *cobra.Command {
 	namespace := cmd.Flags().StringP("namespace", "n", "", "namespace `id`")
 	cli.CompleteFlag(cmd, "namespace", cli.CompleteNamespaces())
+	if !cli.IsList(cmd) {
+		cli.AddAllow(cmd, apiv1.StopNamespaceName)
+	}
 	if cmd.Use != cmd.Name() {
 		cmd.ValidArgsFunction = cli.Positional(cli.CompleteNamespaces())
 	}
@@ -68,7 +71,13 @@ func inNamespace(cmd *cobra.Command, run func(ctx context.Context, s *cli.Sessio
 		if *namespace == "" && !cli.IsList(cmd) {
 			return cli.Usagef("%s needs NAMESPACE: see %s --help", cmd.Name(), cmd.CommandPath())
 		}
-		if err := s.NoteNamespaceNames(ctx, *namespace); err != nil {
+		var err error
+		if cli.IsList(cmd) {
+			err = s.NoteNamespaceNames(ctx, *namespace)
+		} else {
+			err = s.CheckNamespace(ctx, *namespace)
+		}
+		if err != nil {
 			return err
 		}
 		return run(ctx, s, *namespace)

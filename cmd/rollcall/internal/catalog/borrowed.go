@@ -48,10 +48,6 @@ func listBorrowed(ctx context.Context, s *cli.Session, scope apiv1.ServiceKey, f
 	if scope.Namespace == "" || filter.Has("client") {
 		return nil, nil
 	}
-	borrowers, err := borrowersIn(ctx, s, scope)
-	if len(borrowers) == 0 { // a node of 1.1.0 refuses the parameter
-		return nil, err
-	}
 	filter = maps.Clone(filter)
 	filter.Set("borrowed", "true")
 	return listInstances(ctx, s, filter)

@@ -25,10 +25,12 @@ func newDrain() *cobra.Command {
 with --undo, after --for, or when the instance is deregistered. Most clients deregister at a
 clean shutdown, so a normal restart ends the drain; a crash or a reconnect does not.
 
-With an address alone, or --ip, drain that address in all services of the namespace that
-you may read, or with -A of all namespaces. That drain and its undo leave alone what somebody
-drained separately. Draining the last available instance of a service needs confirmation. In a
-script, --yes --require-serving allows a failover but no outage.
+With an address alone, or --ip, drain that host in all services that you may read, in one step:
+with -A in all namespaces, or with -n in one. That drain and its undo leave alone what somebody
+drained separately.
+
+A drain stops if a live consumer would have no instance, or a service fewer than its minimum.
+Confirm that at a terminal, or pass the --allow that the message names.
 
 A selector in place of an address sets a standing drain: -m, --inside, --outside, --cluster,
 --not-cluster or --all. It excludes present and future instances, also across their restarts, until
@@ -48,7 +50,7 @@ namespace that exists now. A value that no instance has needs confirmation.`,
 	ip := f.String("ip", "", "all instances at this `address`, in any service")
 	port := f.Uint16("port", 0, "without SERVICE, only those at this `port`")
 	var selector drainSelector
-	scoped(cmd, awaiting(func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) (err error) {
+	scopedWrite(cmd, awaiting(func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) (err error) {
 		named := f.NArg() > 0
 		addressAlone := f.NArg() == 1 && !f.Changed("ip") && isAddress(f.Arg(0))
 		if addressAlone && len(selector.terms()) > 0 {
@@ -76,7 +78,7 @@ namespace that exists now. A value that no instance has needs confirmation.`,
 				return cli.Usagef("--ip %s and --port %d name different ports", *ip, *port)
 			}
 			key.Port = max(key.Port, *port)
-			return addressDrain{s, e, key}.run(ctx, *back)
+			return hostDrain{s, e, key, *back}.run(ctx)
 		case *back:
 			return e.undo(ctx, s, key, false)
 		}
@@ -98,24 +100,14 @@ func newUndrain() *cobra.Command {
 	return cmd
 }
 
-// sendDrain drains the instance of an override or, with DELETE, ends that. A node of 1.0.0 or earlier has no route
-// for it, and gets the whole override instead.
-func sendDrain(ctx context.Context, s *cli.Session, method string, old apiv1.Override, limit time.Duration, host bool) (out apiv1.DrainResult, err error) {
-	r := write(method, "drain", old.InstanceKey, nil)
+// sendDrain drains an instance or, with DELETE, ends that.
+func sendDrain(ctx context.Context, s *cli.Session, method string, key apiv1.InstanceKey, limit time.Duration, host bool) (out apiv1.DrainResult, err error) {
+	r := write(method, "drain", key, nil)
 	maps.Copy(r.Query, api.Query("reason", s.Reason(), "host", strconv.FormatBool(host)))
-	spec := apiv1.OverrideSpec{OverrideValues: old.OverrideValues}
-	if spec.Enabled, out.Outcome = nil, apiv1.DrainEnded; method == http.MethodPut {
-		r.Body, out.Outcome = apiv1.DrainSpec{For: apiv1.Duration(limit)}, apiv1.Drained
-		spec.Enabled, spec.Reason, spec.Until, spec.For = new(false), cmp.Or(s.Reason(), old.Reason), time.Time{}, apiv1.Duration(limit)
+	if method == http.MethodPut {
+		r.Body = apiv1.DrainSpec{For: apiv1.Duration(limit)}
 	}
-	if err = s.API.Do(ctx, r, &out); !api.IsNotFound(err) {
-		return out, err
-	}
-	if host && method == http.MethodPut && drained(old) && (old.Until.IsZero() || endsBefore(limit, old)) {
-		return apiv1.DrainResult{Outcome: apiv1.AlreadyDrained, Override: &old}, nil
-	}
-	out.Override = &apiv1.Override{InstanceKey: old.InstanceKey, OverrideValues: spec.OverrideValues}
-	out.Result, err = s.Write(ctx, replacement(old, spec))
+	err = s.API.Do(ctx, r, &out)
 	return out, err
 }
 
@@ -125,7 +117,7 @@ func endsBefore(limit time.Duration, o apiv1.Override) bool {
 }
 
 func (e *edit) drainOne(ctx context.Context, s *cli.Session, old apiv1.Override) error {
-	r, err := sendDrain(ctx, s, http.MethodPut, old, e.limit, false)
+	r, err := sendDrain(ctx, s, http.MethodPut, old.InstanceKey, e.limit, false)
 	if err != nil {
 		return err
 	}
@@ -143,7 +135,7 @@ func (e *edit) drainOne(ctx context.Context, s *cli.Session, old apiv1.Override)
 }
 
 func undrainOne(ctx context.Context, s *cli.Session, old apiv1.Override) error {
-	r, err := sendDrain(ctx, s, http.MethodDelete, old, 0, false)
+	r, err := sendDrain(ctx, s, http.MethodDelete, old.InstanceKey, 0, false)
 	if err != nil {
 		return err
 	}

@@ -50,13 +50,15 @@ func setFallback(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) err
 	if err != nil && api.Status(err) == 0 { // after a refusal, only the hints are lost
 		return err
 	}
-	s.NoteNamesAmong(all, slices.DeleteFunc(append(slices.Clone(c.Unknown), c.Namespace), func(id string) bool { return id == "public" }))
+	if err := s.CheckNamespacesAmong(all, slices.Concat(c.Unknown, []string{c.Namespace})); err != nil {
+		return err
+	}
 	c.lostMirror = all.ReplacedMirror(c.Namespace, c.Group, c.Sources, all.Has)
-	c.plan = plans.From(s, apiv1.DrainPlan{ListSwitches: c.ListSwitches, Judgement: c.Judgement, Incomplete: c.Incomplete})
+	c.plan = plans.From(s, apiv1.DrainPlan{ListSwitches: c.ListSwitches, Judgement: c.Judgement, Incomplete: c.Incomplete}, false)
 	if dryRun, _ := s.Cmd.Flags().GetBool("dry-run"); dryRun {
 		return printDryRun(s, c.plan, c.FallbackPlan, func(t *output.Text) { renderLines(t, c.planLines(plans.MostNamed)) })
 	}
-	if err := c.plan.Refusal(); err != nil {
+	if err := c.plan.Pass(); err != nil {
 		c.plan.Note(cli.MaxNamed)
 		return err
 	}
@@ -172,6 +174,6 @@ func (c *fallbackChange) await(ctx context.Context, s *cli.Session, query url.Va
 	if c.Changed && !dropsSource {
 		query.Set("since", fmt.Sprint(c.Index))
 	}
-	err := w.follow(ctx, c.Wait, func() (apiv1.Rollout, error) { return w.ask(ctx, "fallback", cmp.Or(c.Index, c.Wait.Revision), query) })
+	err := w.follow(ctx, c.Wait, api.Path("fallback", "wait"), query)
 	return w.finish(ctx, rollouts, err)
 }

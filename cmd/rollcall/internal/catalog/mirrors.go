@@ -68,7 +68,7 @@ func (d standingDrain) unlessServedElsewhere(ctx context.Context, plan standingP
 	if _, wanted := d.Wait(); !wanted || d.selector.Namespace != "" {
 		return nil
 	}
-	mirrors, err := mirrorsAmong(ctx, d.Session, plan.namespaces()...)
+	mirrors, err := mirrorsAmong(ctx, d.Session, namespacesOf(plan.DrainPlan)...)
 	var mirrored []apiv1.Instance
 	if len(mirrors) > 0 {
 		mirrored, err = api.ListIn[apiv1.Instance](ctx, d.API, api.Path("instances"), slices.Sorted(maps.Keys(mirrors)))

@@ -95,6 +95,7 @@ cluster is down but its providers run. It cannot bring back a mirror that has be
 	cli.CompleteFlag(cmd, "fallback", cli.CompleteNamespaces())
 	cli.AddYes(cmd)
 	plans.AddGuard(cmd)
+	cli.AddAllow(cmd, apiv1.StopNamespaceName)
 	addWait(cmd)
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
 		if f.Changed(keepFlag) {

@@ -31,7 +31,7 @@ func newSet() *cobra.Command {
 re-registration, eviction and restarts. It ends with --clear, after --for, or when the
 instance is deregistered, as most clients do at a clean shutdown. A value that equals the
 client's own is overridden too, and stays when the client changes it.
-A drain stays, from feature level 14 on with its own reason and time limit.
+A drain stays, with its own reason and time limit.
 
 A weight is no percentage: 0.1 beside nine instances of weight 1 is 1.1%. --dry-run shows the
 shares. The SDKs' own selection obeys weights. Spring Cloud does so only with
@@ -46,7 +46,7 @@ drops a weight's fraction, so use whole numbers for its consumers.`,
 	enabled := f.Bool("enabled", false, "show the instance to consumers; --enabled=false hides it")
 	f.StringArrayVarP(&e.metadata, "metadata", "m", nil, "`KEY=VALUE` overrides a key, KEY- ends that; repeatable")
 	reset := f.Bool("clear", false, "remove the whole override and, for a persistent instance, the updates through the Nacos API")
-	return scoped(cmd, awaiting(func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+	return scopedWrite(cmd, awaiting(func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		if f.Changed("weight") {
 			e.weight = weight
 		}
@@ -205,9 +205,9 @@ func (e *edit) confirm(s *cli.Session, plan *plans.Plan, in apiv1.Instance, old 
 	}
 	warning := e.limitWarning(old.OverrideValues)
 	switch {
-	case warning != "" && (plan.OneLimit || !e.onlyDrains()):
+	case warning != "" && !e.onlyDrains():
 		return s.Confirm(warning + " Go on?")
-	case plan.NeedsConsent() && (e.removes() || e.zeroesWeight()): // metadata that a standing drain matches only warns, since scripts set it without --yes
+	case plan.Asks() && (e.removes() || e.zeroesWeight()): // scripts set metadata without --yes
 		return s.Confirm("Go on?")
 	}
 	return nil
@@ -231,7 +231,7 @@ func (e *edit) undo(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, 
 	edited := slices.ContainsFunc(instances, func(in apiv1.Instance) bool {
 		return in.InstanceKey == old.InstanceKey && !in.Ephemeral && len(in.Edited) > 0
 	})
-	intended := e.endOf(old, whole, edited)
+	intended := endOf(old, whole, edited)
 	if e.dryRun {
 		return intended.print(ctx, s)
 	}
@@ -248,12 +248,17 @@ func (e *edit) undo(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, 
 		return err
 	}
 	query.Set("health", "disabled")
-	if disabled, _ := listInstances(ctx, s, query); len(disabled) > 0 {
-		if err := unlessHeld(disabled[0]); err != nil && drained(old) {
-			return err
-		}
+	disabled, err := listInstances(ctx, s, query)
+	switch {
+	case err != nil:
+		return cli.Exitf(cli.ExitDiffers, "the change is made, but it is unknown whether the instance takes traffic: %v", err)
+	case len(disabled) > 0 && drained(old) && len(disabled[0].HeldBy) > 0:
+		return unlessHeld(disabled[0])
+	case len(disabled) > 0 && (!whole || drained(old)):
+		return cli.Exitf(cli.ExitDiffers, "%s still takes no traffic: %s", instanceName(old.InstanceKey), disabledBy(disabled[0]))
+	case len(disabled) > 0:
 		s.Note("It still takes no traffic: %s.", disabledBy(disabled[0]))
-	} else if whole && len(instances) == 1 && instances[0].Ephemeral && len(instances[0].Edited) > 0 {
+	case whole && len(instances) == 1 && instances[0].Ephemeral && len(instances[0].Edited) > 0:
 		s.Note("The update of its %s through the Nacos API stays. To undo it, send the client's own values through that API.", strings.Join(instances[0].Edited, ", "))
 	}
 	return await(ctx, s, plan, undrain{}, old.InstanceKey)
@@ -265,9 +270,9 @@ func disabledBy(in apiv1.Instance) string {
 	case len(in.HeldBy) > 0:
 		return "it is excluded by the standing drain " + ruleLabels(in.HeldBy...)
 	case !slices.Contains(in.Edited, "enabled"):
-		return "its client has registered it as disabled"
+		return "its client has registered it as disabled, or a stop hook has disabled it"
 	case in.Ephemeral:
-		return "an update through the Nacos API has disabled it; send enabled=true through that API to undo that"
+		return "a stop hook or an update through the Nacos API has disabled it; send enabled=true through the Nacos API to undo that"
 	}
 	return "an update through the Nacos API has disabled it; rollcall set --clear undoes that"
 }

@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"context"
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
@@ -13,22 +12,17 @@ import (
 
 const dryRunHelp = "change nothing; show which instances would be available afterwards, the shares and the number of consumers"
 
-// print does what --dry-run asks for.
-func (c instanceChanges) print(ctx context.Context, s *cli.Session) error {
-	plan, err := c.plan(ctx, s)
-	if err != nil {
-		return err
-	}
+func printPlan(s *cli.Session, plan *plans.Plan) error {
 	return printDryRun(s, plan, plan.DrainPlan, func(t *output.Text) { renderPlan(t, plan) })
 }
 
-// printDryRun prints a result, and fails as the change would under --require-serving.
+// printDryRun prints a result, and fails at the stops that the change would meet.
 func printDryRun(s *cli.Session, plan *plans.Plan, result any, render func(*output.Text)) error {
 	if err := s.Print(result, render); err != nil {
 		return err
 	}
 	noteIncomplete(s, plan.Incomplete)
-	if err := plan.Refusal(); err != nil {
+	if err := plan.Pass(); err != nil {
 		return err
 	}
 	s.Note("Nothing was changed.")

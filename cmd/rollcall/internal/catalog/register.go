@@ -43,7 +43,7 @@ deregisters on Ctrl-C or SIGTERM. A --persistent instance stays, and the leader 
 	f.BoolVar(&r.persistent, "persistent", false, "keep the instance without heartbeats")
 	f.BoolVar(&r.disabled, "disabled", false, "hide the instance from consumers")
 	f.BoolVar(&r.keep, "keep", false, "send heartbeats until stopped, then deregister")
-	return scoped(cmd, r.run)
+	return scopedWrite(cmd, r.run)
 }
 
 func (r *registration) run(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
@@ -106,19 +106,19 @@ func newDeregister() *cobra.Command {
 		GroupID: cli.GroupChange,
 		Short:   "Remove an instance",
 		Long: `Remove an instance. A client that still runs may register it again: to take a live
-instance out of traffic, use rollcall drain.`,
+instance out of traffic, use rollcall drain. The command stops where a drain would.`,
 		Example: "  rollcall deregister db 10.0.0.9:5432 --reason decommissioned",
 	})
 	dryRun := cmd.Flags().Bool("dry-run", false, dryRunHelp)
 	plans.AddGuard(cmd)
 	addWait(cmd)
-	return scoped(cmd, awaiting(func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+	return scopedWrite(cmd, awaiting(func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		in, err := findInstance(ctx, s, key)
 		if err != nil {
 			return err
 		}
 		change := apiv1.PlannedChange{Instance: &apiv1.PlannedInstance{InstanceKey: in.InstanceKey}, Remove: true}
-		intended := instanceChanges{changes: []apiv1.PlannedChange{change}, dryRun: *dryRun, query: api.InstanceQuery(in.InstanceKey)}
+		intended := instanceChange{change: change}
 		if *dryRun {
 			return intended.print(ctx, s)
 		}

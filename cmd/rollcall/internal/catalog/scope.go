@@ -39,6 +39,26 @@ type action func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) err
 // scoped makes cmd a remote command whose arguments name a service and perhaps an instance.
 // If SERVICE is not required, the command is a list and gets --all-namespaces.
 func scoped(cmd *cobra.Command, run action) *cobra.Command {
+	return withScope(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+		if err := s.NoteNamespaceNames(ctx, key.Namespace); err != nil {
+			return err
+		}
+		return run(ctx, s, key)
+	})
+}
+
+// scopedWrite is scoped for a command that changes something. It stops at a doubtful namespace.
+func scopedWrite(cmd *cobra.Command, run action) *cobra.Command {
+	cli.AddNamespaceStops(cmd)
+	return withScope(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+		if err := s.CheckNamespace(ctx, key.Namespace); err != nil {
+			return err
+		}
+		return run(ctx, s, key)
+	})
+}
+
+func withScope(cmd *cobra.Command, run action) *cobra.Command {
 	f := cmd.Flags()
 	f.StringP("namespace", "n", "", "namespace `id`; default: the context's, or public ("+cli.EnvNamespace+")")
 	f.StringP("group", "g", "", "group `name`; a named service is in DEFAULT_GROUP unless it is written GROUP@@NAME")
@@ -55,9 +75,6 @@ func scoped(cmd *cobra.Command, run action) *cobra.Command {
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
 		key, err := keyOf(s, args)
 		if err != nil {
-			return err
-		}
-		if err := s.NoteNamespaceNames(ctx, key.Namespace); err != nil {
 			return err
 		}
 		return run(ctx, s, key)

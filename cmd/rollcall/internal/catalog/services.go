@@ -195,7 +195,7 @@ func newServiceSet() *cobra.Command {
 		"healthy `share`, 0 to 1, at or below which lists include unhealthy instances")
 	edits := f.StringArrayP("metadata", "m", nil, "`KEY=VALUE` sets a key, KEY- removes it; repeatable")
 	minimum := f.String("min-instances", "", "with fewer available instances than this `number` it is a problem; 0: it may be empty; none unsets")
-	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
+	return scopedWrite(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		s.NoteNearMiss(ctx, key.ServiceKey)
 		var writes []api.Request
 		if f.Changed("min-instances") {
@@ -247,7 +247,7 @@ func setService(ctx context.Context, s *cli.Session, key apiv1.ServiceKey, write
 }
 
 func newServiceDelete() *cobra.Command {
-	return scoped(cli.AddReason(&cobra.Command{
+	return scopedWrite(cli.AddReason(&cobra.Command{
 		Use:     "delete SERVICE",
 		Short:   "Delete a service that has no instances; it then no longer counts as down",
 		Example: "  rollcall services delete orders",

@@ -51,7 +51,7 @@ func (d standingDrain) run(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		noteMirrors(ctx, d.Session, plan.namespaces()...)
+		noteMirrors(ctx, d.Session, namespacesOf(plan.DrainPlan)...)
 	}
 	judged, err := d.judge(ctx, namespaces, &plan)
 	if err != nil {
@@ -207,7 +207,7 @@ func (d standingDrain) await(ctx context.Context, plan *plans.Plan, results []st
 	err := api.Each(ctx, results, func(ctx context.Context, _ int, r standingResult) error {
 		query := d.readQuery(r.Namespace)
 		query["ignore"] = ignored(d.Session)
-		return w.follow(ctx, r.Wait, func() (apiv1.Rollout, error) { return w.ask(ctx, "standing-drain", r.Index, query) })
+		return w.follow(ctx, r.Wait, api.Path("standing-drain", "wait"), query)
 	})
 	if err == nil {
 		err = d.verify(ctx, results)

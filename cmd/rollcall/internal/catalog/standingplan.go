@@ -52,13 +52,13 @@ func (d standingDrain) plan(ctx context.Context, namespaces []string) (all stand
 // judge gives a plan the verdicts of all its steps together, unless it has them.
 func (d standingDrain) judge(ctx context.Context, namespaces []string, plan *standingPlan) (*plans.Plan, error) {
 	if plan.Verdicts == nil {
-		together, err := plans.Ask(ctx, d.Session, apiv1.PlanRequest{Changes: d.steps(namespaces, d.undoing)}, nil)
+		together, err := plans.Ask(ctx, d.Session, apiv1.PlanRequest{Changes: d.steps(namespaces, d.undoing)}, d.undoing)
 		if err != nil {
 			return nil, err
 		}
 		plan.Judgement = together.Judgement
 	}
-	judged := plans.From(d.Session, plan.DrainPlan)
+	judged := plans.From(d.Session, plan.DrainPlan, d.undoing)
 	if !d.undoing {
 		judged.Undo = d.steps(namespaces, true)
 	}
@@ -95,9 +95,9 @@ func (all *standingPlan) onlyBorrowed() bool {
 	return all.Matched == 0 && strings.HasSuffix(all.Escapes, apiv1.BorrowedEscapes)
 }
 
-// namespaces are those in which the selector matches something.
-func (all *standingPlan) namespaces() (ids []string) {
-	for _, p := range all.Services {
+// namespacesOf are those in which a plan selects something.
+func namespacesOf(plan apiv1.DrainPlan) (ids []string) {
+	for _, p := range plan.Services {
 		ids = append(ids, p.Namespace)
 	}
 	return slices.Compact(ids)
@@ -169,7 +169,7 @@ func (d standingDrain) confirm(plan standingPlan, judged *plans.Plan) error {
 		d.Note("Without --for, the standing drain loses its time limit.")
 	}
 	doubts := d.doubts(plan)
-	if len(doubts) == 0 && !judged.NeedsConsent() {
+	if len(doubts) == 0 && !judged.Asks() {
 		return nil
 	}
 	noteLines(d.Session, doubts)

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,7 +10,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
-	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -24,6 +25,10 @@ import (
 )
 
 const (
+	// defaultTimeout outlasts the wait for a consumer that falls silent: a node needs up to 30 s to notice, and counts on it for 90 s more.
+	defaultTimeout = 3 * time.Minute
+	// firstHold is after how long a wait says who it is waiting for.
+	firstHold = 2 * time.Second
 	// longestHold bounds one request of a wait, so that the loss of its node is noticed.
 	longestHold = 5 * time.Second
 	// retryPause follows a request that no node has served.
@@ -32,19 +37,16 @@ const (
 	mostNamed = 1000
 
 	waitHelp = `--wait returns when no consumer's SDK has a drained or deregistered instance any more, and after
-other changes when each has the change. It fails if the change is undone meanwhile, and names the
-consumers that it leaves out. In a pipeline, use --wait-timeout 60s --ignore silent.
+other changes when each has the change. It fails if the change is undone or a service becomes
+unavailable meanwhile, and names the consumers that it leaves out.
 It also covers the clusters that mirror the namespace; --ignore links limits it to this one.
-With --require-serving it then fails if a service has become unavailable meanwhile.
 It cannot see DNS caches, or a cache behind the SDK: by default Spring Cloud LoadBalancer keeps
 lists for 35 s, and Dubbo delays a change by up to 5 s.`
-
-	olderNode = "The node runs 1.1.0, so the propagation check covered all changes so far and left nobody out: upgrade all members."
 )
 
 func addWait(cmd *cobra.Command) {
 	cmd.Long += "\n\n" + waitHelp
-	cli.AddWait(cmd, "every consumer has a list with the change")
+	cli.AddWait(cmd, "every consumer has a list with the change", defaultTimeout)
 	cmd.Flags().StringArray("ignore", nil, "with --wait, leave out these `consumers`: silent, app=NAME, agent=NAME, network=CIDR, or those of other clusters with links or link=NAME; a name may contain *; repeatable")
 	cli.CompleteFlag(cmd, "ignore", cli.Words("silent", "app=", "agent=", "network=", "links", "link="))
 }
@@ -117,12 +119,14 @@ type wait struct {
 	plan     *plans.Plan
 	timeout  time.Duration
 	deadline time.Time
+	// announced lets only the first of several waits say who is behind.
+	announced *sync.Once
 }
 
 // newWait begins now. It reports whether --wait was given.
 func newWait(s *cli.Session, plan *plans.Plan) (w wait, wanted bool) {
 	timeout, wanted := s.Wait()
-	return wait{s, plan, timeout, time.Now().Add(timeout)}, wanted
+	return wait{s, plan, timeout, time.Now().Add(timeout), new(sync.Once)}, wanted
 }
 
 // errFailed ends the waits for the other services.
@@ -143,7 +147,7 @@ func await(ctx context.Context, s *cli.Session, plan *plans.Plan, did intent, in
 		services[len(services)-1] = append(services[len(services)-1], k)
 	}
 	err := api.Each(ctx, services, func(ctx context.Context, i int, keys []apiv1.InstanceKey) error {
-		return w.follow(ctx, &rollouts[i], func() (apiv1.Rollout, error) { return w.askAbout(ctx, did, keys, rollouts[i].Revision) })
+		return w.follow(ctx, &rollouts[i], api.Path("subscribers", "wait"), w.terms(did, keys))
 	})
 	if err == nil { // one service's change may have ended while the command waited for another
 		err = api.Each(ctx, services, func(ctx context.Context, i int, keys []apiv1.InstanceKey) error {
@@ -171,15 +175,13 @@ func (w wait) finish(ctx context.Context, rollouts []apiv1.Rollout, err error) e
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
-	case api.IsNotFound(err):
-		return cli.Exitf(cli.ExitDiffers, "the change is made, but %s cannot tell which lists consumers have: upgrade all members", s.API.Host())
 	case err != nil && !errors.Is(err, errFailed):
 		return cli.Exitf(cli.ExitDiffers, "the change is made, but it is unknown which consumers have it: %v", err)
 	}
 	return reportRollouts(s, rollouts, w.timeout)
 }
 
-// recheck takes the success of a wait back if --require-serving is no longer met.
+// recheck takes the success of a wait back if a service has become unavailable meanwhile.
 func (w wait) recheck(ctx context.Context, rollouts []apiv1.Rollout) {
 	if slices.ContainsFunc(rollouts, func(r apiv1.Rollout) bool { return !r.Done }) {
 		return
@@ -192,40 +194,36 @@ func (w wait) recheck(ctx context.Context, rollouts []apiv1.Rollout) {
 		return r.ServiceKey == service || r.Service == "" && r.Namespace == service.Namespace
 	}
 	i := max(slices.IndexFunc(rollouts, covers), 0) // a borrower has no wait of its own
-	waits.Require(&rollouts[i], waits.Refuted(failure))
+	waits.Require(&rollouts[i], waits.Refuted(failure).As(plans.NoLongerServes))
 }
 
-// askAbout asks once about some instances of one service.
-func (w wait) askAbout(ctx context.Context, did intent, keys []apiv1.InstanceKey, revision uint64) (apiv1.Rollout, error) {
-	service, query := api.ServiceQuery(keys[0].ServiceKey), w.terms(did, keys)
-	maps.Copy(query, service)
-	r, err := w.ask(ctx, "subscribers", revision, query)
-	if refusal, is := errors.AsType[*api.Error](err); is && strings.HasPrefix(refusal.Message, "unknown parameter") {
-		r, err = w.ask(ctx, "subscribers", revision, service)
-		r.Warnings = append(r.Warnings, olderNode)
-	}
-	return r, err
-}
-
-// follow asks until the wait ends, and leaves the last response in last.
-func (w wait) follow(ctx context.Context, last *apiv1.Rollout, ask func() (apiv1.Rollout, error)) error {
-	for {
-		r, err := ask()
+// follow asks until the wait ends, and leaves the last response in last. A revision in last is the one to wait for.
+func (w wait) follow(ctx context.Context, last *apiv1.Rollout, path string, query url.Values) error {
+	revision := last.Revision
+	for hold := firstHold; ; hold = longestHold {
+		r, err := w.ask(ctx, path, query, revision, hold)
 		if err == nil {
 			*last = r
+			revision = cmp.Or(revision, r.Revision)
 		}
-		if r.Failure != "" {
+		switch {
+		case r.Failure != "":
 			return errFailed
-		}
-		if r.Done || !time.Now().Before(w.deadline) || err != nil && (!errors.Is(err, api.ErrUnavailable) || !clock.Sleep(ctx, retryPause)) {
+		case r.Done, !time.Now().Before(w.deadline):
+			return err
+		case err == nil:
+			w.announced.Do(func() { noteAwaited(w.Session, r, w.deadline) })
+		case !errors.Is(err, api.ErrUnavailable), !clock.Sleep(ctx, retryPause):
 			return err
 		}
 	}
 }
 
-// terms are the parameters that a node of 1.1.0 does not know.
+// terms are the parameters for some instances of one service.
 func (w wait) terms(did intent, keys []apiv1.InstanceKey) url.Values {
-	terms, k := url.Values{"ignore": ignored(w.Session)}, keys[0]
+	k := keys[0]
+	terms := api.ServiceQuery(k.ServiceKey)
+	terms["ignore"] = ignored(w.Session)
 	if !did.removes() {
 		return terms
 	}
@@ -240,14 +238,14 @@ func (w wait) terms(did intent, keys []apiv1.InstanceKey) url.Values {
 	return terms
 }
 
-func (w wait) ask(ctx context.Context, resource string, revision uint64, query url.Values) (r apiv1.Rollout, err error) {
-	hold := min(max(time.Until(w.deadline), 0), longestHold)
+func (w wait) ask(ctx context.Context, path string, query url.Values, revision uint64, hold time.Duration) (r apiv1.Rollout, err error) {
+	hold = min(max(time.Until(w.deadline), 0), hold)
 	query.Set("timeout", hold.Round(time.Millisecond).String())
 	query.Set("revision", strconv.FormatUint(revision, 10))
 	query.Set("limit", strconv.Itoa(mostNamed))
 	header := http.Header{apiv1.WholeTimeoutHeader: {w.timeout.String()}}
 	// Beyond the hold, a node may need two looks of 2 s at a member that does not respond.
-	err = w.API.Do(ctx, api.Request{Path: api.Path(resource, "wait"), Query: query, Header: header, Hold: hold + 4*time.Second, Local: true}, &r)
+	err = w.API.Do(ctx, api.Request{Path: path, Query: query, Header: header, Hold: hold + 4*time.Second, Local: true}, &r)
 	return r, err
 }
 

@@ -27,20 +27,38 @@ func withWaits(printed any, rollouts []apiv1.Rollout) any {
 		}{v, rollouts[0]}
 	case []drainResult:
 		for i, row := range v {
-			if at := slices.IndexFunc(rollouts, func(r apiv1.Rollout) bool { return r.ServiceKey == row.ServiceKey }); at >= 0 {
-				v[i].Wait = &rollouts[at]
-			}
+			v[i].Wait = waitOf(row.ServiceKey, rollouts)
 		}
 	}
 	return printed
 }
 
-// subjectOf is the service of a wait, or the namespace of a standing drain or fallback.
+// subjectOf is the service of a wait, or the namespace of a standing drain or fallback, or a host in all namespaces.
 func subjectOf(r apiv1.Rollout) string {
+	if r.Namespace == "" {
+		return "the host"
+	}
 	if r.Service == "" {
 		return "namespace " + r.Namespace
 	}
 	return spell.Service(r.ServiceKey)
+}
+
+// noteAwaited says who a wait that takes a while is waiting for, and until when.
+func noteAwaited(s *cli.Session, r apiv1.Rollout, deadline time.Time) {
+	s.Note("Waiting until %s at the latest, for:", output.Cell(deadline))
+	for _, c := range r.Behind[:min(len(r.Behind), cli.MaxNamed)] {
+		s.Note("  %s: %s", spell.Consumer(c), apiv1.ReasonText(c.Reason))
+	}
+	if unnamed := r.Total - r.Current - min(len(r.Behind), cli.MaxNamed); unnamed > 0 {
+		s.Note("  %s not named here", output.Count(unnamed, "consumer"))
+	}
+	for _, why := range r.Incomplete {
+		s.Note("  %s", why)
+	}
+	if len(r.Behind) > 0 {
+		s.Note("A consumer that has fallen silent may only be paused, so it counts for about 90 s more.")
+	}
 }
 
 // noteUnseen says what a wait has not waited for.
@@ -80,16 +98,17 @@ func noteUnseen(s *cli.Session, rollouts []apiv1.Rollout) (leftOut int) {
 	return leftOut
 }
 
+var adviceByFailure = map[string]string{
+	apiv1.FailureEscapes:         "The standing drain is set.",
+	apiv1.FailureBridgedCopy:     "The change is made here. Do not stop the provider until --wait has succeeded.",
+	apiv1.FailureRegisteredTwice: "The change is made here. Do not stop the provider until --wait has succeeded.",
+	plans.NoLongerServes:         "The change is made. Do not stop the provider: undo the change, or start another instance.",
+}
+
 // failureOf is the error for a wait that has failed before its timeout.
 func failureOf(r apiv1.Rollout) error {
-	if strings.HasSuffix(r.Failure, apiv1.EscapesDrain) || strings.HasSuffix(r.Failure, apiv1.BorrowedEscapes) {
-		return cli.Exitf(cli.ExitDiffers, "%s\nThe standing drain is set.", output.Escape(r.Failure))
-	}
-	if strings.HasSuffix(r.Failure, apiv1.BridgedCopy) || strings.HasSuffix(r.Failure, apiv1.RegisteredTwice) {
-		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made here. Do not stop the provider until --wait has succeeded.", output.Escape(r.Failure))
-	}
-	if strings.HasSuffix(r.Failure, plans.NoLongerServes) {
-		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made. Do not stop the provider: undo the change, or start another instance.", output.Escape(r.Failure))
+	if advice, has := adviceByFailure[r.FailureCode]; has {
+		return cli.Exitf(cli.ExitDiffers, "%s\n%s", output.Escape(r.Failure), advice)
 	}
 	var stuck []string
 	for _, c := range r.Behind {
@@ -101,7 +120,7 @@ func failureOf(r apiv1.Rollout) error {
 			stuck = append(stuck, output.Escape(name))
 		}
 	}
-	if len(stuck) == 0 && slices.ContainsFunc(r.Links, func(link string) bool { return strings.HasPrefix(r.Failure, "link "+link+": ") }) {
+	if len(stuck) == 0 && (r.FailureCode != apiv1.FailureUndone || len(r.Links) > 0) {
 		return cli.Exitf(cli.ExitDiffers, "%s", output.Escape(r.Failure))
 	}
 	if len(stuck) == 0 {
@@ -116,7 +135,7 @@ func reportRollouts(s *cli.Session, rollouts []apiv1.Rollout, timeout time.Durat
 	err := reportConsumers(s, rollouts, timeout)
 	var links []string
 	for _, r := range rollouts {
-		if strings.HasSuffix(r.Failure, apiv1.RegisteredTwice) { // the remedy is a second drain, and not to ignore the link
+		if r.FailureCode == apiv1.FailureRegisteredTwice { // the remedy is a second drain, and not to ignore the link
 			return err
 		}
 		links = append(links, r.Links...)
@@ -161,7 +180,7 @@ func reportConsumers(s *cli.Session, rollouts []apiv1.Rollout, timeout time.Dura
 	nobody := total == 0 && leftOut == ""
 	switch {
 	case current == total && len(problems) > 0:
-		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made. If a node has restarted or was lost, retry with --wait-timeout 2m.", strings.Join(problems, "\n  "))
+		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made. Repeat the command to wait again.", strings.Join(problems, "\n  "))
 	case len(problems) > 0:
 		return cli.Exitf(cli.ExitDiffers, "%s\nThe change is made. rollcall subscribers --state behind shows who still lacks it, and --ignore leaves consumers out.",
 			strings.Join(problems, "\n  "))

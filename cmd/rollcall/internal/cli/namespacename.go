@@ -20,20 +20,35 @@ func AddNamespaceStops(cmd *cobra.Command) {
 // CheckNamespace is NoteNamespaceNames for a command that writes to the namespace id, which its flag -n may have given.
 // It stops at an empty -n, which is most likely a variable that is not set, and at another namespace's display name.
 func (s *Session) CheckNamespace(ctx context.Context, id string) error {
-	var stops []apiv1.Stop
-	if flag := s.Cmd.Flag("namespace"); flag.Changed && flag.Value.String() == "" && id != "" {
-		stops = append(stops, apiv1.Stop{Name: apiv1.StopEmptyNamespace, Message: "-n is empty, so this would change namespace " + id + ". Name the namespace."})
+	everywhere, _ := s.Cmd.Flags().GetBool("all-namespaces")
+	if flag := s.Cmd.Flag("namespace"); flag.Changed && flag.Value.String() == "" && !everywhere {
+		target := "every namespace"
+		if id != "" {
+			target = "namespace " + id
+		}
+		empty := apiv1.Stop{Name: apiv1.StopEmptyNamespace, Message: "-n is empty, so this would change " + target + ". Name the namespace."}
+		if err := s.Pass(ExitUsage, []apiv1.Stop{empty}); err != nil {
+			return err
+		}
 	}
 	all, err := s.namespacesFor(ctx, id)
 	if err != nil {
 		return err
 	}
-	named := NamespacesNamed(all, id)
-	for _, meant := range named {
-		stops = append(stops, apiv1.Stop{Name: apiv1.StopNamespaceName, Message: mistakes.DisplayNameText(id, meant)})
-	}
-	if len(named) == 0 {
-		s.NoteNamesAmong(all, []string{id})
+	return s.CheckNamespacesAmong(all, []string{id})
+}
+
+// CheckNamespacesAmong stops at a display name among the ids that a command is about to store, and notes those that may be mistyped.
+func (s *Session) CheckNamespacesAmong(all []apiv1.Namespace, ids []string) error {
+	var stops []apiv1.Stop
+	for _, id := range ids {
+		named := NamespacesNamed(all, id)
+		for _, meant := range named {
+			stops = append(stops, apiv1.Stop{Name: apiv1.StopNamespaceName, Message: mistakes.DisplayNameText(id, meant)})
+		}
+		if len(named) == 0 && mayBeMistaken(id) {
+			s.NoteNamesAmong(all, []string{id})
+		}
 	}
 	return s.Pass(ExitUsage, stops)
 }

@@ -12,9 +12,9 @@ import (
 const MaxNamed = 20
 
 // AddWait gives a command the flags --wait and --wait-timeout. goal completes "return when".
-func AddWait(cmd *cobra.Command, goal string) {
+func AddWait(cmd *cobra.Command, goal string, timeout time.Duration) {
 	cmd.Flags().Bool("wait", false, "return when "+goal+"; otherwise name those that do not, with exit code 7")
-	cmd.Flags().Duration("wait-timeout", 30*time.Second, "time limit of --wait; it implies --wait")
+	cmd.Flags().Duration("wait-timeout", timeout, "time limit of --wait; it implies --wait")
 }
 
 // Wait returns what the flags of AddWait ask for.

@@ -103,7 +103,7 @@ func (r result) print(s *cli.Session, summary string) error {
 }
 
 // planned makes cmd read a file, compare it with the cluster and pass the changes to run. doubted says that they may name the wrong namespace.
-func planned(cmd *cobra.Command, run func(ctx context.Context, s *cli.Session, changes []change, doubted bool) error) *cobra.Command {
+func planned(cmd *cobra.Command, writes bool, run func(ctx context.Context, s *cli.Session, changes []change, doubted bool) error) *cobra.Command {
 	scope := addScope(cmd)
 	file := cmd.Flags().StringP("file", "f", "", "the manifest, YAML or JSON; - reads standard input")
 	prune := cmd.Flags().Bool("prune", false, "also delete what the sections in the file do not list")
@@ -115,7 +115,12 @@ func planned(cmd *cobra.Command, run func(ctx context.Context, s *cli.Session, c
 		if err != nil {
 			return cli.Usagef("%s: %w", *file, err)
 		}
-		if err := s.NoteNamespaceNames(ctx, *scope); err != nil {
+		if writes {
+			err = s.CheckNamespace(ctx, *scope)
+		} else {
+			err = s.NoteNamespaceNames(ctx, *scope)
+		}
+		if err != nil {
 			return err
 		}
 		l, err := readLive(ctx, s.API, *scope)
@@ -156,7 +161,12 @@ func planned(cmd *cobra.Command, run func(ctx context.Context, s *cli.Session, c
 		if doubted {
 			s.Note("%s: line %d: namespace is empty, which means %s. Name it, or leave the key out.", *file, want.emptyNamespaces[0], registry.DefaultNamespace)
 		}
-		want.noteDisplayNames(s, l, *scope)
+		known, named := want.namedNamespaces(l, *scope)
+		if !writes || len(changes) == 0 {
+			s.NoteNamesAmong(known, named)
+		} else if err := s.CheckNamespacesAmong(known, named); err != nil {
+			return err
+		}
 		for _, warning := range want.replacedMirrors(l) {
 			s.Note("%s", warning)
 			doubted = true
@@ -205,7 +215,7 @@ func newDiff() *cobra.Command {
 		GroupID: cli.GroupInspect,
 		Short:   "Show what apply would change; exits 7 if there is anything",
 		Example: "  rollcall diff -f registry.yaml --prune",
-	}, func(_ context.Context, s *cli.Session, changes []change, _ bool) error {
+	}, false, func(_ context.Context, s *cli.Session, changes []change, _ bool) error {
 		err := result{Changes: changes}.print(s, output.Count(len(changes), "difference")+".")
 		if err != nil || len(changes) == 0 {
 			return err
@@ -224,15 +234,16 @@ The changes are made one by one: after a failure, run apply again. --prune lists
 would delete and asks first; it never deletes ephemeral instances, administrators, or people
 who sign in through LDAP or OpenID Connect.
 
-It also asks if any step would take the last available instance of a service, or if a fallback
-would lose a live mirror to a namespace that does not exist. In a script, --yes --require-serving
-allows a failover but no outage.`,
+It stops if any step would leave a live consumer without an instance, or a service below its
+minimum. It asks if one would take the last instance of another service, or if a fallback would
+lose a live mirror to a namespace that does not exist.`,
 		Example: "  rollcall apply -f registry.yaml --dry-run\n  rollcall apply -f prod.yaml -n prod --prune --yes",
 	})
 	cli.AddYes(cmd)
 	plans.AddGuard(cmd)
+	cli.AddNamespaceStops(cmd)
 	dryRun := cmd.Flags().Bool("dry-run", false, "show the changes without making them")
-	return planned(cmd, func(ctx context.Context, s *cli.Session, changes []change, doubted bool) error {
+	return planned(cmd, true, func(ctx context.Context, s *cli.Session, changes []change, doubted bool) error {
 		total := output.Count(len(changes), "change")
 		judged, err := forecast(ctx, s, changes)
 		if err != nil {
@@ -244,7 +255,7 @@ allows a failover but no outage.`,
 		}
 		if *dryRun {
 			judged.Note(plans.MostNamed)
-			refusal := errors.Join(checkAdministration(ctx, s, changes), judged.Refusal())
+			refusal := errors.Join(checkAdministration(ctx, s, changes), judged.Pass())
 			verb := "apply"
 			if refusal != nil {
 				verb = "refuse"
@@ -253,13 +264,13 @@ allows a failover but no outage.`,
 			return errors.Join(err, refusal)
 		}
 		judged.Note(cli.MaxNamed)
-		if err := judged.Refusal(); err != nil {
+		if err := judged.Pass(); err != nil {
 			return err
 		}
 		if err := checkAdministration(ctx, s, changes); err != nil {
 			return err
 		}
-		if err := confirm(s, changes, doubted || judged.NeedsConsent()); err != nil {
+		if err := confirm(s, changes, doubted || judged.Asks()); err != nil {
 			return err
 		}
 		applied, err := apply(ctx, s, changes)

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -28,9 +27,8 @@ func (m *manifest) makes(id string) bool {
 		slices.ContainsFunc(m.Instances, func(in instance) bool { return in.Namespace == id })
 }
 
-// noteDisplayNames gives the id of each namespace that the file calls by its name. That of -n has been given.
-func (m *manifest) noteDisplayNames(s *cli.Session, l *live, scope string) {
-	var ids []string
+// namedNamespaces returns the namespaces that exist once the file is applied, and the ids that its entries name besides scope.
+func (m *manifest) namedNamespaces(l *live, scope string) (known []apiv1.Namespace, ids []string) {
 	for _, entry := range m.Quotas {
 		ids = append(ids, entry.Namespace)
 	}
@@ -52,10 +50,10 @@ func (m *manifest) noteDisplayNames(s *cli.Session, l *live, scope string) {
 	}
 	slices.Sort(ids)
 	ids = slices.DeleteFunc(slices.Compact(ids), func(id string) bool { return id == scope || id == registry.DefaultNamespace })
-	known := slices.Clone(l.namespaces)
+	known = slices.Clone(l.namespaces)
 	for _, n := range m.Namespaces {
 		known = slices.DeleteFunc(known, func(present apiv1.Namespace) bool { return present.ID == n.ID })
 		known = append(known, apiv1.Namespace{ID: n.ID, NamespaceSpec: n.NamespaceSpec, Manual: !n.Implicit})
 	}
-	s.NoteNamesAmong(known, ids)
+	return known, ids
 }

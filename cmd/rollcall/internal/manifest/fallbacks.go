@@ -10,7 +10,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/plans"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/text/input"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
@@ -89,8 +88,7 @@ func (m *manifest) checkRoomForFallbacks(l *live) error {
 }
 
 // checkFallbacks fails before any change if the cluster would refuse a rule, and notes sources that may be mistyped.
-// It returns what each rule alone would switch.
-func checkFallbacks(ctx context.Context, s *cli.Session, changes []change) (all apiv1.ListSwitches, err error) {
+func checkFallbacks(ctx context.Context, s *cli.Session, changes []change) error {
 	for _, c := range changes {
 		if c.Kind != kindFallback {
 			continue
@@ -98,12 +96,11 @@ func checkFallbacks(ctx context.Context, s *cli.Session, changes []change) (all 
 		spec, _ := c.request.Body.(apiv1.FallbackSpec) // a removal has none
 		plan, err := s.API.PlanFallback(ctx, api.SourcesQuery(c.request.Query.Get("namespace"), c.request.Query.Get("group"), spec.Sources))
 		if err != nil {
-			return all, fmt.Errorf("nothing was applied, because of the fallback of %s: %w", c.Name, err)
+			return fmt.Errorf("nothing was applied, because of the fallback of %s: %w", c.Name, err)
 		}
 		for _, source := range plan.Unknown {
 			s.Note("Fallback %s: the source %s has no service of its own now.", c.Name, source)
 		}
-		plans.AddSwitches(&all, plan.ListSwitches)
 	}
-	return all, nil
+	return nil
 }

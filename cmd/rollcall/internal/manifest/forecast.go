@@ -13,12 +13,10 @@ import (
 
 // forecast asks what the changes would do to consumers, in their order. It fails if the cluster would refuse a rule.
 func forecast(ctx context.Context, s *cli.Session, changes []change) (*plans.Plan, error) {
-	switches, err := checkFallbacks(ctx, s, changes)
-	if err != nil {
+	if err := checkFallbacks(ctx, s, changes); err != nil {
 		return nil, err
 	}
-	services, err := checkStandingDrains(ctx, s, changes)
-	if err != nil {
+	if err := checkStandingDrains(ctx, s, changes); err != nil {
 		return nil, err
 	}
 	var request apiv1.PlanRequest
@@ -31,12 +29,9 @@ func forecast(ctx context.Context, s *cli.Session, changes []change) (*plans.Pla
 		}
 	}
 	if len(steps) == 0 {
-		return plans.From(s, apiv1.DrainPlan{Judgement: apiv1.Judgement{Verdicts: []apiv1.ServiceVerdict{}}}), nil
+		return plans.From(s, apiv1.DrainPlan{}, false), nil
 	}
-	eachRuleAlone := func() (apiv1.DrainPlan, error) {
-		return apiv1.DrainPlan{Services: services, ListSwitches: switches}, nil
-	}
-	plan, err := plans.Ask(ctx, s, request, eachRuleAlone)
+	plan, err := plans.Ask(ctx, s, request, false)
 	if err != nil {
 		return nil, err
 	}

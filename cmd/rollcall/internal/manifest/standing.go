@@ -95,15 +95,14 @@ func (m *manifest) checkRoomForDrains(l *live) error {
 }
 
 // checkStandingDrains fails before any change if the cluster cannot take a new rule, and notes terms that may be mistyped.
-// It returns what each rule alone would leave of the services.
-func checkStandingDrains(ctx context.Context, s *cli.Session, changes []change) (services []apiv1.ServicePlan, err error) {
+func checkStandingDrains(ctx context.Context, s *cli.Session, changes []change) error {
 	for _, c := range changes {
 		if c.Kind != kindStandingDrain || c.Action != create {
 			continue
 		}
 		var plan apiv1.StandingDrainPlan
 		if err := s.API.DoStanding(ctx, api.Request{Path: api.Path(kindStandingDrain, "plan"), Query: c.request.Query}, &plan); err != nil {
-			return nil, fmt.Errorf("nothing was applied, because of the standing drain %s: %w", c.Name, err)
+			return fmt.Errorf("nothing was applied, because of the standing drain %s: %w", c.Name, err)
 		}
 		for _, u := range plan.Unmatched {
 			s.Note("Standing drain %s: no instance matches %q now.", c.Name, u.Term)
@@ -111,7 +110,6 @@ func checkStandingDrains(ctx context.Context, s *cli.Session, changes []change) 
 		if plan.Escapes != "" {
 			s.Note("Standing drain %s: %s.", c.Name, plan.Escapes)
 		}
-		services = append(services, plan.Services...)
 	}
-	return services, nil
+	return nil
 }

@@ -1,18 +1,37 @@
-// Package plans gets a node's verdicts on a change, puts them into words, and enforces --require-serving. Commands judge nothing themselves.
+// Package plans gets a node's plan for a change of traffic, puts it into words, and obeys its stops. Commands judge nothing themselves.
 package plans
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/planner"
 )
+
+// GuardFlag is the name of the flag that adds a plan's strict stops.
+const GuardFlag = "require-serving"
+
+const advice = "Start more instances first, or end a drain."
+
+// AddGuard gives a command the flags --allow and --require-serving.
+func AddGuard(cmd *cobra.Command) {
+	cli.AddAllow(cmd, apiv1.StopOutage, apiv1.StopStaleFailover, apiv1.StopBelowMinimum)
+	cmd.Flags().Bool(GuardFlag, false, "also stop if a service without a known consumer would be unavailable, or if the result is unknown")
+}
+
+// Guarded reports whether --require-serving was given.
+func Guarded(s *cli.Session) bool {
+	guarded, _ := s.Cmd.Flags().GetBool(GuardFlag)
+	return guarded
+}
 
 // Plan is what a command's changes would do.
 type Plan struct {
@@ -24,100 +43,73 @@ type Plan struct {
 	Undo []apiv1.PlannedChange
 
 	session *cli.Session
-	// judged is the node's judgement, or what follows from the plan of an older one.
-	judged apiv1.Judgement
+	repair  bool
 }
 
-// Ask gets the plan of some changes. older gets it from the routes of 1.2.0, and is nil if the command never asks a question.
-// Without --require-serving, a node that has no verdict stops no change: the write gives its own error, if there is one.
-func Ask(ctx context.Context, s *cli.Session, request apiv1.PlanRequest, older func() (apiv1.DrainPlan, error)) (*Plan, error) {
+// Ask gets the plan of some changes. repair is as in From.
+func Ask(ctx context.Context, s *cli.Session, request apiv1.PlanRequest, repair bool) (*Plan, error) {
+	unjudged := func(why string) (*Plan, error) {
+		return From(s, apiv1.DrainPlan{Judgement: planner.Unjudged(request.Changes, why)}, repair), nil
+	}
 	if len(request.Changes) > apiv1.MaxPlanChanges {
-		return withoutVerdicts(s, older, fmt.Sprintf("a plan takes at most %d changes", apiv1.MaxPlanChanges))
+		return unjudged(fmt.Sprintf("a plan takes at most %d changes", apiv1.MaxPlanChanges))
 	}
 	response, err := s.API.Plan(ctx, request, Guarded(s))
 	switch {
-	case err == nil && len(response.Verdicts) == 0 && len(response.Unjudged) > 0:
-		return withoutVerdicts(s, older, response.Unjudged...)
 	case err == nil:
-		return From(s, response), nil
-	case api.IsNotFound(err):
-		return withoutVerdicts(s, older)
+		return From(s, response, repair), nil
 	case api.Status(err) == http.StatusRequestEntityTooLarge:
-		return withoutVerdicts(s, older, "the plan is too large: "+err.Error())
-	case Guarded(s), request.Detail, ctx.Err() != nil, api.Status(err) == http.StatusUnauthorized:
-		return nil, err
-	case errors.Is(err, api.ErrUnavailable):
-		return withoutVerdicts(s, older, "no node has made a plan")
+		return unjudged("the plan is too large: " + err.Error())
+	case repair && !request.Detail && !Guarded(s): // no repair waits for a plan, and its write gives its own error
+		return From(s, apiv1.DrainPlan{}, repair), nil
 	}
-	return withoutVerdicts(s, older, err.Error())
+	return nil, err
 }
 
-// withoutVerdicts falls back on older, so that a command still asks the questions that 1.2.0 asks.
-func withoutVerdicts(s *cli.Session, older func() (apiv1.DrainPlan, error), why ...string) (*Plan, error) {
-	if older == nil {
-		return From(s, apiv1.DrainPlan{Judgement: apiv1.Judgement{Unjudged: why}}), nil
-	}
-	response, err := older()
-	if err != nil {
-		return nil, err
-	}
-	response.Unjudged = slices.Compact(append(response.Unjudged, why...))
-	return From(s, response), nil
+// From takes the response of any route for plans. repair says that the command only ends drains.
+func From(s *cli.Session, response apiv1.DrainPlan, repair bool) *Plan {
+	response.Judgement = withConsent(response.Judgement, repair)
+	return &Plan{DrainPlan: response, session: s, repair: repair}
 }
 
-// From takes the response of any route for plans.
-func From(s *cli.Session, response apiv1.DrainPlan) *Plan {
-	p := &Plan{DrainPlan: response, session: s, judged: response.Judgement}
-	if response.Verdicts != nil {
-		return p
+// withConsent completes the judgement of a 1.4.0 node, by the rules that a later node applies.
+func withConsent(j apiv1.Judgement, repair bool) apiv1.Judgement {
+	if j.Stops != nil {
+		return j
 	}
-	p.judged.Verdicts = lastInstances(response.Services)
-	if Guarded(s) && len(response.Unjudged) == 0 {
-		p.judged.Unjudged = []string{s.API.Host() + " runs 1.2.0 or earlier, so upgrade it"}
+	for i := range j.Verdicts {
+		j.Verdicts[i].Repair = repair
+		j.Verdicts[i].Unused = j.Verdicts[i].Consumers == 0
 	}
-	return p
+	j.Consent = planner.Consent(j)
+	return j
 }
 
-// lastInstances has the only verdicts that the plan of an older node supports.
-func lastInstances(services []apiv1.ServicePlan) (verdicts []apiv1.ServiceVerdict) {
-	for _, p := range services {
-		if p.Serving == 0 || p.Remaining > 0 {
-			continue
-		}
-		verdict := apiv1.VerdictOutage
-		if p.Stale {
-			verdict = apiv1.VerdictStaleFailover
-		} else if p.FallsBackTo != "" {
-			verdict = apiv1.VerdictFailover
-		}
-		verdicts = append(verdicts, apiv1.ServiceVerdict{
-			ServiceKey: p.ServiceKey, Verdict: verdict, After: verdict, Worse: true, LosesLast: true, Source: p.FallsBackTo, Consumers: p.Consumers,
-		})
+// Pass is nil if the plan has no stop, or the user passes its stops. It may ask at a terminal.
+func (p *Plan) Pass() error {
+	if Guarded(p.session) {
+		return p.session.Refuse(cli.ExitFailure, slices.Concat(p.Stops, p.StrictStops), advice)
 	}
-	return verdicts
+	return p.session.Pass(cli.ExitFailure, p.Stops, advice)
 }
 
-// NeedsConsent reports whether a service loses its last serving instance, own or borrowed. Minimums, cluster filters and unhealthy instances only warn.
-func (p *Plan) NeedsConsent() bool {
-	return slices.ContainsFunc(p.judged.Verdicts, func(v apiv1.ServiceVerdict) bool {
-		return v.LosesLast || v.Worse && v.Verdict == apiv1.VerdictOutage && v.Clusters == "" && v.Before != apiv1.VerdictOutage
-	})
-}
+// Asks reports whether the plan has a question that --allow does not answer.
+func (p *Plan) Asks() bool { return len(p.session.Unmet(p.Questions)) > 0 }
 
-// Review notes the Lines if there is a warning among them, and returns the Refusal. Call it before any question or write.
+// Review notes the Lines if there is a warning among them, and then is Pass. Call it before any question or write.
 func (p *Plan) Review() error {
 	if len(p.warnings(cli.MaxNamed)) > 0 || Guarded(p.session) {
 		p.Note(cli.MaxNamed)
 	}
-	return p.Refusal()
+	return p.Pass()
 }
 
-// Note prints the Lines on standard error. Under --require-serving it adds why a cluster filter may have been missed.
+// Note prints the Lines on standard error. Before a stop, and under --require-serving, it adds why consumers may be missing.
 func (p *Plan) Note(limit int) {
 	for _, line := range p.Lines(limit) {
 		p.session.Note("%s", line)
 	}
-	if !Guarded(p.session) {
+	if len(p.Stops) == 0 && !Guarded(p.session) {
 		return
 	}
 	for _, why := range p.Incomplete {

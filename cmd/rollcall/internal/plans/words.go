@@ -22,7 +22,7 @@ func (p *Plan) Lines(limit int) []string {
 func (p *Plan) warnings(limit int) []string {
 	var outages, filters, stale, short, failovers []string
 	emptied := map[apiv1.ServiceKey]bool{}
-	worse := slices.DeleteFunc(slices.Clone(p.judged.Verdicts), func(v apiv1.ServiceVerdict) bool { return !v.Worse })
+	worse := slices.DeleteFunc(slices.Clone(p.Verdicts), func(v apiv1.ServiceVerdict) bool { return !v.Worse })
 	slices.SortStableFunc(worse, func(a, b apiv1.ServiceVerdict) int { return b.Consumers - a.Consumers })
 	for _, v := range worse { // a service precedes its filters, since it has at least their consumers
 		switch {
@@ -48,7 +48,7 @@ func (p *Plan) warnings(limit int) []string {
 		upTo(limit, short, "services will be below their minimum"),
 		upTo(limit, failovers, "services will fail over"),
 	)
-	for _, why := range p.judged.Unjudged {
+	for _, why := range p.Unjudged {
 		lines = append(lines, "It is unknown whether all services stay available: "+why+".")
 	}
 	return lines
@@ -66,7 +66,7 @@ func (p *Plan) cause(v apiv1.ServiceVerdict) (text string) {
 	if v.Before == apiv1.VerdictOutage {
 		return " This takes the last unhealthy instances, which the protect threshold still hands out as healthy."
 	}
-	if len(p.Steps) > 1 && p.Verdicts != nil && v.Step < len(p.Steps) {
+	if len(p.Steps) > 1 && v.Step < len(p.Steps) {
 		text = " The step is: " + p.Steps[v.Step] + "."
 	}
 	if severity(v.After) < severity(v.Verdict) {

@@ -3,31 +3,14 @@ package plans
 import (
 	"context"
 	"slices"
-	"strings"
-
-	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/traffic/planner"
 )
 
-// GuardFlag is the name of the flag that AddGuard adds.
-const GuardFlag = "require-serving"
-
-// NoLongerServes ends a failure that Recheck has found.
-const NoLongerServes = ", so --" + GuardFlag + " is not met"
-
-// AddGuard gives a command the flag --require-serving.
-func AddGuard(cmd *cobra.Command) {
-	cmd.Flags().Bool(GuardFlag, false, "change nothing and exit with 1 if a service would get an outage, a stale mirror or fewer instances than its minimum; a failover passes")
-}
-
-// Guarded reports whether --require-serving was given.
-func Guarded(s *cli.Session) bool {
-	guarded, _ := s.Cmd.Flags().GetBool(GuardFlag)
-	return guarded
-}
+// NoLongerServes is the failure code of a wait that Recheck has failed.
+const NoLongerServes = "no_longer_serves"
 
 var bestFirst = []string{apiv1.VerdictServes, apiv1.VerdictFailover, apiv1.VerdictBelowMinimum, apiv1.VerdictStaleFailover, apiv1.VerdictOutage}
 
@@ -40,39 +23,15 @@ func severity(verdict string) int {
 	return i
 }
 
-func passes(verdict string) bool { return severity(verdict) <= severity(apiv1.VerdictFailover) }
-
-// Refusal is nil unless --require-serving forbids the changes.
-func (p *Plan) Refusal() error {
-	if !Guarded(p.session) {
-		return nil
-	}
-	var harms []string
-	for _, v := range p.judged.Verdicts {
-		if v.Worse && !passes(v.Verdict) {
-			harms = append(harms, plannedState(v))
-		}
-	}
-	switch {
-	case len(harms) > 0:
-		return cli.Exitf(cli.ExitFailure, "nothing was changed, because of --%s: %s. Start more instances first, or end a drain",
-			GuardFlag, output.Escape(cli.SomeOf(harms, len(harms), "; ")))
-	case len(p.judged.Unjudged) > 0:
-		return cli.Exitf(cli.ExitFailure, "nothing was changed, because --%s needs a result for every service: %s",
-			GuardFlag, strings.Join(p.judged.Unjudged, "; "))
-	}
-	return nil
-}
-
 // Recheck is for the end of a wait, since a plan is no lock: another site may have passed its own at the same time.
-// Under --require-serving it names a service that is worse off than planned, and says why. Otherwise failure is "".
+// It names a service that is now in a state which would have stopped the change, and says why. Otherwise failure is "".
 func (p *Plan) Recheck(ctx context.Context) (service apiv1.ServiceKey, failure string) {
-	if !Guarded(p.session) {
+	if p.repair && !Guarded(p.session) {
 		return service, ""
 	}
 	var services []apiv1.ServiceKey
 	planned := map[subject]string{}
-	for _, v := range p.judged.Verdicts {
+	for _, v := range p.Verdicts {
 		planned[subjectOf(v)] = v.After
 		if v.Clusters == "" {
 			services = append(services, v.ServiceKey)
@@ -80,25 +39,34 @@ func (p *Plan) Recheck(ctx context.Context) (service apiv1.ServiceKey, failure s
 	}
 	now, err := p.judgeUndo(ctx, services)
 	if err != nil {
-		return service, "the result is unknown: " + err.Error() + NoLongerServes
+		return service, "it is unknown whether all services are still available: " + err.Error()
 	}
 	var failures []string
 	for _, v := range now.Verdicts {
 		expected, known := planned[subjectOf(v)]
 		worseThanPlanned := known && severity(v.Before) > severity(expected)
 		undoHelps := severity(v.Before) > severity(v.After)
-		if !passes(v.Before) && (worseThanPlanned || undoHelps) {
+		if (worseThanPlanned || undoHelps) && p.wouldStop(v) {
 			service = v.ServiceKey
 			failures = append(failures, presentState(v))
 		}
 	}
-	for _, why := range now.Unjudged {
-		failures = append(failures, "the result is unknown: "+why)
+	if Guarded(p.session) && !p.session.Allows(apiv1.StopUnknownResult) {
+		for _, why := range now.Unjudged {
+			failures = append(failures, "the result is unknown: "+why)
+		}
 	}
-	if len(failures) == 0 {
-		return service, ""
+	return service, cli.SomeOf(failures, len(failures), "; ")
+}
+
+// wouldStop reports whether the command would have stopped at a plan that leads to the present state of a service.
+func (p *Plan) wouldStop(v apiv1.ServiceVerdict) bool {
+	v.Verdict, v.Worse, v.Repair = v.Before, true, false
+	needed := planner.Consent(apiv1.Judgement{Verdicts: []apiv1.ServiceVerdict{v}})
+	if Guarded(p.session) {
+		needed.Stops = append(needed.Stops, needed.StrictStops...)
 	}
-	return service, cli.SomeOf(failures, len(failures), "; ") + NoLongerServes
+	return len(p.session.Unmet(needed.Stops)) > 0
 }
 
 // judgeUndo gets the verdicts of Undo and of some services, in as many requests as those need.
@@ -110,7 +78,7 @@ func (p *Plan) judgeUndo(ctx context.Context, services []apiv1.ServiceKey) (all 
 		if err != nil {
 			return all, err
 		}
-		for _, v := range part.Verdicts {
+		for _, v := range withConsent(part.Judgement, false).Verdicts {
 			if !seen[subjectOf(v)] {
 				seen[subjectOf(v)] = true
 				all.Verdicts = append(all.Verdicts, v)
@@ -131,18 +99,6 @@ type subject struct {
 }
 
 func subjectOf(v apiv1.ServiceVerdict) subject { return subject{v.ServiceKey, v.Clusters} }
-
-func plannedState(v apiv1.ServiceVerdict) string {
-	switch {
-	case v.Verdict == apiv1.VerdictBelowMinimum:
-		return place(v.ServiceKey) + " would fall below its minimum"
-	case v.Verdict == apiv1.VerdictStaleFailover:
-		return place(v.ServiceKey) + " would fall back to a stale mirror"
-	case v.Clusters != "":
-		return place(v.ServiceKey) + " would have no available instance in cluster " + v.Clusters
-	}
-	return place(v.ServiceKey) + " would have no available instance"
-}
 
 func presentState(v apiv1.ServiceVerdict) string {
 	switch {

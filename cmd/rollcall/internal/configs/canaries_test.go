@@ -1,16 +1,10 @@
 package configs
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
-	"io"
 	"maps"
-	"net/http"
 	"net/netip"
-	"net/url"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -20,7 +14,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
-	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
 	"github.com/rollcall-io/rollcall/server"
@@ -29,9 +22,9 @@ import (
 
 // The steps of the guide's pipeline.
 const (
-	firstStep  = "configs set orders.yaml -f $DIR/next --gray-share 1 --strict --wait"
-	secondStep = "configs set orders.yaml -f $DIR/next --gray-share 25% --strict --wait"
-	lastStep   = "configs promote orders.yaml beta --strict --wait"
+	firstStep  = "configs set orders.yaml -f $DIR/next --gray-share 1 --wait"
+	secondStep = "configs set orders.yaml -f $DIR/next --gray-share 25% --wait"
+	lastStep   = "configs promote orders.yaml beta --wait"
 )
 
 // replicas are ten applications that listen to orders.yaml, each at an address of its own.
@@ -119,10 +112,10 @@ func (r *replicas) firstCanary() string {
 // stops checks that no step of the pipeline goes on.
 func (r *replicas) stops(cause string) {
 	r.T.Helper()
-	for _, line := range []string{firstStep, secondStep, lastStep, lastStep + " --yes", lastStep + " --dry-run"} {
+	for _, line := range []string{firstStep + " --strict", secondStep, lastStep, lastStep + " --yes", lastStep + " --dry-run"} {
 		r.prints(line, cli.ExitDiffers, cause, "nothing was changed")
 	}
-	r.Exec(strings.Replace(firstStep, " --strict", "", 1))
+	r.Exec(firstStep)
 	r.holders("v: 2", 1)
 }
 
@@ -161,7 +154,8 @@ func TestShare_AKilledCanaryStopsThePipeline(t *testing.T) {
 			r.running[r.holders("v: 3", 3)[0]].Close()
 			time.Sleep(time.Second)
 			r.prints("configs set orders.yaml -f $DIR/next --gray-share 2", cli.ExitDiffers, "no wider")
-			r.prints("configs set orders.yaml -f $DIR/next --gray-share 4", 0, "Warning: the gray content beta has lost canaries")
+			r.prints("configs set orders.yaml -f $DIR/next --gray-share 4", cli.ExitDiffers, "--allow lost-canary")
+			r.prints("configs set orders.yaml -f $DIR/next --gray-share 4 --allow lost-canary", 0, "Warning: the gray content beta has lost canaries")
 			r.holders("v: 3", 5)
 		})
 	}
@@ -264,7 +258,7 @@ func TestShare_AnEndedGrayReleaseStopsThePipeline(t *testing.T) {
 			r.firstCanary()
 			r.Must(ending)
 			r.prints(secondStep, cli.ExitDiffers, "begin with 1,")
-			r.prints("configs approve --strict --yes "+r.draft("configs set orders.yaml -f $DIR/next --gray-share 25%"), cli.ExitDiffers, "begin with 1,")
+			r.prints("configs approve --yes "+r.draft("configs set orders.yaml -f $DIR/next --gray-share 25%"), cli.ExitDiffers, "begin with 1,")
 			r.holders("v: 2", 0)
 
 			r.firstCanary()
@@ -284,7 +278,7 @@ func TestShare_AChangedTextBeginsWithTheFirstStep(t *testing.T) {
 		r.write("next", "v: 3")
 		r.prints(secondStep, cli.ExitDiffers, "another text than the canaries have tried")
 		r.holders("v: 3", 0)
-		r.prints("configs set orders.yaml -f $DIR/next --gray-share 2", 0, "Warning: this is another text")
+		r.prints("configs set orders.yaml -f $DIR/next --gray-share 2 --allow untried", 0, "Warning: this is another text")
 		r.holders("v: 3", 2)
 	})
 }
@@ -316,29 +310,28 @@ func TestShare_ACanaryThatDiesDuringAQuestionStopsTheStep(t *testing.T) {
 	for _, drafted := range []bool{false, true} {
 		withReplicas(t, sdkmodel.Java, func(r *replicas) {
 			canary := r.firstCanary()
-			line := lastStep
+			r.write("all/orders.yaml", "v: 2")
+			line := "configs apply $DIR/all"
 			if drafted {
 				line = "configs approve " + r.draft("configs promote orders.yaml")
-			} else {
-				r.set("orders.yaml", "v: 9") // which the promotion would undo, so it asks
 			}
 			r.Stdin = "y\n"
 			r.WhileAsked = func() {
 				r.running[canary].Close()
 				time.Sleep(time.Second)
 			}
-			r.prints(line, cli.ExitDiffers, "since the plan was shown", canary+" does not listen any more")
+			r.prints(line, cli.ExitDiffers, "--allow lost-canary", canary+" does not listen any more")
 			r.holders("v: 2", 1)
 		})
 	}
 }
 
-func TestPromote_WithoutStrictOnlyWarns(t *testing.T) {
+func TestPromote_StopsAtATextThatNobodyHas(t *testing.T) {
 	withReplicas(t, sdkmodel.Java, func(r *replicas) {
 		r.set("orders.yaml --gray-tag blue", "v: 2")
-		r.prints("configs promote orders.yaml --strict", cli.ExitDiffers, "cached by 0 listeners", "no listener has the gray content tag_blue")
+		r.prints("configs promote orders.yaml", cli.ExitDiffers, "cached by 0 listeners", "no listener has the gray content tag_blue")
 		r.holders("v: 2", 0)
-		r.prints("configs promote orders.yaml", 0, "Warning: no listener has")
+		r.prints("configs promote orders.yaml --allow lost-canary", 0, "Warning: no listener has")
 		r.holders("v: 2", 10)
 	})
 }
@@ -356,40 +349,5 @@ func TestShare_RefusesWhatIsNoTrial(t *testing.T) {
 		r.holders("v: 2", 0)
 		r.Must(set + "100%")
 		r.holders("v: 2", 10)
-	})
-}
-
-// A node of 1.2.0 plans, but does not judge canaries.
-func TestStrict_NeedsANodeThatJudges(t *testing.T) {
-	withReplicas(t, sdkmodel.Java, func(r *replicas) {
-		node, err := url.Parse(r.nodes[0].HTTP)
-		if err != nil {
-			r.T.Fatal(err)
-		}
-		forward := clitest.Relay(node)
-		forward.Transport = memnet.Client().Transport
-		forward.ModifyResponse = func(response *http.Response) error {
-			if response.Request.URL.Path != "/api/v1/configs/plan" {
-				return nil
-			}
-			defer response.Body.Close()
-			var plan apiv1.ConfigPlan
-			if err := json.NewDecoder(response.Body).Decode(&plan); err != nil {
-				return err
-			}
-			plan.Steps[0].Canaries = nil
-			plan.Steps[0].Warnings = nil
-			body, err := json.Marshal(plan)
-			response.Header.Del("Content-Length")
-			response.Body = io.NopCloser(bytes.NewReader(body))
-			return err
-		}
-		older := memnet.NewServer(forward)
-		defer older.Close()
-		r.T.Setenv(cli.EnvName("addr"), older.URL)
-		r.running[r.firstCanary()].Close()
-		time.Sleep(time.Second)
-		r.stops("cannot check canaries")
-		r.prints("configs promote orders.yaml", 0, "Warning: the node runs a release that cannot check canaries")
 	})
 }

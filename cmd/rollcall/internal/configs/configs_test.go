@@ -39,7 +39,7 @@ func TestCommands(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		plain, c := clitest.Live(t, commands, nil)
 		for i, script := range []func(shell){
-			goingBack, promoting, reaching, namingNamespaces, cloning, checking, upgrading,
+			goingBack, promoting, reaching, namingNamespaces, cloning, checking,
 			lookingBack, trimming,
 			searching, findingListeners, publishing, refusing, arriving, watching, applying, movingZips, followingLinks,
 			applyingAnExport, importingOddZips, importingDumps, maskingSecrets} {

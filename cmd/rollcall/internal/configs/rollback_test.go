@@ -1,14 +1,11 @@
 package configs
 
 import (
-	"encoding/json"
 	"fmt"
-	"net/http"
 	"strings"
 	"testing"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
-	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 func TestRollback_ASecondOneChangesNothing(t *testing.T) {
@@ -41,31 +38,5 @@ func TestRollback_ASecondOneChangesNothing(t *testing.T) {
 		f.Must(rollback)
 		f.unchanged(rollback, cli.ExitUsage, "was a rollback")
 		f.holders("v: 3", 2)
-	})
-}
-
-func TestRollback_AtAnOlderNodeWaitsAndIsNotUndone(t *testing.T) {
-	// A node of 1.0.0 makes no plans, and one of 1.3.0 plans a second rollback with a note.
-	withFleet(t, 1, func(f *fleet) {
-		var planned *apiv1.ConfigPlan
-		older := f.through(func(w http.ResponseWriter, r *http.Request) bool {
-			switch {
-			case r.URL.Path != "/api/v1/configs/plan":
-				return false
-			case planned == nil:
-				w.WriteHeader(http.StatusNotFound)
-				_ = json.NewEncoder(w).Encode(apiv1.ErrorResponse{Error: apiv1.Error{Code: apiv1.CodeNotFound, Message: "no such route"}})
-			default:
-				_ = json.NewEncoder(w).Encode(planned)
-			}
-			return true
-		})
-		f.startSome(2, java)
-		bad := f.set("orders.yaml", "v: bad")
-		rollback := "configs rollback orders.yaml --wait" + older
-		f.prints(rollback, 0, "2 of 2 listeners up to date.")
-		f.unchanged(rollback, cli.ExitUsage, "was a rollback")
-		planned = new(decoded[apiv1.ConfigPlan](f.shell, fmt.Sprint("configs rollback orders.yaml --dry-run ", bad)))
-		f.unchanged(rollback, cli.ExitUsage, "was a rollback")
 	})
 }

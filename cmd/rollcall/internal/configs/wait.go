@@ -26,7 +26,7 @@ const rolloutInterval = 200 * time.Millisecond
 var doubts = []string{apiv1.WarnLeftoverBeta, apiv1.WarnAbsentAddress, apiv1.WarnRefusedClient, apiv1.WarnAbsentMember, apiv1.WarnNoListener}
 
 func addWait(cmd *cobra.Command) {
-	cli.AddWait(cmd, "every listener has the new content")
+	cli.AddWait(cmd, "every listener has the new content", 30*time.Second)
 	cli.AddAllow(cmd, doubts...)
 }
 

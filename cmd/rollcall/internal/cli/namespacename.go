@@ -96,11 +96,11 @@ func (s *Session) NoteNamesAmong(all []apiv1.Namespace, ids []string) {
 	}
 }
 
-// NamespacesNamed is mistakes.NamespacesNamed for the API's list, which also has namespaces that are only in use.
+// NamespacesNamed is mistakes.NamespacesNamed for the API's list, which also has namespaces that are only in use, and so have no display name.
 func NamespacesNamed(all []apiv1.Namespace, text string) []string {
 	var records []registry.Namespace
 	for _, n := range all {
-		if n.Manual || n.ID != text {
+		if n.Manual {
 			records = append(records, registry.Namespace{ID: n.ID, Name: n.Name})
 		}
 	}

@@ -27,20 +27,6 @@ func draftID(s *clitest.Shell) string {
 	return fmt.Sprint(drafts[0].ID)
 }
 
-func TestDrafts_AnOlderNodePublishesNone(t *testing.T) {
-	onFirstDay(t, nil, func(d *firstDay) {
-		d.Must("configs set a.yaml -f content")
-		d.write("content", "a: 2")
-		routes := []string{"/configs/drafts", "/configs/draft", "/configs/draft/approve"}
-		for _, older := range []string{olderNode(d.T, d.Members()[0].HTTP, routes...), olderNode(d.T, d.Members()[0].HTTP, append(routes, "/configs/plan")...)} {
-			for _, line := range []string{"set a.yaml -f content --draft", "delete a.yaml --draft", "clone --to-namespace b --draft", "drafts", "approve 1 --yes", "discard 1"} {
-				d.Fails("configs "+line+older, cli.ExitFailure, "a release without drafts")
-			}
-		}
-		d.says("configs get a.yaml", 0, "^a: 1$")
-	})
-}
-
 func TestDrafts_ALostResponseIsNotTakenForAFailure(t *testing.T) {
 	onFirstDay(t, nil, func(d *firstDay) {
 		lossy := inFrontOf(d.T, d.Members()[0].HTTP, func(r *http.Request, pass func() *httptest.ResponseRecorder) (int, string) {

@@ -95,13 +95,13 @@ var steps = []step{
 
 	{text: "configs set {key:orders.yaml} -f {file:orders.yaml} -n {namespace:prod}", took: holds(newText, newText), anew: "key namespace group"},
 	{text: "configs set {key:orders.yaml} -f {file:orders.yaml} -n {namespace:prod} --gray-ips {ip:10.0.0.5} --reason 'larger pages' --wait", took: holds(newText, presentText)},
-	{text: "configs set {key:orders.yaml} -f {file:orders.yaml} -n {namespace:prod} --gray-share {share:1} --strict --wait", took: oneHolds},
-	{text: "configs set {key:orders.yaml} -f {file:orders.yaml} -n {namespace:prod} --gray-share {share:25%} --strict --wait", before: inGray, took: holds(newText, presentText)},
-	{text: "configs promote {key:orders.yaml} {word:beta} -n {namespace:prod} --strict --wait", before: inGray, took: holds(newText, newText)},
+	{text: "configs set {key:orders.yaml} -f {file:orders.yaml} -n {namespace:prod} --gray-share {share:1} --wait", took: oneHolds},
+	{text: "configs set {key:orders.yaml} -f {file:orders.yaml} -n {namespace:prod} --gray-share {share:25%} --wait", before: inGray, took: holds(newText, presentText)},
+	{text: "configs promote {key:orders.yaml} {word:beta} -n {namespace:prod} --wait", before: inGray, took: holds(newText, newText)},
 	{text: "configs delete {key:orders.yaml} --gray {word:beta} -n {namespace:prod}", before: inGray, took: holds(presentText, presentText)},
 	{text: "configs promote {key:orders.yaml} -n {namespace:prod} --wait", before: inGray, took: holds(newText, newText)},
 	{text: "configs rollback {key:orders.yaml} -n {namespace:prod} --wait", took: holds(oldText, oldText), anew: "repetition"},
-	{text: "configs apply {file:./configs} -n {namespace:prod} --strict --prune --yes --wait", took: holds(newText, newText), anew: "namespace group"},
+	{text: "configs apply {file:./configs} -n {namespace:prod} --prune --yes --wait", took: holds(newText, newText), anew: "namespace group"},
 
 	{text: "configs set {key:orders.yaml} -f {file:orders.yaml} -n {namespace:prod} --draft", anew: "key namespace group",
 		took: onceApproved(holds(presentText, presentText), holds(newText, newText))},
@@ -112,7 +112,7 @@ var steps = []step{
 		took: onceApproved(holds(newText, presentText), holds(presentText, presentText))},
 	{text: "configs rollback {key:orders.yaml} -n {namespace:prod} --draft", took: onceApproved(holds(presentText, presentText), holds(oldText, oldText))},
 	{text: "configs apply {file:./configs} -n {namespace:prod} --draft", anew: "namespace group", took: onceApproved(holds(presentText, presentText), holds(newText, newText))},
-	{text: "configs approve {id:412} -n {namespace:prod} --strict --wait", run: typeWithID, before: drafted, took: holds(newText, newText)},
+	{text: "configs approve {id:412} -n {namespace:prod} --wait", run: typeWithID, before: drafted, took: holds(newText, newText)},
 	{text: "configs discard {id:412} -n {namespace:prod} --reason 'too large'", run: typeWithID, before: drafted, took: isDiscarded},
 
 	{text: "tokens create deploy {namespace:prod} {word:rw}", accounts: true, took: func(s *shop, r clitest.Result) bool { return s.admits(strings.TrimSpace(r.Stdout)) }},

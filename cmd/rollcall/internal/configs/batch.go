@@ -153,9 +153,10 @@ func (b *batch) show(skipped []apiv1.ConfigImportItem) error {
 		}
 	}
 	var steps []apiv1.ConfigStep
+	stops := b.Unmet(b.stopsOf(b.planned))
 	for _, e := range b.entries {
 		if e.step.Outcome != apiv1.StepRefused {
-			b.noteStep(b.nameOf(e), e.step)
+			b.noteStep(b.nameOf(e), e.step, stops...)
 			steps = append(steps, e.step)
 		}
 	}

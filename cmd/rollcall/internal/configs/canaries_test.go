@@ -258,7 +258,7 @@ func TestShare_AnEndedGrayReleaseStopsThePipeline(t *testing.T) {
 			r.firstCanary()
 			r.Must(ending)
 			r.prints(secondStep, cli.ExitDiffers, "begin with 1,")
-			r.prints("configs approve --yes "+r.draft("configs set orders.yaml -f $DIR/next --gray-share 25%"), cli.ExitDiffers, "begin with 1,")
+			r.prints("configs approve --yes "+r.draft("configs set orders.yaml -f $DIR/next --gray-share 25% --allow untried"), cli.ExitDiffers, "begin with 1,")
 			r.holders("v: 2", 0)
 
 			r.firstCanary()

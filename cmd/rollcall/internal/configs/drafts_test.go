@@ -101,7 +101,7 @@ func TestDraft_EachChangeWaitsForItsApproval(t *testing.T) {
 			{"apply $DIR/folder", "creates a new configuration", "b.yaml", "b: 1"},
 			{"edit a.yaml", "+pool: 40", "a.yaml", "pool: 40"},
 			{"set a.yaml -f $DIR/next --gray-tag blue", "only for clients with tag blue", "a.yaml --gray tag_blue", "pool: 20"},
-			{"promote a.yaml", "no listener has the gray content", "a.yaml", "pool: 20"},
+			{"promote a.yaml --allow lost-canary", "no listener has the gray content", "a.yaml", "pool: 20"},
 			{"clone a.yaml -n dev --to-namespace prod --overwrite", "+pool: 50", "a.yaml", "pool: 50"},
 			{"set a.yaml -f $DIR/next --gray-ips 127.0.0.9", "address in 127.0.0.9", "a.yaml --gray beta", "pool: 20"},
 			{"delete a.yaml", "also ends the gray content beta", "a.yaml", ""},
@@ -120,12 +120,17 @@ func TestDraft_EachChangeWaitsForItsApproval(t *testing.T) {
 			id := s.draft(line)
 			s.lacks(s.prints(line+" --draft", 0, "Draft "+id+" already waits", "rollcall configs approve "+id), "Published", "Deleted", "Applied", "Cloned")
 			s.prints("configs approve "+id+" --yes"+asAnn, cli.ExitDenied, "rda")
-			s.prints("configs approve "+id+asBob, cli.ExitFailure, c.shown, "not confirmed")
+			approve := "configs approve " + id + asBob
+			if _, allowed, found := strings.Cut(c.line, " --allow "); found {
+				s.prints(approve+" --yes", cli.ExitDiffers, "--allow "+allowed)
+				approve += " --allow " + allowed
+			}
+			s.prints(approve, cli.ExitFailure, c.shown, "not confirmed")
 			if s.Must("configs changes -n prod -o json") != before {
 				t.Fatalf("%s took effect without an approval", line)
 			}
 			s.Stdin = "y\n"
-			s.lacks(s.prints("configs approve "+id+asBob, 0, "Published draft "+id+" by ann"), "-secret\n")
+			s.lacks(s.prints(approve, 0, "Published draft "+id+" by ann"), "-secret\n")
 			if got := s.Exec("configs get -n prod " + c.read).Stdout; !strings.HasPrefix(got, c.want) || (got == "") != (c.want == "") {
 				t.Errorf("after %s, %s has %q", line, c.read, got)
 			}
@@ -175,9 +180,9 @@ func TestDraft_TheReviewShowsWhatClientsWouldLose(t *testing.T) {
 		s.lacks(s.prints("configs approve --yes "+s.draft(beta+asAnn)+asBob, 0, "+pool: 20"), "description")
 
 		s.set("a.yaml -n prod", "pool: 10\npassword: replaced\n")
-		wider := s.draft(beta + ",127.0.0.10" + asAnn)
-		s.prints("configs approve --strict --yes "+wider+asBob, cli.ExitDiffers, "-pool: 10", "+password: ", "the clients that join beta lose")
-		s.prints(beta+",127.0.0.10", 0, "the clients that join beta lose")
+		wider := s.draft(beta + ",127.0.0.10 --allow later-change,lost-canary" + asAnn)
+		s.prints("configs approve --yes "+wider+asBob, cli.ExitDiffers, "-pool: 10", "+password: ", "the clients that join beta lose")
+		s.prints(beta+",127.0.0.10", cli.ExitDiffers, "the clients that join beta lose")
 
 		s.write("hiding", "debug: true\x1b[2K\r\npool: 10\n")
 		s.lacks(s.prints("configs drafts "+s.draft("configs set a.yaml -f $DIR/hiding -n prod --force"+asAnn), 0, "+debug: true"), "\x1b")

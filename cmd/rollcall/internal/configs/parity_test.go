@@ -19,7 +19,7 @@ import (
 // planOf asks the API for the plan of one change, with the options that a plain caller has.
 func (f *fleet) planOf(change string) (plan apiv1.ConfigPlan) {
 	f.T.Helper()
-	login := f.post("/api/v1/login", "", `{"username":"ops","password":"password"}`)
+	login := f.post("/api/v1/login", "", `{"user":"ops","password":"password"}`)
 	var session struct{ Token string }
 	if err := json.Unmarshal(login, &session); err != nil {
 		f.T.Fatal(err)

@@ -50,7 +50,8 @@ func effectText(step apiv1.ConfigStep) string {
 }
 
 // noteStep tells what keeps a step from listeners, and its warnings. subject goes before each line, unless it is empty.
-func (s session) noteStep(subject string, step apiv1.ConfigStep) {
+// It leaves out the warnings that are among some stops, which are about to be listed.
+func (s session) noteStep(subject string, step apiv1.ConfigStep, stops ...apiv1.Stop) {
 	if subject != "" {
 		subject += ": "
 	}
@@ -65,7 +66,9 @@ func (s session) noteStep(subject string, step apiv1.ConfigStep) {
 		s.Note("%sThe gray content %s stays, so this content does not reach %s (%s).", subject, stay.Name, whom, audience(stay.ConfigGray))
 	}
 	for _, w := range step.Warnings {
+		listed := slices.ContainsFunc(stops, func(stop apiv1.Stop) bool { return strings.HasSuffix(stop.Message, w.Text()) })
 		switch {
+		case listed:
 		case w.Code != apiv1.WarnNote:
 			s.Note("%sWarning: %s", subject, w.Text())
 			s.warned[warning{step.ConfigKey, w.Text()}] = true
@@ -114,7 +117,7 @@ func (s session) noteOne(plan apiv1.ConfigPlan) {
 	} else {
 		s.Note("Namespace: %s.", namespacesText(plan.Namespaces))
 	}
-	s.noteStep("", plan.Steps[0])
+	s.noteStep("", plan.Steps[0], s.Unmet(s.stopsOf(plan))...)
 	s.noteLent(plan.Namespaces, plan.Steps)
 	s.noteUnanswered(plan.Unanswered)
 }

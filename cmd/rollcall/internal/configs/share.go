@@ -45,9 +45,8 @@ func (s session) publishShare(ctx context.Context, c apiv1.ConfigChange, share c
 		return err
 	}
 	if hidesLoss(o.step(), config.Beta(rule), chosen) {
-		o.tell()
-		return cli.Exitf(cli.ExitDiffers, "nothing was changed: this share is no wider, and would only hide that canaries are lost.\n%s",
-			remedy(apiv1.WarnLostCanary, o.step()))
+		return cli.Exitf(cli.ExitDiffers, "nothing was changed: this share is no wider, and would only hide that %s.\n%s",
+			warningOf(o.step(), apiv1.WarnLostCanary), remedy(apiv1.WarnLostCanary, o.step()))
 	}
 	return o.publish(ctx, c.Gray, "Published")
 }

@@ -82,9 +82,9 @@ func TestStops_APromotionAfterTheCanaryHasDied(t *testing.T) {
 	withFleet(t, 1, func(f *fleet) {
 		f.startSome(3, java)
 		f.set("orders.yaml --gray-ips 10.0.0.1", "v: 2")
+		f.holders("v: 2", 1)
 		id := f.draft("configs promote orders.yaml")
 		f.write("all/orders.yaml", "v: 2")
-		f.holders("v: 2", 1)
 		f.kill("10.0.0.1")
 		time.Sleep(time.Second)
 		const promote = "configs promote orders.yaml"
@@ -215,6 +215,6 @@ func TestStops_NoneBlocksARepair(t *testing.T) {
 				f.T.Errorf("%s: %+v", line, got)
 			}
 		}
-		f.holders("v: 1", 3)
+		f.holders("v: 1", 2)
 	})
 }

@@ -14,10 +14,10 @@ import (
 const (
 	grayOrders = "COMPAT/orders.yaml"
 
-	grayToOne     = "configs set " + grayOrders + " -f - -n prod --gray-share 1 --strict --wait"
-	grayToQuarter = "configs set " + grayOrders + " -f - -n prod --gray-share 25% --strict --wait"
-	grayToAll     = "configs set " + grayOrders + " -f - -n prod --gray-share 100% --strict --wait"
-	grayPromote   = "configs promote " + grayOrders + " beta -n prod --strict --wait"
+	grayToOne     = "configs set " + grayOrders + " -f - -n prod --gray-share 1 --wait"
+	grayToQuarter = "configs set " + grayOrders + " -f - -n prod --gray-share 25% --wait"
+	grayToAll     = "configs set " + grayOrders + " -f - -n prod --gray-share 100% --wait"
+	grayPromote   = "configs promote " + grayOrders + " beta -n prod --wait"
 )
 
 // grayFleet is ten JVMs, of which the first two are the Spring Cloud example.
@@ -112,14 +112,14 @@ func (f *grayFleet) holders(release string) (found []*grayReplica) {
 	return found
 }
 
-// wantStopped is a subtest in which no command takes the bad release beyond its canary, even without --strict.
+// wantStopped is a subtest in which no command takes the bad release beyond its canary.
 func (f *grayFleet) wantStopped(t *testing.T, canary *grayReplica, cause string) {
 	step(t, "the canary "+cause+": all three steps exit with 7, and 0 of 9 others hold the text", func(t *testing.T) {
 		bad := f.withText("bad")
-		for _, line := range []string{grayToOne, grayToQuarter, grayPromote} {
+		for _, line := range []string{grayToOne + " --strict", grayToQuarter, grayPromote} {
 			bad.run(t, line).want(t, grayExitStopped, canary.ip+" "+cause)
 		}
-		bad.run(t, strings.Replace(grayToOne, " --strict", "", 1))
+		bad.run(t, grayToOne)
 		time.Sleep(grayPause)
 		for _, r := range f.replicas {
 			if held := r.holds(); r != canary && !strings.Contains(held, "good") {

@@ -11,7 +11,7 @@ import (
 const grayTries = 12
 
 // sdksAsCanaries makes each SDK but Go 1.x the canary of a configuration to which a Java application listens too.
-// It alone gets the text, passes `promote --strict`, and fails that once it is killed.
+// It alone gets the text, passes `promote`, and fails that once it is killed.
 func (c *grayCluster) sdksAsCanaries(t *testing.T) {
 	var dataIDs []string
 	for i := range grayTries {
@@ -34,7 +34,7 @@ func (c *grayCluster) sdksAsCanaries(t *testing.T) {
 				t.Fatalf("it holds %q, and the other application %q", canary.holds(), other.holds())
 			}
 
-			promote := "configs promote " + key + " -n prod --strict"
+			promote := "configs promote " + key + " -n prod"
 			c.developer.run(t, promote+" --dry-run").want(t, 0, "cached by 1 listener")
 			canary.kill()
 			time.Sleep(grayPause)
@@ -45,7 +45,7 @@ func (c *grayCluster) sdksAsCanaries(t *testing.T) {
 }
 
 func grayToHalf(key string) string {
-	return "configs set " + key + " -f - -n prod --gray-share 50% --strict --wait"
+	return "configs set " + key + " -f - -n prod --gray-share 50% --wait"
 }
 
 // keyThatSpares finds a configuration with two listeners whose share leaves out the other. The choice goes by a hash.

@@ -129,7 +129,7 @@ func publishing(s shell) {
 	s.Fails("configs rollback shop.yaml", cli.ExitUsage, "--gray east")
 	s.serves(group, "shop.yaml", second)
 	s.Fails("configs promote shop.yaml", cli.ExitUsage, "east, tag_blue")
-	s.prints("configs promote shop.yaml east", 0, "The gray content tag_blue stays")
+	s.prints("configs promote shop.yaml east --allow lost-canary", 0, "The gray content tag_blue stays")
 	s.serves(group, "shop.yaml", "name: east")
 	s.Must("configs rollback shop.yaml")
 	s.serves(group, "shop.yaml", second)

@@ -26,6 +26,8 @@ type history struct {
 	*fleet
 	random *rand.Rand
 	seen   map[string]int
+	// flags follow each command that publishes. Every third history is strict.
+	flags string
 	// story is all that has happened, for the report of a failure.
 	story []string
 
@@ -60,6 +62,7 @@ func playHistories(t *testing.T, kinds []string, play func(*history)) {
 			withFleet(t, nodes, func(f *fleet) {
 				h := &history{fleet: f, random: rand.New(rand.NewPCG(uint64(seed), 2)), seen: seen, formals: []string{"v: 1"},
 					started: map[string]time.Time{}, refused: map[string]bool{}}
+				h.flags = []string{" --wait", " --wait", " --strict --wait"}[seed%3]
 				for range 6 {
 					h.startPod(h.newHost())
 				}
@@ -157,7 +160,7 @@ var allowAdvice = regexp.MustCompile(`pass (--allow (\S+))`)
 
 // perform carries an action out, directly or through a draft, and returns the first result. meanwhile runs while a draft waits.
 func (h *history) perform(a action, meanwhile func()) clitest.Result {
-	line := a.line + " --strict --wait"
+	line := a.line + h.flags
 	if a.kind == "end" {
 		line = a.line + " --wait"
 	}
@@ -172,7 +175,7 @@ func (h *history) perform(a action, meanwhile func()) clitest.Result {
 			h.fail("a repetition has made another draft")
 		}
 		meanwhile()
-		line = "configs approve --yes --strict --wait " + id[1]
+		line = "configs approve --yes " + id[1] + h.flags
 		a.again = cli.ExitNotFound
 	}
 	settled := time.Since(h.disturbed) > time.Minute

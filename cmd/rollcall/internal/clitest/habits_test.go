@@ -50,7 +50,7 @@ func TestHabits_AGrayContentIsAnArgumentOrAFlag(t *testing.T) {
 			d.Must("configs set a.yaml -f next --gray-ips 127.2.0.1")
 			d.prints(`configs promote a.yaml --gray ""`, 2)
 			d.prints("configs promote a.yaml beta --gray other", 2)
-			d.Must("configs promote a.yaml" + gray)
+			d.Must("configs promote a.yaml --allow lost-canary" + gray)
 			d.prints("configs get a.yaml", 0, "^a: 2$")
 		}
 	})

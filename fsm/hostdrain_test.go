@@ -46,20 +46,20 @@ func TestHostDrain_KeepsWhatOthersHaveSet(t *testing.T) {
 	for _, name := range []string{"a", "b", "c"} {
 		n.wantServed(name)
 	}
-	if o := n.Override(keys[3]); o != nil {
+	if o := n.Inspector().Override(keys[3]); o != nil {
 		t.Errorf("an instance that had left has the drain %+v", o)
 	}
-	if shorter := n.ok(history[7]); shorter.Changed || n.Override(keys[0]).Until != 1<<41 {
-		t.Errorf("a shorter drain has cut the first: %+v", n.Override(keys[0]))
+	if shorter := n.ok(history[7]); shorter.Changed || n.Inspector().Override(keys[0]).Until != 1<<41 {
+		t.Errorf("a shorter drain has cut the first: %+v", n.Inspector().Override(keys[0]))
 	}
-	if longer := n.ok(history[8]); !longer.Changed || n.Override(keys[0]).Until != 0 {
-		t.Errorf("a longer drain has not prolonged the first: %+v", n.Override(keys[0]))
+	if longer := n.ok(history[8]); !longer.Changed || n.Inspector().Override(keys[0]).Until != 0 {
+		t.Errorf("a longer drain has not prolonged the first: %+v", n.Inspector().Override(keys[0]))
 	}
 	n.ok(history[9])
 	n.wantServed("a", "10.0.0.1")
 	n.wantServed("b", "10.0.0.1")
 	n.wantServed("c")
-	if o := n.Override(keys[1]); *o.Weight != 2 || o.Reason != "larger" {
+	if o := n.Inspector().Override(keys[1]); *o.Weight != 2 || o.Reason != "larger" {
 		t.Errorf("the weight's override is %+v", o)
 	}
 	if n.ok(history[9]).Changed {
@@ -78,7 +78,7 @@ func TestHostDrain_AppliesWholeOrNotAtAll(t *testing.T) {
 		n.Apply(n.entry(batch...))
 	}
 	n.refused(hostDrain(0, "a", "b"), registry.ErrInvalid)
-	if o := n.Override(hostKeys("a")[0]); o != nil {
+	if o := n.Inspector().Override(hostKeys("a")[0]); o != nil {
 		t.Fatalf("a refused drain has left %+v", o)
 	}
 	n.ok(hostDrain(0, "a"))

@@ -43,20 +43,11 @@ spec:
                   - sh
                   - -c
                   - |
-                    login=$SPRING_CLOUD_NACOS_USERNAME:$SPRING_CLOUD_NACOS_PASSWORD
-                    report=$(
-                      curl -fsS --max-time 3 --retry 5 --retry-delay 1 --retry-all-errors -u "$login" -w '; ' -X PUT \
-                        "http://rollcall:8848/nacos/v1/ns/instance?serviceName=greeter&ip=$POD_IP&port=8080&enabled=false" 2>&1
-                      curl -gfsS --max-time 15 --retry 2 --retry-delay 1 --retry-max-time 10 --retry-all-errors -u "$login" \
-                        "http://rollcall:8848/api/v1/subscribers/wait?service=greeter&instance=[$POD_IP]:8080&timeout=10s" 2>&1
-                    )
-                    printf 'rollcall hook: %s\n' "$report" >>/proc/1/fd/1
-                    sleep 4
-                    case $report in
-                      *'check its '*) exit 1 ;;
-                      *'"done":true'*) exit 0 ;;
-                      *) exit 1 ;;
-                    esac
+                    curl -sS --fail-with-body --connect-timeout 2 -m 15 --retry 5 --retry-delay 1 --retry-max-time 25 --retry-all-errors \
+                      -u "$SPRING_CLOUD_NACOS_USERNAME:$SPRING_CLOUD_NACOS_PASSWORD" -w 'rollcall hook: %{http_code}\n' -X POST \
+                      "http://rollcall:8848/api/v1/instance/disable?service=greeter&ip=$POD_IP&port=8080&timeout=10s" >>/proc/1/fd/1 2>&1
+                    result=$?
+                    sleep 4; exit $result
 ---
 apiVersion: apps/v1
 kind: Deployment

@@ -54,7 +54,7 @@ func (h instances) disable(c *rest.Call, q *disableQuery) (out apiv1.Rollout, er
 	case out.Failure != "":
 		return out, rest.Errorf(apiv1.CodeConflict, "consumers may still call the instance: %s", out.Failure)
 	}
-	return out, rest.Errorf(apiv1.CodeTimeout, "the instance is disabled, but after %s consumers may still call it: %s", q.Timeout, awaited(out))
+	return out, rest.Errorf(apiv1.CodeConflict, "the instance is disabled, but after %s consumers may still call it: %s", q.Timeout, awaited(out))
 }
 
 // awaited says what a wait without a result lacks.

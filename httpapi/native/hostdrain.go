@@ -147,6 +147,8 @@ func (a *API) whyDisabled(key registry.InstanceKey) string {
 		return ""
 	case in.Override().Drained():
 		return "it has a drain of its own"
+	case a.isMirror(key.Service.Namespace) && len(holding) == 0:
+		return "it is disabled in the other site"
 	case len(holding) > 0:
 		return "it is excluded by the standing drain " + holding.Labels()
 	}

@@ -136,8 +136,14 @@ func (r *planReport) verdictOf(k registry.ServiceKey, o planner.Outcome, audienc
 		ServiceKey: view.ServiceKey(k), Verdict: r.verdictName(o.Verdict, o.Source), Worse: o.Worse, Step: o.Step,
 		Before: r.verdictName(o.Before, present), After: r.verdictName(o.After, r.Source(k)), Serving: o.Serving, MinInstances: o.Minimum,
 		Source: fallback.SourceName(k, o.Source), LosesLast: o.LosesLast, Consumers: len(audience),
-		Repair: o.Repair, Unused: r.needsConsumers(k) && !r.partialCensus && !slices.ContainsFunc(audience, r.isLive),
+		Repair: o.Repair, Unused: r.knowsAllConsumers(k) && !slices.ContainsFunc(audience, r.isLive),
 	}
+}
+
+// knowsAllConsumers is false for a namespace that another site mirrors, whose consumers no plan counts.
+func (r *planReport) knowsAllConsumers(k registry.ServiceKey) bool {
+	lent := r.Links != nil && len(r.Links.LentTo(k.Namespace)) > 0
+	return r.needsConsumers(k) && !r.partialCensus && !lent
 }
 
 // isLive is false for a person's one look at a list, and for the process of an instance that the plan takes out:

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
@@ -15,30 +14,19 @@ func unknownInstance(why string) waits.Part {
 	return waits.Refuted(why).As(apiv1.FailureUnknownInstance)
 }
 
-// unknown says which of the named services and addresses show no sign of a provider, or is "". The caller has probably
+// unknown names the addresses at which none of the services shows a sign of a provider, or is "". The caller has probably
 // mistyped one, and would stop a process that still gets calls.
 func (s *Services) unknown(w *Wait) string {
-	if s.Found {
-		return ""
-	}
-	for _, key := range s.Keys {
-		if slices.Contains(w.result.Unknown, key) && !w.remembers(key, s.Instances) {
-			return w.noSuchInstance(s.Instances, " in "+topology.Label(key), key.Namespace)
-		}
-	}
-	for _, target := range s.Instances {
+	unknown := slices.DeleteFunc(slices.Clone(s.Instances), func(target registry.Address) bool {
 		one := waits.Targets{target}
 		remembered := func(key registry.ServiceKey) bool { return w.remembers(key, one) }
-		if !slices.ContainsFunc(w.result.Known, one.Has) && !slices.ContainsFunc(s.Keys, remembered) {
-			return w.noSuchInstance(one, "", s.Keys[0].Namespace)
-		}
+		return s.Found || slices.ContainsFunc(w.result.Known, one.Has) || slices.ContainsFunc(s.Keys, remembered)
+	})
+	if len(unknown) == 0 {
+		return ""
 	}
-	return ""
-}
-
-func (w *Wait) noSuchInstance(targets waits.Targets, where, namespace string) string {
-	text := "No such instance is known at " + targetsText(targets) + where + ": check its address, cluster, service, group and namespace."
-	return strings.Join(append([]string{text}, w.aboutNamespace(namespace)...), " ")
+	text := "No such instance is known at " + targetsText(unknown) + ": check its address, cluster, service, group and namespace."
+	return strings.Join(append([]string{text}, w.aboutNamespace(s.Keys[0].Namespace)...), " ")
 }
 
 // remembers finds the providers that no recent list shows: one that is drained, and one that has left long ago.
@@ -49,6 +37,10 @@ func (w *Wait) remembers(key registry.ServiceKey, targets waits.Targets) bool {
 			return in.Override() != nil || in.IsWithheld()
 		}
 	}
-	left := func(e *timeline.Event) bool { return e.Kind.Removal() && targets.Has(e.Address) }
+	history := w.Reach.History(key)
+	left := func(e *timeline.Event) bool {
+		inNoList := history.Service == nil || e.Index <= history.Oldest()
+		return targets.Has(e.Address) && (e.Kind == timeline.Deregistered || e.Kind.Removal() && inNoList)
+	}
 	return slices.ContainsFunc(w.Events(timeline.Query{Namespace: key.Namespace, Grouped: key.Grouped}), left)
 }

@@ -33,6 +33,8 @@ func (r report) aboutServices(consumers int) (warnings []string) {
 		switch service := r.State.Service(key); {
 		case r.crossed && service == nil:
 			continue
+		case !r.crossed && service != nil && len(r.Request.Services) > 1 && slices.Contains(r.Unknown, key):
+			warning = "No such instance is known in this service: check its address and cluster."
 		case service == nil && len(r.Request.Services) > 1:
 			warning = "This service does not exist: check its name, group and namespace."
 		case service == nil && consumers == 0:

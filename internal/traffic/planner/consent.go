@@ -111,7 +111,7 @@ func harmText(v apiv1.ServiceVerdict) string {
 		return fmt.Sprintf("%s would have no available instance in cluster %s.", service, v.Clusters)
 	}
 	if v.Consumers == 0 && !v.Unused {
-		return service + " would have no available instance, and a member may not know all its consumers yet."
+		return service + " would have no available instance, and may have consumers that cannot be counted."
 	}
 	return service + " would have no available instance."
 }

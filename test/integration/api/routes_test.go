@@ -89,7 +89,7 @@ var (
 	openToUsers   = []string{
 		"/status", "/cluster", "/leases", "/members", "/switches", "/whoami", "/budget", "/quotas",
 		"/namespaces", "/services", "/instances", "/overrides", "/events", "/explain", "/subscribers", "/drain/plan", "/configs", "/configs/listeners",
-		"/configs/changes", "/configs/drafts", "/configs/usage", "/problems", "/mistakes", "/weak-spots", "/applications", "/changes", "/standing-drains", "/link", "/links",
+		"/configs/changes", "/configs/drafts", "/configs/usage", "/problems", "/mistakes", "/weak-spots", "/applications", "/changes", "/standing-drains", "/host/drain/wait", "/link", "/links",
 	}
 )
 
@@ -123,7 +123,7 @@ func TestEveryRoute_ChecksPermissions(t *testing.T) {
 				want["bob"] = 200
 			}
 			switch op.path {
-			case "/configs/export", "/application":
+			case "/configs/export", "/application", "/host/drain":
 				want["bob"] = 404 // he may read none
 			case "/configs/secrets":
 				want["bob"] = 200 // it reads only the text that he sends

@@ -87,13 +87,18 @@ func TestMirror_WaitsForTheClientsOfASourceThatHasLostItsData(t *testing.T) {
 		east.runs("10.0.0.2", "10.0.0.3")
 		west.holds(3*time.Second, "10.0.0.1 10.0.0.2 10.0.0.3")
 		west.mirrorIs(apiv1.MirrorHolding, "")
-		east.wait("1s", toggled, "waiting 0/0")
+		if r := east.wait("1s", toggled, "failed 0/0"); len(r.Links) != 1 { // east has forgotten the address, and west still has it
+			t.Errorf("the link has confirmed: %+v", r)
+		}
 		west.restart(nil)
 		west.holds(comeBack-20*time.Second, "10.0.0.1 10.0.0.2 10.0.0.3")
 		east.change("DELETE /instance?service=shop&ip=10.0.0.3&port=80", "")
 		west.holds(soon, "10.0.0.1 10.0.0.2")
 		west.holds(25*time.Second, "10.0.0.2")
-		east.wait("1s", toggled, "done 0/0")
+		if r := east.wait("1s", toggled, "failed 0/0"); len(r.Links) != 0 {
+			t.Errorf("the link has not confirmed: %+v", r)
+		}
+		east.wait("1s", "&instance=10.0.0.3:80", "done 0/0")
 	})
 }
 

@@ -31,10 +31,10 @@ func hookIn(t *testing.T, file string) string {
 	return hook.Exec.Command[2]
 }
 
-// runHook runs the guide's hook against a node. A file stands for the container's log, and sleep only reports its call.
-func runHook(t *testing.T, m *cluster.Member, podIP string) (log string, event bool) {
+// runHook runs a hook against a node. A file stands for the container's log, and sleep only reports its call.
+func runHook(t *testing.T, m *cluster.Member, hook, podIP string) (log string, event bool) {
 	file := filepath.Join(t.TempDir(), "log")
-	script := strings.NewReplacer("rollcall:8848", m.Node.HTTPAddr(), "/proc/1/fd/1", `"$LOG"`).Replace(hookIn(t, "docs/guide/deploy.md"))
+	script := strings.NewReplacer("rollcall:8848", m.Node.HTTPAddr(), "/proc/1/fd/1", `"$LOG"`).Replace(hook)
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", "sleep() { echo slept $1; }\n"+script)
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "POD_IP=" + podIP, "LOG=" + file}
 	out, err := cmd.CombinedOutput()
@@ -52,6 +52,18 @@ func TestPreStopHook_IsTheSameInTheManifest(t *testing.T) {
 }
 
 func TestPreStopHook_FailsExactlyIfConsumersKeepTheProvider(t *testing.T) {
+	checkHook(t, hookIn(t, "docs/guide/deploy.md"))
+}
+
+func TestPreStopHook_OfTheBaselineStillWorks(t *testing.T) {
+	hook, err := os.ReadFile("testdata/prestop-1.4.0.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	checkHook(t, string(hook))
+}
+
+func checkHook(t *testing.T, hook string) {
 	if _, err := exec.LookPath("curl"); err != nil {
 		need.Skipf(t, "needs curl")
 	}
@@ -71,7 +83,6 @@ func TestPreStopHook_FailsExactlyIfConsumersKeepTheProvider(t *testing.T) {
 		{"wrong service", "orders", "127.17.0.1", 8080, "127.17.0.1", "check its", true},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			t.Parallel()
 			c := cluster.StartCalm(t, 1, longTTL)
 			m := c.Leader()
 			c.Until("the newest feature level", func() bool { return m.Node.State().FeatureLevel() == codec.Level })
@@ -80,12 +91,14 @@ func TestPreStopHook_FailsExactlyIfConsumersKeepTheProvider(t *testing.T) {
 			consumer.Subscribe(row.service, "")
 			grpcclient.Dial(t, address(m)).OK("InstanceRequest", grpcclient.InstanceBody(row.service, "registerInstance", row.ip, row.port))
 			consumer.Told(row.service, successor, row.ip)
-			for range 2 { // Kubernetes may repeat a hook
-				if log, event := runHook(t, m, row.podIP); event != row.kept || !strings.Contains(log, row.logged) {
+			run := func() {
+				if log, event := runHook(t, m, hook, row.podIP); event != row.kept || !strings.Contains(log, row.logged) {
 					t.Fatalf("an event: %t; want %s in the log: %s", event, row.logged, log)
 				}
 			}
+			run()
 			if !row.kept {
+				run() // Kubernetes may repeat a hook
 				consumer.Told(row.service, successor)
 			}
 		})

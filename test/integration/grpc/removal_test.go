@@ -113,8 +113,8 @@ func TestRemoval_SkipsListsThatCannotHaveTheInstance(t *testing.T) {
 		}
 		s.wait("0s", "&instance=10.0.0.3:80", "waiting 2/4 poll_due no_acknowledgement")
 		s.wait("0s", "", "waiting 0/4 poll_due poll_due poll_due no_acknowledgement")
-		if r := s.wait("0s", "&instance=10.0.0.3:81", "waiting 0/4 poll_due poll_due poll_due no_acknowledgement"); !strings.Contains(r.Warnings[0], "No such instance") {
-			t.Error(r.Warnings)
+		if r := s.wait("0s", "&instance=10.0.0.3:81", "failed 0/4 poll_due poll_due poll_due no_acknowledgement"); !strings.Contains(r.Failure, "No such instance") {
+			t.Error(r.Failure)
 		}
 		for _, c := range s.behind() {
 			if c.Overdue || slices.Equal(c.Stale, []string{"10.0.0.3:80"}) != (c.Agent == "there") || (len(c.Missing) == 10) == (c.Agent == "there") {

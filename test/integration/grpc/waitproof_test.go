@@ -5,6 +5,8 @@ import (
 	"net/url"
 	"testing"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 const rust = "Nacos-Rust-Client:0.8.0"
@@ -41,23 +43,23 @@ func TestWait_KnowsThatRustIgnoresTheLastWeightOfZero(t *testing.T) {
 	})
 }
 
-func TestRemoval_WarnsOfAnInstanceThatNeverServed(t *testing.T) {
+func TestRemoval_FailsForAnInstanceThatNeverServed(t *testing.T) {
 	inShop(t, 1, func(t *testing.T, s *shop) {
 		s.subscribe(java2, 0, "")
-		hook := func(ip, port, more string) []string {
+		hook := func(ip, port, more, want string) apiv1.Rollout {
 			s.via.Must(t, http.MethodPut, "/nacos/v1/ns/instance", "serviceName=shop&enabled=false&ip="+ip+"&port="+port)
-			return s.wait("2s", "&instance="+ip+":"+port+more, "done 1/1").Warnings
+			return s.wait("2s", "&instance="+ip+":"+port+more, want)
 		}
 		for range 2 {
-			mentions(t, "No such instance", hook("10.9.9.9", "80", "")...)
-			mentions(t, "No such instance", hook("10.0.0.1", "81", "")...)
-			if warnings := hook("10.0.0.1", "80", ""); len(warnings) > 0 {
-				t.Errorf("the right address: %q", warnings)
+			mentions(t, "No such instance", hook("10.9.9.9", "80", "", "failed 1/1").Failure)
+			mentions(t, "No such instance", hook("10.0.0.1", "81", "", "failed 1/1").Failure)
+			if r := hook("10.0.0.1", "80", "", "done 1/1"); len(r.Warnings) > 0 {
+				t.Errorf("the right address: %q", r.Warnings)
 			}
 		}
-		mentions(t, "10.9.9.9:80", hook("10.9.9.9", "80", toggled)...)
+		mentions(t, "10.9.9.9:80", hook("10.9.9.9", "80", toggled, "failed 1/1").Failure)
 		time.Sleep(time.Minute) // what the hooks have created expires
-		mentions(t, "No such instance", s.wait("2s", "&instance=10.9.9.9", "done 1/1").Warnings...)
+		mentions(t, "No such instance", s.wait("2s", "&instance=10.9.9.9", "failed 1/1").Failure)
 		if r := s.wait("2s", toggled, "done 1/1"); len(r.Warnings) > 0 {
 			t.Errorf("a provider that has left: %q", r.Warnings)
 		}
@@ -70,7 +72,7 @@ func TestRemoval_FindsAnAddressInAnySpelling(t *testing.T) {
 		for _, text := range []string{"fd00::5", "[FD00::5]", "[fd00::0005]:80", "::ffff:10.0.0.1"} {
 			s.wait("0s", "&instance="+url.QueryEscape(text), "failed 0/0")
 		}
-		mentions(t, "No such instance", s.wait("0s", "&instance=fd00::5:80", "done 0/0").Warnings...)
+		mentions(t, "No such instance", s.wait("0s", "&instance=fd00::5:80", "failed 0/0").Failure)
 	})
 }
 

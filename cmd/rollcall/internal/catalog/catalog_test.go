@@ -214,7 +214,7 @@ func keepRegistered(s *clitest.Shell) {
 		return json.Unmarshal([]byte(r.Stdout), &list) == nil && len(list) == 1 &&
 			list[0].Lease.LastBeat.Sub(list[0].RegisteredAt) > 300*time.Millisecond
 	})
-	s.Must("deregister kept 10.0.0.3")
+	s.Must("deregister kept 10.0.0.3 --allow outage")
 	job.Await("registered it again")
 	s.Record("register kept 10.0.0.3:80 --keep", job.Interrupt())
 	s.Run("instances kept")

@@ -36,7 +36,7 @@ func TestFallback_SetAndRemove(t *testing.T) {
 		set("public --fallback shared --fallback dev -y --wait", "public --fallback shared,dev --wait", "public --fallback dev -y --wait -o json",
 			"lab --name Lab -g G --fallback dev/DEFAULT_GROUP -y", "lab --fallback none", "lab --description tests", "lab --fallback shared -y")
 		s.Run("namespaces", "drain G@@pay 10.0.0.1 -n lab", "namespaces delete lab")
-		set("public --fallback none -y --wait", "public --fallback none --wait", "public --fallback none --wait --ignore agent=Nacos-Go-*")
+		set("public --fallback none -y --wait", "public --fallback none -y --allow outage --wait", "public --fallback none --wait", "public --fallback none --wait --ignore agent=Nacos-Go-*")
 		s.Golden("fallback")
 	})
 }
@@ -60,14 +60,14 @@ func TestFallback_Drains(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := lenders(t)
 		s.Must("namespaces set public --fallback dev,shared -y --wait")
-		for _, line := range []string{"drain pay 10.0.0.1", "drain --ip 10.0.0.1", "undrain pay 10.0.0.1", "set pay 10.0.0.1 --weight 2", "deregister pay 10.0.0.1:80"} {
+		for _, line := range []string{"drain pay 10.0.0.1", "drain --ip 10.0.0.1 -n public", "undrain pay 10.0.0.1", "set pay 10.0.0.1 --weight 2", "deregister pay 10.0.0.1:80"} {
 			s.Fails(line, cli.ExitFailure, "comes from a fallback to dev: change it there, as pay -n dev")
 		}
 		s.Run("drain --ip 10.0.0.1 -n dev", "drain -m zone=a -y --wait", "drain -m zone=a -A -y --wait", "drain pay 10.0.0.2 -n shared")
 		s.Must("undrain -m zone=a -A")
 		s.Must("register pay 10.0.0.3:80" + lasting)
 		s.Must("register web 10.0.0.1:82" + lasting)
-		s.Run("drain --ip 10.0.0.1 -y --wait", "drain --outside 10.0.0.2 -A", "drain pay 10.0.0.3", "drain --ip 10.0.0.3", "drain --all", "drain --all -A", "drain pay 10.0.0.3 -y --wait",
+		s.Run("drain --ip 10.0.0.1 -n public -y --wait", "drain --outside 10.0.0.2 -A", "drain pay 10.0.0.3", "drain --ip 10.0.0.3", "drain --all", "drain --all -A", "drain pay 10.0.0.3 -y --wait",
 			"instances pay", "undrain pay 10.0.0.3 --dry-run")
 		s.Golden("failover")
 	})

@@ -97,7 +97,7 @@ func (d hostDrain) undo(ctx context.Context) error {
 	}
 	defeated := slices.DeleteFunc(slices.Clone(items), func(item apiv1.HostDrainItem) bool { return item.Disabled == "" || item.Outcome == apiv1.DrainKept })
 	if len(defeated) > 0 {
-		return cli.Exitf(cli.ExitDiffers, "the host's drain has ended, but %d of its %d instances are still disabled", len(defeated), len(items))
+		return cli.Exitf(cli.ExitDiffers, "the host's drain has ended, but it leaves %s disabled", output.Count(len(defeated), "instance"))
 	}
 	return d.unlessDrainedElsewhere(ctx)
 }

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"os"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
@@ -26,14 +27,20 @@ func drainingAnAddress(s *clitest.Shell) {
 	}
 	s.Must("set web 10.9.0.1 -n hosts --weight 5")
 	expect("drain --ip 10.9.0.1 -n hosts", cli.ExitFailure, 0, "RPC@@cart in namespace hosts will have no available instance", "not confirmed")
-	expect("drain --ip 10.9.0.1 --port 80 -n hosts", 0, 1, "web", "clean shutdown")
+	s.T.Setenv(cli.EnvNamespace, "hosts")
+	expect("drain --ip 10.9.0.1 --yes --wait", cli.ExitUsage, 0, "namespace hosts2", "-A")
+	expect("drain --ip 10.9.0.1 --yes -A", 0, 4, "hosts2")
+	expect("undrain --ip 10.9.0.1", cli.ExitDiffers, 1, "still drained in namespace hosts2")
+	expect("undrain --ip 10.9.0.1 -A", 0, 0, "drain ended")
+	os.Unsetenv(cli.EnvNamespace)
+	expect("drain --ip 10.9.0.1 --port 80 -n hosts", 0, 1, "Warning: the address also has instances in namespace hosts2", "web", "clean shutdown")
 	expect("drain --ip 10.9.0.1 -n hosts --yes", 0, 3, "10.9.0.1:20880", "10.9.0.1:20881", "already drained")
 	expect("drain --ip 10.9.0.1 -A --yes --for 1h", 0, 4, "hosts2", "after 1h", "already drained")
 	s.Must("register web 10.9.0.1:80 -n hosts2 --disabled" + lasting)
-	expect("drain --ip 10.9.0.1 -A --undo", 0, 1, "drain ended", "still disabled")
-	expect("drain web 10.9.0.1:80 -n hosts2 --undo", 0, 1, "still takes no traffic")
+	expect("drain --ip 10.9.0.1 -A --undo", cli.ExitDiffers, 1, "drain ended", "leaves 1 instance disabled")
+	expect("drain web 10.9.0.1:80 -n hosts2 --undo", cli.ExitDiffers, 1, "still takes no traffic")
 	expect("overrides -n hosts", 0, 1, "weight=5")
-	expect("drain --ip 10.9.0.1 -n hosts --yes --reason "+strings.Repeat("x", 257), cli.ExitUsage, 1, "failed", "RPC@@cart", "3 of 3 instances")
+	expect("drain --ip 10.9.0.1 -n hosts --yes --reason "+strings.Repeat("x", 257), cli.ExitUsage, 1, "the limit is 256")
 	expect("drain --ip 10.9.0.7 -n hosts", cli.ExitNotFound, 1, "no instance at 10.9.0.7")
 	expect("drain --ip 10.9.0.7 -A --undo", cli.ExitNotFound, 1, "no instance at 10.9.0.7")
 	for _, line := range []string{"drain", "drain web", "drain --ip= -A", "drain web 10.9.0.1 --ip 10.9.0.1", "drain web 10.9.0.1 -A"} {

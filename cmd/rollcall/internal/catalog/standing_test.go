@@ -32,7 +32,7 @@ func TestStandingDrain(t *testing.T) {
 		consumer.Subscribe("pay", "")
 		consumer.Subscribe("lab", "")
 		time.Sleep(time.Second)
-		s.Run("drain -m zone=a -A --dry-run", "drain -m zone=A", "drain -m zoen!=b", "drain --all -n prdo", "drain -m zone=a --inside 10.0.0.2",
+		s.Run("drain -m zone=a -A --dry-run", "drain -m zone=A", "drain -m zoen!=b --allow outage", "drain --all -n prdo", "drain -m zone=a --inside 10.0.0.2",
 			"drain -m zoen=a --yes --wait", "drain --all -g * --yes",
 			"drain -m zone", "drain --outside 10.0.0.1/8", "drain pay 10.0.0.1 -m zone=a", "drain --all --group=", "drain --ip 10.0.0.0/8", "overrides -A",
 			`drain -m zone=a -A --reason "power work" --wait`, `drain --outside 10.0.0.0/8 --reason "no laptops"`, "drain --outside 10.0.0.0/8 --for 1m")
@@ -43,7 +43,7 @@ func TestStandingDrain(t *testing.T) {
 		s.Run("overrides -A", "instances pay", "explain pay 192.168.0.3", "problems",
 			"undrain pay 10.0.0.1 --dry-run", "undrain pay 10.0.0.1", "undrain --ip 10.0.0.1", "set pay 10.0.0.1 --enabled", "set pay 10.0.0.1 --clear",
 			"undrain pay -m zone=a", "undrain -m zone=a -A --wait", "events tax -n prod", "overrides --standing -o json",
-			"drain pay --cluster DEFAULT --cluster east --yes --wait", "drain pay --cluster DEFAULT --for 5s --yes --wait")
+			"drain pay --cluster DEFAULT --cluster east --yes --wait --allow outage", "drain pay --cluster DEFAULT --for 5s --yes --wait --allow outage")
 		time.Sleep(6 * time.Second)
 		s.Run("undrain --outside 10.0.0.0/8", "undrain --outside 10.0.0.0/8", "instances -A --health disabled")
 		s.Golden("standing")

@@ -28,7 +28,7 @@ func TestDrainsAndWaits(t *testing.T) {
 
 		s.Run("drain --ip 10.0.0.1 --dry-run", "set pay 10.0.0.1 --weight 0.5 --dry-run", "drain tax 10.0.0.1", "drain --ip 10.0.0.1",
 			"set pay 10.0.0.1 --weight 0.1 --reason canary --wait", `drain pay 10.0.0.1 --reason "double charges" --wait`,
-			"drain --ip 10.0.0.1 --for 5s --reason reboot --yes --wait --ignore agent=Nacos-Go-*", "set pay 10.0.0.1 --weight 0.2", "drain --ip 10.0.0.1 --undo --wait")
+			"drain --ip 10.0.0.1 --for 5s --reason reboot --allow outage --wait --ignore agent=Nacos-Go-*", "set pay 10.0.0.1 --weight 0.2", "drain --ip 10.0.0.1 --undo --wait")
 		time.Sleep(10 * time.Second)
 		s.Run("overrides", "drain pay 10.0.0.1 --undo --wait", "overrides", "subscribers paay")
 		consumer.Deaf(true)
@@ -45,7 +45,7 @@ func TestDrainsAndWaits(t *testing.T) {
 
 		s.Must("register db 127.0.0.9:1 --persistent")
 		c.Leader().Must(t, "PUT", "/nacos/v3/admin/ns/instance", "serviceName=db&ip=127.0.0.9&port=1&enabled=false")
-		if r := s.Exec("drain db 127.0.0.9 --undo"); !strings.Contains(r.Stderr, "set --clear undoes that") {
+		if r := s.Exec("drain db 127.0.0.9 --undo"); r.Code != cli.ExitDiffers || !strings.Contains(r.Stderr, "set --clear undoes that") {
 			t.Errorf("%+v", r)
 		}
 		if s.Must("set db 127.0.0.9 --clear"); strings.Contains(s.Must("instances db"), "disabled") {
@@ -64,7 +64,7 @@ func TestWait_FailsIfItsIntentDoesNotHold(t *testing.T) {
 		for _, row := range []struct{ command, meanwhile, want string }{
 			{"drain pay 10.0.0.1 --for 1s", "services", "10.0.0.1:80 of pay is available again"},
 			{"set pay 10.0.0.1 --weight 0 --for 1s", "services", "at its time limit"},
-			{"drain --ip 10.0.0.1", "undrain tax 10.0.0.1", "tax 10.0.0.1:81 was changed again"},
+			{"drain --ip 10.0.0.1", "undrain tax 10.0.0.1", "10.0.0.1:81 of tax is available again"},
 			{"undrain pay 10.0.0.1", "drain pay 10.0.0.1", "pay 10.0.0.1:80 was changed again"},
 		} {
 			poll()
@@ -85,12 +85,12 @@ func TestWait_FailsIfItsIntentDoesNotHold(t *testing.T) {
 			Wait    apiv1.Rollout
 		}
 		var one printed
-		r := s.Exec("drain pay 10.0.0.2 --yes --wait -o json")
+		r := s.Exec("drain pay 10.0.0.2 --allow outage --wait -o json")
 		if err := json.Unmarshal([]byte(r.Stdout), &one); err != nil || r.Code != cli.ExitDiffers || !one.Changed || !strings.Contains(one.Wait.Failure, "empty") {
 			t.Errorf("the last instance: %+v, %v", r, err)
 		}
 		var rows []printed
-		out := s.Must("drain --ip 10.0.0.2 --wait --ignore network=127.0.0.0/8 -o json")
+		out := s.Must("drain --ip 10.0.0.2 --allow outage --wait --ignore network=127.0.0.0/8 -o json")
 		if err := json.Unmarshal([]byte(out), &rows); err != nil || len(rows) != 2 || !rows[0].Wait.Done || len(rows[0].Wait.LeftOut) != 2 || rows[1].Wait.Service != "tax" {
 			t.Errorf("a host: %s, %v", out, err)
 		}

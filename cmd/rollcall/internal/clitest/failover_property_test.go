@@ -29,14 +29,14 @@ func (d dice) shuffleMirror(s twoSites) {
 	time.Sleep(2 * time.Second)
 	switch d.IntN(4) {
 	case 0:
-		s.Must("drain --all -n n4 -y" + d.pick("", " --reason isolation"))
+		s.Must("drain --all -n n4 -y" + anyway + d.pick("", " --reason isolation"))
 	case 1:
-		s.Must("drain --inside 127.4.0.1/32 -n n4 -y" + d.pick("", " --reason isolation"))
+		s.Must("drain --inside 127.4.0.1/32 -n n4 -y" + anyway + d.pick("", " --reason isolation"))
 	case 2:
-		s.Must("drain --ip 127.4.0.2 -n n4 -y")
+		s.Must("drain --ip 127.4.0.2 -n n4 -y" + anyway)
 	}
 	if !d.oneIn(5) {
-		s.Must("namespaces set n1 -y --fallback " + d.pick("n4", "n4", "n4,n2", "n3,n4", "unused") + d.pick("", "", " -g DEFAULT_GROUP"))
+		s.Must("namespaces set n1 -y" + anyway + " --fallback " + d.pick("n4", "n4", "n4,n2", "n3,n4", "unused") + d.pick("", "", " -g DEFAULT_GROUP"))
 	}
 }
 
@@ -84,7 +84,7 @@ func TestFailover_TheAnswerIsWhatConsumersGet(t *testing.T) {
 			for round := range rounds {
 				d.shuffleFleet(t, s.east)
 				s.Stdin = d.manifest()
-				s.Must("apply -f - --prune --yes")
+				s.Must("apply -f - --prune --yes" + anyway)
 				d.shuffleMirror(s)
 				w.look() // as the consumers of every service
 				seen[w.checkFailover(fmt.Sprintf("seed %d, round %d", seed, round), d.pick("n1", "n1", "n1", "n2"), d.pick(randomServices...))]++

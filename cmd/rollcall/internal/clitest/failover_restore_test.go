@@ -44,7 +44,7 @@ func TestRestore_BringsBackWhatNoFallbackReplaces(t *testing.T) {
 		"the restore removes the source's instance": {
 			beforeBackup: []string{"namespaces set public --fallback spare -y"}, afterBackup: []string{"register pay 127.1.0.9:80 --persistent -n spare"}, want: "127.1.0.1",
 		},
-		"the mirror is drained": {afterBackup: []string{"drain --all -n west -y"}, want: "127.1.0.1"},
+		"the mirror is drained": {afterBackup: []string{"drain --all -n west --allow outage"}, want: "127.1.0.1"},
 		"the mirror is stale":   {westIsLost: true, want: "127.1.0.1"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -54,7 +54,7 @@ func TestRestore_BringsBackWhatNoFallbackReplaces(t *testing.T) {
 					s.Must(line)
 				}
 				s.Must("backup save east.rcbak")
-				s.Must("deregister pay 127.1.0.1")
+				s.Must("deregister pay 127.1.0.1 --allow outage")
 				for _, line := range row.afterBackup {
 					s.Must(line)
 				}

@@ -70,7 +70,7 @@ func TestFailover_IsLostByTheOtherSitesExport(t *testing.T) {
 
 		s.Must("apply -f east.yaml --context west --yes")
 		s.lostFailover("west", s.west, "the fallback of its namespace names west, but not the mirror east")
-		s.Must("deregister pay 127.2.0.1 --context west")
+		s.Must("deregister pay 127.2.0.1 --context west --allow outage")
 		s.gets(s.west, "pay", "")
 	})
 }
@@ -118,7 +118,7 @@ func TestFailover_IsLostByADrainInTheMirror(t *testing.T) {
 		const cause = "the drain of 127.2.0.1 in this site excludes its instances in the mirror west"
 		s.lostFailover("east", s.east, cause)
 
-		s.Must("drain pay 127.1.0.1 -y")
+		s.Must("drain pay 127.1.0.1 --allow outage")
 		s.gets(s.east, "pay", "")
 		s.says("problems", cli.ExitDiffers, "1 problem(?s:.*)down +public +pay .*; it does not fail over: "+cause)
 	})
@@ -201,8 +201,8 @@ func TestFailover_ADisplayNameIsNoID(t *testing.T) {
 			l.Lend = []string{"prod", "typo"}
 		})
 		s.write("m", manifestHeader+"namespaces: [{id: "+id+", name: prod}]\nservices: [{namespace: prod, service: pay}]")
-		s.Until("apply -f m --dry-run", clitest.Succeeds)
-		s.says("apply -f m --dry-run", 0, hint)
+		s.Until("apply -f m --dry-run --allow namespace-name", clitest.Succeeds)
+		s.says("apply -f m --dry-run", cli.ExitUsage, hint)
 		s.Must("namespaces create " + id + " --name prod")
 		time.Sleep(10 * time.Second)
 		s.says("doctor", 0, "warn +link l exports prod, which "+hint)
@@ -221,7 +221,8 @@ func TestFailover_ADisplayNameIsNoID(t *testing.T) {
 			"services: [{namespace: prod, service: pay, minInstances: 1}]",
 		} {
 			s.write("m", manifestHeader+section)
-			s.says("apply -f m --yes", 0, hint)
+			s.says("apply -f m --yes", cli.ExitUsage, hint)
+			s.Must("apply -f m --yes --allow namespace-name")
 		}
 		s.says("doctor", 0, "warn +link l exports prod, which "+hint) // although the manifests have made that namespace
 		s.Must("namespaces create prod")

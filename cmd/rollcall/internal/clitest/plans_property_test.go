@@ -270,7 +270,7 @@ func TestApply_TheVerdictIsWhatConsumersGet(t *testing.T) {
 				refused := r.Code == cli.ExitFailure && len(w.lists) == 1
 				if refused {
 					s.Stdin = file
-					r = w.watch(s, "apply -f - --prune --yes"+addr)
+					r = w.watch(s, "apply -f - --prune --yes"+anyway+addr)
 				}
 				if r.Code != cli.ExitOK {
 					t.Fatalf("%s%+v", about, r)

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -19,6 +20,7 @@ import (
 const (
 	manifestHeader = "apiVersion: rollcall/v1\n"
 	guarded        = " --yes --require-serving"
+	anyway         = " --allow outage,stale-failover,below-minimum"
 )
 
 // withFailover lets each site fall back to the other.
@@ -185,7 +187,7 @@ func TestRequireServing_CountsOnlyWhatGetsWorse(t *testing.T) {
 	withTwoNetworks(t, func(t *testing.T, s twoSites) {
 		s.Must("register dead 127.1.0.1:81 -n prod --disabled" + withoutBeats)
 		s.Must("drain --ip 127.1.0.1 -n prod --wait --require-serving")
-		s.Must("undrain --ip 127.1.0.1 -n prod --wait --require-serving")
+		s.says("undrain --ip 127.1.0.1 -n prod --wait --require-serving", cli.ExitDiffers, "leaves 1 instance disabled")
 		s.Must("drain --inside 127.1.0.0/16 -n prod --wait --require-serving")
 	})
 }
@@ -206,7 +208,8 @@ func TestPlan_KnowsMinimums(t *testing.T) {
 		const warning = "shop in namespace prod will have 1 available instance, below its minimum of 2"
 		s.Must("services set shop -n prod --min-instances 2")
 		s.says("drain shop 127.1.0.1 -n prod"+guarded, cli.ExitFailure, warning+"(?s:.*)shop in namespace prod would fall below its minimum")
-		s.says("drain shop 127.1.0.1 -n prod", 0, warning)
+		s.says("drain shop 127.1.0.1 -n prod --yes", cli.ExitFailure, "--allow below-minimum")
+		s.says("drain shop 127.1.0.1 -n prod --allow below-minimum --wait", 0, warning)
 	})
 }
 
@@ -226,10 +229,11 @@ func TestPlan_KnowsTheClustersThatConsumersAskFor(t *testing.T) {
 		s.Until("instances -n west", clitest.Prints("cart"))
 		s.east.Must(t, "GET", "/nacos/v1/ns/instance/list", "serviceName=cart&clusters=HZ")
 		const warning = "cart in namespace public will have no available instance in cluster HZ, which 1 consumer asks for"
-		s.says("drain -A --inside 127.1.0.0/16 --dry-run", 0, warning+"(?s:.*)cart in namespace public will fall back to west: 1 available instance for 0 consumers")
+		s.says("drain -A --inside 127.1.0.0/16 --dry-run", cli.ExitFailure, warning+"(?s:.*)cart in namespace public will fall back to west: 1 available instance for 0 consumers")
 		s.says("drain -A --inside 127.1.0.0/16"+guarded, cli.ExitFailure, warning)
 		s.Must("register cart 127.1.0.4:80 --cluster other" + withoutBeats)
-		s.says("drain cart 127.1.0.3", 0, warning)
+		s.says("drain cart 127.1.0.3 --yes", cli.ExitFailure, warning)
+		s.says("drain cart 127.1.0.3 --allow outage", 0, warning)
 	})
 }
 
@@ -284,18 +288,19 @@ func inFrontOf(t *testing.T, node string, handle func(r *http.Request, pass func
 	return " --addr " + listener.Addr().String()
 }
 
-// olderNode lacks the verdicts and some routes.
-func olderNode(t *testing.T, node string, lacks ...string) string {
+// baselineNode responds as 1.4.0 does: without stops, and without the routes of a host's drain.
+func baselineNode(t *testing.T, node string) string {
+	later := regexp.MustCompile(`"(stops|strictStops|questions|repair|unused|failureCode)":`)
 	return inFrontOf(t, node, func(r *http.Request, pass func() *httptest.ResponseRecorder) (int, string) {
-		if slices.Contains(lacks, strings.TrimPrefix(r.URL.Path, "/api/v1")) {
+		if strings.HasPrefix(r.URL.Path, "/api/v1/host/") {
 			r.URL.Path += "/absent"
 		}
 		response := pass()
-		return response.Code, strings.ReplaceAll(response.Body.String(), `"verdicts"`, `"later"`)
+		return response.Code, later.ReplaceAllString(response.Body.String(), `"later-$1":`)
 	})
 }
 
-func TestApply_OnlyWarnsOfAPlanThatIsTooLarge(t *testing.T) {
+func TestApply_StopsAtAPlanThatIsTooLarge(t *testing.T) {
 	withTwoNetworks(t, func(t *testing.T, s twoSites) {
 		tooLarge := inFrontOf(t, s.east.HTTP, func(r *http.Request, pass func() *httptest.ResponseRecorder) (int, string) {
 			if r.URL.Path == "/api/v1/plan" {
@@ -305,9 +310,9 @@ func TestApply_OnlyWarnsOfAPlanThatIsTooLarge(t *testing.T) {
 			return response.Code, response.Body.String()
 		})
 		s.write("m", manifestHeader+"standingDrains: [{namespace: prod, select: [metadata.zone=a]}]")
-		s.says("apply -f m"+guarded+tooLarge, cli.ExitFailure, "needs a result for every service: the plan is too large")
+		s.says("apply -f m --yes"+tooLarge, cli.ExitFailure, "the plan is too large(?s:.*)--allow unknown-result")
 		s.hasDisabled("-n prod", 0)
-		s.says("apply -f m"+tooLarge, 0, "It is unknown whether all services stay available")
+		s.says("apply -f m --allow unknown-result"+tooLarge, 0, "It is unknown whether all services stay available")
 		s.hasDisabled("-n prod", 1)
 	})
 }
@@ -325,17 +330,16 @@ func failing(t *testing.T, node string, status int, routes ...string) string {
 
 var planFailures = []int{http.StatusBadRequest, http.StatusRequestEntityTooLarge, http.StatusInternalServerError, http.StatusServiceUnavailable}
 
-func TestFailedPlan_StillAsksAboutALastInstance(t *testing.T) {
+func TestFailedPlan_StopsWhatMayTakeALastInstance(t *testing.T) {
 	withTwoNetworks(t, func(t *testing.T, s twoSites) {
 		s.Must("drain shop 127.2.0.1 -n prod")
 		s.write("m", manifestHeader+"standingDrains: [{namespace: prod, select: [all]}]")
 		for _, status := range planFailures {
-			addr := failing(t, s.east.HTTP, status, "/plan")
+			addr := failing(t, s.east.HTTP, status, "/plan", "/drain/plan")
 			for _, line := range []string{"drain shop 127.1.0.1 -n prod", "drain --ip 127.1.0.1 -n prod", "drain --inside 127.1.0.1 -A", "apply -f m"} {
-				s.says(line+addr, cli.ExitFailure, "shop in namespace prod will have no available instance(?s:.*)not confirmed")
-				r := s.Exec(line + guarded + addr)
+				r := s.Exec(line + " --yes" + addr)
 				if r.Code == cli.ExitOK || !strings.Contains(r.Stderr, "no plan") {
-					t.Errorf("%s passes the guard after status %d: %+v", line, status, r)
+					t.Errorf("%s goes on after status %d: %+v", line, status, r)
 				}
 			}
 		}
@@ -343,38 +347,39 @@ func TestFailedPlan_StillAsksAboutALastInstance(t *testing.T) {
 	})
 }
 
-func TestFailedPlan_StopsNoChangeThatNeverAsks(t *testing.T) {
+func TestFailedPlan_StopsNoRepairAndNoHarmlessChange(t *testing.T) {
 	withTwoNetworks(t, func(t *testing.T, s twoSites) {
 		s.write("m", manifestHeader+"instances: [{namespace: prod, service: db, ip: 127.1.0.9, port: 80}]")
 		for _, status := range planFailures {
 			addr := failing(t, s.east.HTTP, status, "/plan", "/drain/plan")
-			s.Must("drain shop 127.1.0.1 -n prod" + addr)
+			s.Must("drain shop 127.1.0.1 -n prod --allow unknown-result" + addr)
 			s.Must("drain -m zone=a -n prod")
 			for _, line := range []string{
-				"undrain -m zone=a -n prod", "undrain shop 127.1.0.1 -n prod", "set shop 127.1.0.1 -n prod --weight 2", "apply -f m", "deregister db 127.1.0.9 -n prod",
+				"undrain -m zone=a -n prod", "undrain shop 127.1.0.1 -n prod", "set shop 127.1.0.1 -n prod --weight 2", "apply -f m",
+				"deregister db 127.1.0.9 -n prod --allow unknown-result",
 			} {
 				s.says(line+addr, 0, "It is unknown whether all services stay available")
 			}
+			s.Must("drain --ip 127.1.0.1 -n prod")
+			s.Must("undrain --ip 127.1.0.1 -n prod" + addr)
 			s.hasDisabled("-n prod", 0)
 		}
 	})
 }
 
-func TestOlderNode_StillAsksAndFailsTheGuard(t *testing.T) {
-	withFailover(t, func(t *testing.T, s twoSites) {
-		older := olderNode(t, s.east.HTTP, "/plan")
-		s.write("m", manifestHeader+"standingDrains: [{select: [all]}]")
-		for _, line := range []string{"drain pay 127.1.0.1", "drain --ip 127.1.0.1", "drain --all", "drain --all -A", "apply -f m"} {
-			s.says(line+older, cli.ExitFailure, "failover of pay in namespace public to west(?s:.*)not confirmed")
-			s.says(line+guarded+older, cli.ExitFailure, "upgrade")
+func TestBaselineNode_GivesTheSameStopsAndDrainsAHost(t *testing.T) {
+	withTwoNetworks(t, func(t *testing.T, s twoSites) {
+		older := baselineNode(t, s.east.HTTP)
+		s.Must("services set shop -n prod --min-instances 2")
+		s.write("m", manifestHeader+"standingDrains: [{namespace: prod, select: [metadata.zone=a]}]")
+		for _, line := range []string{"drain shop 127.1.0.1 -n prod -y", "drain --ip 127.1.0.1 -n prod -y", "drain -m zone=a -A -y", "apply -f m -y", "deregister shop 127.1.0.1 -n prod"} {
+			s.says(line+older, cli.ExitFailure, "--allow below-minimum")
 		}
-		s.says("drain pay 127.1.0.1 --dry-run"+older, 0, "AFTERWARDS(?s:.*)failover")
-		s.says("deregister pay 127.1.0.1 --require-serving"+older, cli.ExitFailure, "upgrade")
-		s.says("namespaces set lab --fallback west"+guarded+older, cli.ExitFailure, "upgrade")
-		s.says("drain pay 127.1.0.1"+olderNode(t, s.east.HTTP, "/plan", "/drain/plan"), cli.ExitFailure, "no available instance(?s:.*)not confirmed")
-		s.hasDisabled("-n public", 0)
-		s.Must("apply -f m --yes" + older)
-		s.hasDisabled("-n public", 1)
+		s.hasDisabled("-n prod", 0)
+		s.says("drain --ip 127.1.0.1 -A --yes --allow below-minimum --wait"+older, 0, "shop +127.1.0.1:80 +DEFAULT +drained")
+		s.hasDisabled("-n prod", 1)
+		s.says("undrain --ip 127.1.0.1 -A --wait"+older, 0, "drain ended")
+		s.hasDisabled("-A", 0)
 	})
 }
 
@@ -427,7 +432,8 @@ func TestRequireServing_KeepsTheUnhealthyInstancesThatConsumersStillGet(t *testi
 		}
 		s.wantHosts("db", 1)
 		s.wantHosts("pay&clusters=B", 1)
-		s.says("drain db 127.1.0.8", 0, "protect threshold")
+		s.says("drain db 127.1.0.8 --yes", cli.ExitFailure, refused)
+		s.says("drain db 127.1.0.8 --allow outage", 0, "protect threshold")
 		s.wantHosts("db", 0)
 	})
 }

@@ -84,8 +84,9 @@ func TestLinks_CommandsFollowTheLossOfASite(t *testing.T) {
 		s.says("apply -f m --dry-run", 0, "stale mirror")
 		const failedWait = "(?s)behind link l.*--ignore links"
 		for _, what := range []string{"pay 127.1.0.1", "--ip 127.1.0.1", "--inside 127.1.0.0/16"} {
-			s.says("drain --dry-run "+what, 0, "failover.*stale mirror")
-			s.says("drain -y "+what, 0, "failover.*stale mirror")
+			s.says("drain --dry-run "+what, cli.ExitFailure, "failover.*stale mirror")
+			s.says("drain -y "+what, cli.ExitFailure, "--allow stale-failover")
+			s.says("drain --allow stale-failover "+what, 0, "failover.*stale mirror")
 			s.says("drain -y --wait-timeout 1s "+what, cli.ExitDiffers, failedWait)
 			s.says("undrain --wait-timeout 1s -o json "+what, cli.ExitDiffers, failedWait+".*\"links\"")
 			s.says("undrain --wait --ignore link=l "+what, 0, "left out on request")
@@ -113,7 +114,7 @@ func TestLinks_AMirrorTakesOnlyDrains(t *testing.T) {
 		s.Must("drain --ip 127.2.0.2 -A -y --wait --ignore links")
 		s.Must("drain --ip 127.2.0.2 -A -y --wait --context west")
 		s.Must("drain --ip 127.2.0.2 -A -y --wait")
-		s.says("undrain --ip 127.2.0.2 -A --wait", 0, "drain ended")
+		s.says("undrain --ip 127.2.0.2 -A --wait", cli.ExitDiffers, "drain ended; it is disabled in the other site")
 	})
 }
 

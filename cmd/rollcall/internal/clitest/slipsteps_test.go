@@ -61,7 +61,7 @@ func borrows(want bool) func(*shop, clitest.Result) bool {
 }
 
 func watchesMinimum(s *shop, _ clitest.Result) bool {
-	r := s.Exec("drain orders 10.0.1.6:8080 -n prod --require-serving -g " + s.group)
+	r := s.Exec("drain orders 10.0.1.6:8080 -n prod -g " + s.group)
 	return strings.Contains(r.Stderr, "minimum")
 }
 
@@ -82,16 +82,16 @@ var (
 )
 
 var steps = []step{
-	{text: "drain {service:orders} {address:10.0.1.5:8080} -n {namespace:prod} --for {duration:15m} --yes --require-serving --wait --wait-timeout 60s --ignore silent", took: serves(0, 1, 1)},
+	{text: "drain {service:orders} {address:10.0.1.5:8080} -n {namespace:prod} --wait", took: serves(0, 1, 1)},
 	{text: "undrain {service:orders} {address:10.0.1.5:8080} -n {namespace:prod}", before: []string{"drain orders 10.0.1.5:8080 -n prod"}, took: serves(1, 1, 1)},
 	{text: "drain --ip {ip:10.0.1.5} -n {namespace:prod} --wait", took: serves(0, 1, 1)},
 	{text: "set {service:orders} {address:10.0.1.6:8080} -n {namespace:prod} --weight {number:0.1} --reason canary --wait", took: serves(1, 0.1, 1)},
 	{text: "set {service:orders} {address:10.0.1.6:8080} -n {namespace:prod} --clear", before: []string{"set orders 10.0.1.6:8080 -n prod --weight 0.1"}, took: serves(1, 1, 1)},
-	{text: `drain -n {namespace:prod} -m {label:zone}={label:a} --for {duration:2h} --reason "power work" --require-serving --wait`, took: serves(0, 1, 1)},
+	{text: `drain -n {namespace:prod} -m {label:zone}={label:a} --for {duration:2h} --reason "power work" --wait`, took: serves(0, 1, 1)},
 	{text: "drain -n {namespace:prod} -m {label:zone}={label:a} --undo", before: []string{"drain -n prod -m zone=a --yes"}, took: serves(1, 1, 1)},
 	{text: "services set {service:orders} -n {namespace:prod} --min-instances {number:3}", took: watchesMinimum, anew: "service"},
 	{text: "namespaces set {namespace:dev-feature} --fallback {namespace:dev}", took: borrows(true)},
-	{text: "namespaces set {namespace:dev-feature} --fallback {word:none} --wait --yes", before: []string{"namespaces set dev-feature --fallback dev --yes"}, took: borrows(false)},
+	{text: "namespaces set {namespace:dev-feature} --fallback {word:none} --wait --yes --allow outage", before: []string{"namespaces set dev-feature --fallback dev --yes"}, took: borrows(false)},
 
 	{text: "configs set {key:orders.yaml} -f {file:orders.yaml} -n {namespace:prod}", took: holds(newText, newText), anew: "key namespace group"},
 	{text: "configs set {key:orders.yaml} -f {file:orders.yaml} -n {namespace:prod} --gray-ips {ip:10.0.0.5} --reason 'larger pages' --wait", took: holds(newText, presentText)},
@@ -164,30 +164,21 @@ var manual = func() map[string]string {
 
 var hookTarget = regexp.MustCompile(`"http://rollcall:8848(/[^"]+)"`)
 
-// runHook sends the two requests of the guide's preStop hook for "SERVICE IP PORT [-n NAMESPACE]", and decides as its script does.
+// runHook sends the request of the guide's preStop hook for "SERVICE IP PORT [-n NAMESPACE]".
 func runHook(s *shop, text string) clitest.Result {
 	words := strings.Split(strings.ReplaceAll(text, `""`, ""), " ")
-	targets := hookTarget.FindAllStringSubmatch(manual["deploy"], -1)
-	if len(targets) != 2 || !strings.Contains(manual["deploy"], `*'check its '*) exit 1 ;;`) {
-		s.T.Fatalf("the hook has changed: %q", targets)
+	target := strings.NewReplacer("greeter", words[0], "$POD_IP", words[1], "8080", words[2]).Replace(hookTarget.FindStringSubmatch(manual["deploy"])[1])
+	if len(words) > 3 {
+		target += "&namespace=" + words[4]
 	}
-	own := strings.NewReplacer("greeter", words[0], "$POD_IP", words[1], "8080", words[2])
-	var report string
-	for i, request := range []struct{ method, namespace string }{{http.MethodPut, "&namespaceId="}, {http.MethodGet, "&namespace="}} {
-		target := own.Replace(targets[i][1])
-		if len(words) > 3 {
-			target += request.namespace + words[4]
-		}
-		answer, err := s.node.Call(request.method, target, "")
-		if err != nil {
-			s.T.Fatal(err)
-		}
-		report += answer.Body + "; "
+	answer, err := s.node.Call(http.MethodPost, target, "")
+	if err != nil {
+		s.T.Fatal(err)
 	}
-	if strings.Contains(report, "check its ") || !strings.Contains(report, `"done":true`) {
-		return clitest.Result{Code: 1, Stderr: report}
+	if answer.Status != http.StatusOK {
+		return clitest.Result{Code: 1, Stderr: answer.Body}
 	}
-	return clitest.Result{Stdout: report}
+	return clitest.Result{Stdout: answer.Body}
 }
 
 // changingLine is a command of the guide that changes what applications get.

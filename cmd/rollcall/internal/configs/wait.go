@@ -20,7 +20,9 @@ import (
 // rolloutInterval lies between two looks at the listeners.
 const rolloutInterval = 200 * time.Millisecond
 
-func addWait(cmd *cobra.Command) { cli.AddWait(cmd, "every listener has the new content", 30*time.Second) }
+func addWait(cmd *cobra.Command) {
+	cli.AddWait(cmd, "every listener has the new content", 30*time.Second)
+}
 
 // arrival is the last look at the clients of a step.
 type arrival struct {

@@ -23,7 +23,7 @@ func TestExport_KeepsAPermissionForAnImplicitNamespace(t *testing.T) {
 		whileEmpty := s.Must("export")
 		s.Stdin = whileEmpty
 		s.Must("diff -f - --prune")
-		s.Must("register -n dev busy 10.0.0.9:80 -m preserved.heart.beat.timeout=600000 -m preserved.ip.delete.timeout=900000")
+		s.Must("register -n dev --allow namespace-name busy 10.0.0.9:80 -m preserved.heart.beat.timeout=600000 -m preserved.ip.delete.timeout=900000")
 		inUse := s.Must("export")
 		s.Stdin = inUse
 		s.Must("diff -f - --prune")

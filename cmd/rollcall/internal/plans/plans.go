@@ -48,22 +48,30 @@ type Plan struct {
 
 // Ask gets the plan of some changes. repair is as in From.
 func Ask(ctx context.Context, s *cli.Session, request apiv1.PlanRequest, repair bool) (*Plan, error) {
-	unjudged := func(why string) (*Plan, error) {
-		return From(s, apiv1.DrainPlan{Judgement: planner.Unjudged(request.Changes, why)}, repair), nil
-	}
 	if len(request.Changes) > apiv1.MaxPlanChanges {
-		return unjudged(fmt.Sprintf("a plan takes at most %d changes", apiv1.MaxPlanChanges))
+		return unjudged(s, request, repair, fmt.Sprintf("a plan takes at most %d changes", apiv1.MaxPlanChanges)), nil
 	}
 	response, err := s.API.Plan(ctx, request, Guarded(s))
 	switch {
 	case err == nil:
 		return From(s, response, repair), nil
 	case api.Status(err) == http.StatusRequestEntityTooLarge:
-		return unjudged("the plan is too large: " + err.Error())
-	case repair && !request.Detail && !Guarded(s): // no repair waits for a plan, and its write gives its own error
-		return From(s, apiv1.DrainPlan{}, repair), nil
+		return unjudged(s, request, repair, "the plan is too large: "+err.Error()), nil
+	case Guarded(s), request.Detail, ctx.Err() != nil, api.Status(err) == http.StatusUnauthorized:
+		return nil, err
 	}
-	return nil, err
+	plan := unjudged(s, request, repair, "no node has made a plan")
+	if len(s.Unmet(plan.Stops)) > 0 {
+		return nil, err
+	}
+	return plan, nil // the change can do no harm, and its write gives its own error
+}
+
+func unjudged(s *cli.Session, request apiv1.PlanRequest, repair bool, why string) *Plan {
+	if repair {
+		request.Changes = nil
+	}
+	return From(s, apiv1.DrainPlan{Judgement: planner.Unjudged(request.Changes, why)}, repair)
 }
 
 // From takes the response of any route for plans. repair says that the command only ends drains.

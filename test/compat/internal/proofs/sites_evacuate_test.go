@@ -17,7 +17,7 @@ const (
 // evacuateInTurn evacuates east, after which both consumers hold west's provider. The evacuation of west is then
 // refused and leaves no drain. No list is ever empty.
 func (p *sitePair) evacuateInTurn(ctx context.Context, t *testing.T) {
-	p.east.admin.must(t, "drain "+p.east.selector()+" --require-serving --dry-run")
+	p.east.admin.must(t, "drain "+p.east.selector()+" --dry-run")
 	began := time.Now()
 	first := p.east.evacuate(t)
 	t.Logf("the evacuation took %d ms", time.Since(began).Milliseconds())
@@ -96,7 +96,7 @@ func (p *sitePair) wantServedBy(ctx context.Context, t *testing.T, inEast, inWes
 func (s *site) selector() string { return "-A --inside " + s.network + ".0/24" }
 
 func (s *site) evacuate(t *testing.T) result {
-	return s.admin.run(t, "drain "+s.selector()+" --reason test --yes --require-serving --wait-timeout 2m")
+	return s.admin.run(t, "drain "+s.selector()+" --reason test --yes --wait")
 }
 
 func (s *site) moveBack(t *testing.T) {

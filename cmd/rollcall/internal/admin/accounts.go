@@ -19,6 +19,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/security/permcheck"
 	"github.com/rollcall-io/rollcall/internal/text/input"
+	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 func newAccounts() *cobra.Command {
@@ -37,7 +38,7 @@ func newAccounts() *cobra.Command {
 		newBind(), newUnbind(),
 		newPermission("grant", http.MethodPut, "Give a role a permission", "Granted %s on %s to %s", "Granted %s on %s to %s"),
 		newPermission("revoke", http.MethodDelete, "Take a permission from a role", "Revoked %s on %s from %s",
-			"No permission of exactly %s on %s is granted to %s"))
+			"no permission of exactly %s on %s is granted to %s"))
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
 		users, err := api.List[apiv1.User](ctx, s.API, api.Path("users"), nil)
 		if err != nil {
@@ -111,7 +112,8 @@ func newUserDelete() *cobra.Command {
 		if err := s.Confirm("Clients that log in as " + args[0] + " will lose access. Go on?"); err != nil {
 			return err
 		}
-		return s.Remove(ctx, write(http.MethodDelete, "user", nil, "user", args[0]), "Deleted user %s", "There is no user %s", args[0])
+		r := write(http.MethodDelete, "user", nil, "user", args[0], "reason", s.Reason())
+		return withdraw(ctx, s, r, "Deleted user %s", "there is no user %s", args[0])
 	})
 }
 
@@ -121,13 +123,18 @@ func newPassword() *cobra.Command {
 		Short: "Change your own password or, as an administrator, set a user's",
 		Long: "Change your own password or, as an administrator, set a user's. A new password ends all logins of the user,\n" +
 			"so move running applications to a second user first. The present password changes nothing.\n" +
-			"From a pipe, your own change takes two lines: the present password, then the new one.",
-		Example:           "  rollcall accounts password\n  rollcall accounts password deploy < password.txt",
+			"From a pipe, your own change takes two lines: the present password, then the new one.\n" +
+			"A script needs --yes to replace the password of any user but admin.",
+		Example:           "  rollcall accounts password\n  rollcall accounts password deploy --yes < password.txt",
 		ValidArgsFunction: cli.Positional(userNames()),
 	})
 	cli.AddYes(cmd)
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
-		need, err := presentPassword(ctx, s, args)
+		caller, err := s.API.Whoami(ctx)
+		if err != nil {
+			return err
+		}
+		need, err := presentPassword(ctx, s, caller, args)
 		if err != nil {
 			return err
 		}
@@ -148,34 +155,34 @@ func newPassword() *cobra.Command {
 		}
 		if own {
 			put := api.Request{Method: http.MethodPut, Path: api.Path("whoami", "password"), Body: change}
-			return setPassword(ctx, s, put, "this user", "Changed your password; run rollcall login again")
+			return setPassword(ctx, s, put, caller.User, "Changed your password; run rollcall login again")
 		}
 		put := write(http.MethodPut, "user", apiv1.Password{Password: change.Password}, "user", args[0])
 		return setPassword(ctx, s, put, args[0], "Set the password of "+args[0])
 	})
 }
 
-// setPassword begins with a dry run. It does not send the present password again, since an older node might get it and end the logins.
+// setPassword begins with a dry run, which tells whether logins would end.
 func setPassword(ctx context.Context, s *cli.Session, put api.Request, user, done string) error {
 	trial := put
 	trial.Query = api.Query("dryRun", "true", "reason", s.Reason())
 	maps.Copy(trial.Query, put.Query)
 	trial.Repeatable = true
 	var plan apiv1.PasswordResult
-	err := s.API.Do(ctx, trial, &plan)
-	refusal, refused := errors.AsType[*api.Error](err)
-	switch {
-	case refused && refusal.Field == "dryRun": // up to 1.3.0, where every password ends the logins
-		plan.EndsLogins = true
-	case err != nil:
+	if err := s.API.Do(ctx, trial, &plan); err != nil {
 		return err
-	case !plan.Changed:
+	}
+	if !plan.Changed {
 		return s.Done(plan.Result, "That is the present password of %s (no change)", user)
 	}
 	if plan.EndsLogins {
 		plans.WarnOfLostAccess(s, plans.LogInAs(user), "until they are restarted with the new password",
 			"create a second user with the same roles, move the applications to it, and then delete the first")
-		if err := s.ConfirmAtTerminal("Change the password?"); err != nil {
+		confirm := s.Confirm
+		if user == account.FirstUser { // the operators' account, whose first or lost password an installation's script sets
+			confirm = s.ConfirmAtTerminal
+		}
+		if err := confirm("Change the password?"); err != nil {
 			return err
 		}
 	}
@@ -193,11 +200,8 @@ const (
 )
 
 // presentPassword fails for a caller who would be refused anyway.
-func presentPassword(ctx context.Context, s *cli.Session, args []string) (passwordNeed, error) {
-	caller, err := s.API.Whoami(ctx)
+func presentPassword(ctx context.Context, s *cli.Session, caller apiv1.Identity, args []string) (passwordNeed, error) {
 	switch {
-	case err != nil:
-		return needed, err
 	case len(args) == 0 && caller.User == "":
 		return needed, cli.Exitf(cli.ExitDenied, "you are not logged in: run rollcall login --user NAME first, or name the user whose password you want to set")
 	case len(args) == 0:
@@ -306,7 +310,7 @@ func newPermission(verb, method, short, done, unchanged string) *cobra.Command {
 		var result apiv1.Granted
 		r := write(method, "permission", nil, "role", args[0], "resource", args[1], "action", args[2], "reason", s.Reason())
 		if err := s.API.Do(ctx, r, &result); err != nil {
-			return withBindHint(s, err, args[0])
+			return withBindHint(s, err, account.Permission{Role: args[0], Resource: args[1], Action: args[2]})
 		}
 		if result.Warning != "" {
 			defer s.Note("Warning: %s", result.Warning)
@@ -317,6 +321,9 @@ func newPermission(verb, method, short, done, unchanged string) *cobra.Command {
 		if method == http.MethodPut {
 			defer noteBypasses(ctx, s, args[0])
 		}
+		if !result.Changed && method == http.MethodDelete {
+			return cli.Exitf(cli.ExitNotFound, unchanged, args[2], args[1], args[0])
+		}
 		if !result.Changed {
 			return s.Done(result, unchanged+" (no change)", args[2], args[1], args[0])
 		}
@@ -324,12 +331,13 @@ func newPermission(verb, method, short, done, unchanged string) *cobra.Command {
 	})
 }
 
-// withBindHint adds the next step to the refusal of an unknown role, which has no code of its own.
-func withBindHint(s *cli.Session, err error, role string) error {
-	if !strings.HasSuffix(err.Error(), "no such role") {
+// withBindHint adds the next step to the refusal of an unknown role: the only one that blames a well-formed name.
+func withBindHint(s *cli.Session, err error, p account.Permission) error {
+	refusal, refused := errors.AsType[*api.Error](err)
+	if !refused || refusal.Field != "role" || account.ValidatePermission(p) != nil {
 		return err
 	}
-	return fmt.Errorf("%w. A role exists once a user has it, so first run: %s", err, s.CommandLine("accounts", "bind", "USER", role))
+	return fmt.Errorf("%w. A role exists once a user has it, so first run: %s", err, s.CommandLine("accounts", "bind", "USER", p.Role))
 }
 
 // noteBypasses names the users whom a role should make draft, or lets publish what they should draft.

@@ -74,14 +74,12 @@ func newUnbind() *cobra.Command {
 		if err := confirmWithdrawal(ctx, s, args[1], withoutUser(args[0])); err != nil {
 			return err
 		}
-		var result apiv1.Withdrawn
-		if err := s.API.Do(ctx, write(http.MethodDelete, "role", nil, "user", args[0], "role", args[1], "reason", s.Reason()), &result); err != nil {
-			return err
-		}
-		if !result.Changed && resemblesAdmin(args[1]) {
-			defer s.Note("Warning: %s is an ordinary role, so an administrator stays one. If you meant %s, run: %s", args[1], account.RoleAdmin,
+		r := write(http.MethodDelete, "role", nil, "user", args[0], "role", args[1], "reason", s.Reason())
+		err := withdraw(ctx, s, r, "%s no longer has the role %s", "there is no binding of %s to the role %s", args[0], args[1])
+		if err != nil && resemblesAdmin(args[1]) {
+			return fmt.Errorf("%w\n%s is an ordinary role, so an administrator stays one. If you meant %s, run: %s", err, args[1], account.RoleAdmin,
 				s.CommandLine("accounts", "unbind", args[0], account.RoleAdmin))
 		}
-		return s.Removed(result, "%s no longer has the role %s", "There is no binding of %s to the role %s", args[0], args[1])
+		return err
 	})
 }

@@ -20,13 +20,12 @@ func TestBindings_WarnOfAMisspeltAdministratorRole(t *testing.T) {
 			{"bind ann ROLE_ADMIN", ""},
 			{"bind ann admin", ""},
 			{"unbind ann ROLE_admin", ""}, // which corrects the slip
-			{"unbind ann ROLE_admin", "rollcall accounts unbind ann ROLE_ADMIN"},
-			{"unbind ann shop", ""},
 		} {
 			if r := s.Exec("accounts " + c.line); r.Code != cli.ExitOK || (r.Stderr == "") != (c.warning == "") || !strings.Contains(r.Stderr, c.warning) {
 				s.T.Errorf("%s: %+v", c.line, r)
 			}
 		}
+		s.Fails("accounts unbind ann ROLE_admin", cli.ExitNotFound, "rollcall accounts unbind ann ROLE_ADMIN")
 	})
 }
 

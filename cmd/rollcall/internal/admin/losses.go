@@ -36,8 +36,8 @@ func rightsIn(roles []apiv1.Role) map[right]bool {
 	return rights
 }
 
-// confirmWithdrawal warns and asks if withdraw, applied to a role, leaves some user with fewer rights.
-func confirmWithdrawal(ctx context.Context, s *cli.Session, role string, withdraw func(*apiv1.Role)) error {
+// confirmWithdrawal warns and asks if remove, applied to a role, leaves some user with fewer rights.
+func confirmWithdrawal(ctx context.Context, s *cli.Session, role string, remove func(*apiv1.Role)) error {
 	roles, err := api.List[apiv1.Role](ctx, s.API, api.Path("roles"), nil)
 	if err != nil {
 		return err
@@ -47,7 +47,7 @@ func confirmWithdrawal(ctx context.Context, s *cli.Session, role string, withdra
 		return nil
 	}
 	before := rightsIn(roles)
-	withdraw(&roles[i])
+	remove(&roles[i])
 	after := rightsIn(roles)
 	var users []string
 	for r := range before {
@@ -60,7 +60,7 @@ func confirmWithdrawal(ctx context.Context, s *cli.Session, role string, withdra
 	}
 	slices.Sort(users)
 	plans.WarnOfLostAccess(s, plans.LogInAs(slices.Compact(users)...), "unless their other permissions are enough", "first grant what they still need")
-	return s.ConfirmAtTerminal("Go on?")
+	return s.Confirm("Go on?")
 }
 
 // withoutUser takes a person from the directory in any spelling, as a node does.

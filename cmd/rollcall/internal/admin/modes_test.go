@@ -68,7 +68,7 @@ func TestLogin_AdministersAnOpenClusterFromElsewhere(t *testing.T) {
 
 		s.expect(clitest.AdminPassword, "login --user admin", 0, "Logged in to default as admin")
 		s.expect("", "whoami", 0, "admin yes ROLE_ADMIN", "do not limit it")
-		s.Must("switches set pushEnabled false")
+		s.Must("switches set pushEnabled false --yes")
 		token := s.savedToken()
 		s.Must("logout")
 		s.T.Setenv(cli.EnvToken, token)

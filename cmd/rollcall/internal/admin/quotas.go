@@ -204,8 +204,8 @@ func newQuotaDelete() *cobra.Command {
 		Short:   "Remove all limits of a namespace",
 		Example: "  rollcall quotas delete staging",
 	}), func(ctx context.Context, s *cli.Session, namespace string) error {
-		return s.Remove(ctx, write(http.MethodDelete, "quota", nil, "namespace", namespace),
-			"Removed the quota of namespace %s", "There is no quota of namespace %s", namespace)
+		return withdraw(ctx, s, write(http.MethodDelete, "quota", nil, "namespace", namespace, "reason", s.Reason()),
+			"Removed the quota of namespace %s", "there is no quota of namespace %s", namespace)
 	})
 }
 

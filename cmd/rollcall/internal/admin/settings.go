@@ -24,6 +24,22 @@ func Commands() []*cobra.Command {
 	}
 }
 
+// withdraw sends a request that takes something away. It fails if that was not there, since what was meant is then
+// still in force. Both formats take args.
+func withdraw(ctx context.Context, s *cli.Session, r api.Request, done, absent string, args ...any) error {
+	var result apiv1.Withdrawn
+	if err := s.API.Do(ctx, r, &result); err != nil {
+		return err
+	}
+	if result.Warning != "" {
+		defer s.Note("Warning: %s", result.Warning)
+	}
+	if !result.Changed {
+		return cli.Exitf(cli.ExitNotFound, absent, args...)
+	}
+	return s.Done(result, done, args...)
+}
+
 // write is a change of the resource that the names and values in selector select.
 func write(method, resource string, body any, selector ...string) api.Request {
 	return api.Request{Method: method, Path: api.Path(resource), Query: api.Query(selector...), Body: body}
@@ -34,7 +50,7 @@ func newSwitches() *cobra.Command {
 		Use:     "switches",
 		GroupID: cli.GroupCluster,
 		Short:   "List and change the settings that all nodes share",
-		Example: "  rollcall switches\n  rollcall switches set pushEnabled false",
+		Example: "  rollcall switches\n  rollcall switches set expireInstance false",
 	})
 	set := cli.AddReason(&cobra.Command{
 		Use:               "set NAME VALUE",
@@ -45,8 +61,11 @@ func newSwitches() *cobra.Command {
 	cli.AddYes(set)
 	cmd.AddCommand(cli.Remote(set, func(ctx context.Context, s *cli.Session, args []string) error {
 		if harm := plans.HarmOfSwitch(args[0], args[1]); harm != "" {
+			if err := s.RequireAdmin(ctx, "set switches"); err != nil {
+				return err
+			}
 			s.Note("Warning: %s.", harm)
-			if err := s.ConfirmAtTerminal("Go on?"); err != nil {
+			if err := s.Confirm("Go on?"); err != nil {
 				return err
 			}
 		}

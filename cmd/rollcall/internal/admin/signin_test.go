@@ -100,12 +100,12 @@ func TestRemovals_DoNotClaimWhatWasNotThere(t *testing.T) {
 	s, token := signInShell(t, 1, func(o *server.Options) { o.OIDC = provider.Settings() })
 	t.Setenv(cli.EnvName("token"), token)
 	for line, want := range map[string]string{
-		"accounts delete ann --yes":   "There is no user ann (no change)",
-		"accounts unbind ann dev":     "There is no binding of ann to the role dev (no change)",
-		"accounts revoke dev a:*:* r": "No permission of exactly r on a:*:* is granted to dev (no change)",
-		"quotas delete public":        "There is no quota of namespace public (no change)",
+		"accounts delete ann --yes":   "there is no user ann",
+		"accounts unbind ann dev":     "there is no binding of ann to the role dev",
+		"accounts revoke dev a:*:* r": "no permission of exactly r on a:*:* is granted to dev",
+		"quotas delete public":        "there is no quota of namespace public",
 	} {
-		says(t, s.Must(line), want)
+		s.Fails(line, cli.ExitNotFound, want)
 	}
 	s.Must("accounts bind OIDC_ann dev --subject 1")
 	s.Must("accounts bind OIDC_ann@example.com dev --subject 2")

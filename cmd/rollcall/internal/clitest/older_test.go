@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
-	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
 
 func TestOlderNode_FailsNoCommandForLackOfMistakes(t *testing.T) {
@@ -37,25 +36,5 @@ func TestOlderNode_IsNotTakenToSayThatAConfigurationExists(t *testing.T) {
 		})
 		d.T.Setenv(cli.EnvName("addr"), older)
 		d.prints("apps orders", 0, "orders.yaml", "!yes")
-	})
-}
-
-func TestOlderNode_EndsLoginsForAnyPasswordSoTheCommandWarns(t *testing.T) {
-	t.Chdir(t.TempDir())
-	memnet.Test(t, func(t *testing.T) {
-		s := openSite(t, 1, nil)
-		older := inFrontOf(t, s.cluster.Members()[0].HTTP, func(r *http.Request, pass func() *httptest.ResponseRecorder) (int, string) {
-			if r.URL.Query().Has("dryRun") {
-				return http.StatusBadRequest, `{"error":{"code":"invalid_argument","field":"dryRun","message":"unknown parameter dryRun"}}`
-			}
-			response := pass()
-			return response.Code, response.Body.String()
-		})
-		t.Setenv(cli.EnvName("addr"), s.Through(strings.TrimPrefix(older, " --addr ")))
-		s.Stdin = shopPassword
-		s.Must("accounts password shop")
-		if said, acted := s.BeforeActing(); !acted || !strings.Contains(said, losesAccess) {
-			t.Errorf("it has sent a change: %t, after %q", acted, said)
-		}
 	})
 }

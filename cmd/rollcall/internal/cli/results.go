@@ -116,16 +116,26 @@ func (l Listing[T]) Fetch(ctx context.Context, s *Session, resource string, filt
 	return l.Print(s, items)
 }
 
-// Print prints the items.
+// Print prints the items. It fails if there are none because a guessed command was read as a name.
 func (l Listing[T]) Print(s *Session, items []T) error {
 	if hint := misreading(s.Cmd, true); hint != "" && len(items) == 0 {
-		defer s.Note("%s", hint)
+		if s.Cmd.Flags().NArg() == 0 {
+			defer s.Note("%s", hint)
+		} else if !s.namesService(s.Cmd.Flags().Arg(0)) {
+			return Usagef("nothing has that name, and nothing was changed") // Execute adds the hint
+		}
 	}
 	if len(items) == 0 && s.Format == output.Table {
 		s.Note("%s", l.Empty)
 		return nil
 	}
 	return s.Print(items, func(t *output.Text) { l.Render(t, items) })
+}
+
+// namesService reports whether some namespace has a service of a name, which may be a word such as search.
+func (s *Session) namesService(name string) bool {
+	found, _ := api.First[apiv1.Service](s.Cmd.Context(), s.API, api.Path("services"), api.Query("service", name), 1)
+	return len(found) > 0
 }
 
 // Render adds the header, the rows and the names to t.

@@ -34,13 +34,14 @@ type entrance struct {
 	grpcPort         int  // 0 without gRPC
 	ownGRPCPort      int  // the member's, if the command was given its own HTTP port
 	given            bool // it is the command's, not a member's own
+	otherOffset      bool // some member's gRPC port is not where SDKs look by default, so they may be set to another
 	greets           bool // its gRPC port is known to take plain text
 
 	httpErr, grpcErr error
 }
 
-// checkPorts tries the command's addresses as an SDK would, and the members' own. A failure is only a warning: the
-// clients may live in another network than the operator.
+// checkPorts tries the command's addresses as an SDK would, and the members' own. Only an address that takes HTTP
+// but no gRPC fails. The rest are warnings: the clients may live in another network than the operator.
 func checkPorts(ctx context.Context, c *api.Client, nodes []apiv1.NodeDiagnostics) (findings []finding) {
 	given := givenEntrances(c.Config().Addrs, nodes)
 	others := otherMembers(given, nodes, c.Host())
@@ -92,6 +93,7 @@ func otherMembers(given []*entrance, nodes []apiv1.NodeDiagnostics, anyHost stri
 // givenEntrances leaves out a URL without a port or with a prefix, which leads to a web proxy and is no address for an SDK.
 func givenEntrances(urls []string, nodes []apiv1.NodeDiagnostics) (given []*entrance) {
 	servesGRPC, hasTLS := false, false
+	otherOffset := slices.ContainsFunc(nodes, hasOtherOffset)
 	for _, n := range nodes {
 		servesGRPC = servesGRPC || n.GRPCPort != 0
 		hasTLS = hasTLS || slices.ContainsFunc(n.Certificates, func(c apiv1.Certificate) bool { return c.Port == "grpc" })
@@ -103,13 +105,18 @@ func givenEntrances(urls []string, nodes []apiv1.NodeDiagnostics) (given []*entr
 		if err != nil || hasPrefix {
 			continue
 		}
-		e := &entrance{host: u.Hostname(), port: u.Port(), given: true, greets: !hasTLS && u.Scheme == "http"}
+		e := &entrance{host: u.Hostname(), port: u.Port(), given: true, otherOffset: otherOffset, greets: !hasTLS && u.Scheme == "http"}
 		if servesGRPC {
 			e.grpcPort = port + grpcOffset
 		}
 		given = append(given, e)
 	}
 	return given
+}
+
+func hasOtherOffset(n apiv1.NodeDiagnostics) bool {
+	_, port, _ := net.SplitHostPort(n.HTTPAddress) // the node has validated it
+	return n.GRPCPort != 0 && port != strconv.Itoa(n.GRPCPort-grpcOffset)
 }
 
 func (e *entrance) try(ctx context.Context) {
@@ -135,12 +142,16 @@ func (e *entrance) finding() finding {
 	case e.httpErr != nil:
 		return finding{check, e.node, warned, e.httpErr.Error(), open}
 	case e.grpcErr != nil && e.given:
-		advice := fmt.Sprintf("an SDK that is given %s also needs port %d; if applications use this address, open or forward %[2]d as TCP to the gRPC port",
+		advice := fmt.Sprintf("an SDK that is given %s also needs port %d; run doctor at an address that applications use, "+
+			"or open or forward %[2]d as TCP to the gRPC port",
 			address, e.grpcPort)
 		if e.ownGRPCPort != 0 && e.ownGRPCPort != e.grpcPort {
 			advice += fmt.Sprintf(", which --grpc-addr has put at %d, unless the SDKs are set to that", e.ownGRPCPort)
 		}
-		return finding{check, e.node, warned, e.grpcErr.Error(), advice}
+		if e.otherOffset {
+			return finding{check, e.node, warned, e.grpcErr.Error(), advice}
+		}
+		return finding{check, e.node, failed, e.grpcErr.Error(), advice}
 	case e.grpcErr != nil:
 		return finding{check, e.node, warned, e.grpcErr.Error(), open}
 	case e.grpcPort != 0:

@@ -69,16 +69,19 @@ func TestDoctor_TriesThePortsThatAnSDKWould(t *testing.T) {
 		serve(t, "127.0.0.1:19844", func(c net.Conn) { _, _ = io.WriteString(c, "HTTP/1.1 400 Bad Request\r\n\r\n") })
 
 		s := clitest.New(t, Commands)
+		s.Until("doctor --addr "+httpAddr, clitest.Succeeds)
 		for addr, want := range map[string]string{
 			"127.0.0.1:8848":                  `ok +this machine reaches 127.0.0.1:8848 and 9848`,
 			"127.0.0.1:18841":                 `ok +this machine reaches 127.0.0.1:18841 and 19841`,
-			"127.0.0.1:18842":                 `(?s)warn [^\n]*19842.*forward 19842 as TCP to the gRPC port`,
-			"127.0.0.1:18843":                 `warn .*19843 does not answer as a gRPC port`,
-			"127.0.0.1:18844":                 `warn .*19844 does not answer as a gRPC port`,
-			"127.0.0.1:18841,127.0.0.1:18842": `warn .*19842`,
+			"127.0.0.1:18842":                 `(?s)FAIL [^\n]*19842.*forward 19842 as TCP to the gRPC port`,
+			"127.0.0.1:18843":                 `FAIL .*19843 does not answer as a gRPC port`,
+			"127.0.0.1:18844":                 `FAIL .*19844 does not answer as a gRPC port`,
+			"127.0.0.1:18841,127.0.0.1:18842": `FAIL .*19842`,
 		} {
-			if out := s.Until("doctor --addr "+addr, clitest.Succeeds).Stdout; !regexp.MustCompile(want).MatchString(out) {
-				t.Errorf("%s: want %s in\n%s", addr, want, out)
+			r := s.Exec("doctor --addr " + addr)
+			fails := strings.Contains(want, "FAIL")
+			if !regexp.MustCompile(want).MatchString(r.Stdout) || (r.Code == cli.ExitFailure) != fails {
+				t.Errorf("%s: want %s in\n%+v", addr, want, r)
 			}
 		}
 		s.Fails("doctor --addr 127.0.0.1:19841", cli.ExitUnavailable, "127.0.0.1:19841 is a gRPC port")
@@ -106,6 +109,8 @@ func TestCheckPorts_WarnsOfAMembersOwnPortOnlyWhereClientsMayUseIt(t *testing.T)
 			{"127.0.1.1:8849,127.0.1.1:8848", []apiv1.NodeDiagnostics{lone}, ":warn lone:ok"},
 			{"http://127.0.0.1:18848/rollcall", []apiv1.NodeDiagnostics{open}, "open:ok"},
 			{"127.0.1.1", []apiv1.NodeDiagnostics{open, {ID: "grpc", HTTPAddress: "127.0.1.2:8848", GRPCPort: 9848}}, "open:ok grpc:warn"},
+			{"127.0.0.1:18848", []apiv1.NodeDiagnostics{{ID: "usual", HTTPAddress: ":8848", GRPCPort: 9848}}, "usual:" + failed},
+			{"127.0.0.1:18848", []apiv1.NodeDiagnostics{{ID: "moved", HTTPAddress: ":8848", GRPCPort: 9900}}, "moved:warn"},
 		} {
 			client, err := api.New(api.Config{Addrs: strings.Split(c.addr, ",")})
 			if err != nil {

@@ -74,7 +74,7 @@ class Migration:
         return {c["dataId"]: c["formal"]["revision"] for c in items}
 
     def copy(self) -> None:
-        self.expect("import", 0, "Not copied: 200 configurations")
+        self.expect("import --configs=false", 0, "Not copied: 200 configurations")
         writes = itertools.count()
         with contextlib.closing(Proxy(ROLLCALL, lambda path: "/configs/changes" in path and next(writes) > 0)) as gate:
             first = self.start("import", *self.command("import --configs", self.args.nacos, gate.address))

@@ -140,7 +140,7 @@ func (m *migration) confirmWithdrawal(dryRun bool) error {
 	if dryRun {
 		return nil
 	}
-	return m.ConfirmAtTerminal("Go on?")
+	return m.Confirm("Go on?")
 }
 
 // copyNames creates the missing users, without passwords and roles. a may be nil.

@@ -180,7 +180,7 @@ func TestImport_CompletesUsersWhoseNamesWereCopied(t *testing.T) {
 				}
 				sh.Fails("import --take * "+source, cli.ExitNotFound, "no difference")
 				sh.Fails("import --take user/weak "+source, 1, "cannot settle")
-				sh.Must("import --take user/ann --keep user/weak " + source)
+				sh.Must("import --yes --take user/ann --keep user/weak " + source)
 				if v := verdictOf(sh, source); !v.Safe || len(v.Findings) != 1 || !ours.as("ann", "old").may(readProd) {
 					t.Errorf("%+v", v)
 				}
@@ -226,7 +226,7 @@ func TestSwitchOff_NamesEveryChangeOfAnAccount(t *testing.T) {
 			if len(f) != 1 || !strings.HasSuffix(c.settle, " "+f[0].Name) || !strings.Contains(f[0].Detail, c.detail) || v.Safe == c.blocks {
 				t.Fatalf("seed %d, %+v: safe %v with %+v", seed, c, v.Safe, f)
 			}
-			sh.Must("import " + c.settle + " " + source)
+			sh.Must("import --yes " + c.settle + " " + source)
 		}
 		if v := verdictOf(sh, source); !v.Safe {
 			t.Errorf("after the last remedy: %+v", v)
@@ -346,7 +346,7 @@ func TestImport_NacosAdministratorKeepsANarrowerRole(t *testing.T) {
 		if boss := ours.as("boss", "new"); !boss.may(readProd) || boss.may(administer) {
 			t.Error("boss must have the password from Nacos, and only the role from rollcall")
 		}
-		if sh.Must("import --take user/boss " + source); ours.as("boss", "new").may(readProd) {
+		if sh.Must("import --yes --take user/boss " + source); ours.as("boss", "new").may(readProd) {
 			t.Error("--take must remove the role")
 		}
 	})

@@ -125,7 +125,7 @@ func TestRecordedMCPServers_ArriveWholeAndStopBlocking(t *testing.T) {
 		if out := sh.Must("import --configs --dry-run " + source); strings.Contains(out, "ai:") {
 			t.Errorf("the preview leaves some behind:\n%s", out)
 		}
-		if out := sh.Must("import " + source); !strings.Contains(out, "Stays in Nacos: ai:mcp/prod/weather (not in rollcall)") {
+		if out := sh.Must("import --configs=false " + source); !strings.Contains(out, "Stays in Nacos: ai:mcp/prod/weather (not in rollcall)") {
 			t.Errorf("without --configs:\n%s", out)
 		}
 		out := sh.Must("import --configs " + source)

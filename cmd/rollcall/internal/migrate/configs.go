@@ -10,10 +10,12 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/configsync"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
@@ -27,6 +29,38 @@ type configsPart struct {
 
 func (m *migration) checkConfigs(ctx context.Context) error {
 	return configsync.Rollcall{API: m.API, Limiter: m.limiter}.Check(ctx)
+}
+
+// includeConfigs turns --configs on if the source has configurations, and fails if they cannot be copied.
+// A source without any must not end the cluster's wait for an import.
+func (m *migration) includeConfigs(ctx context.Context) error {
+	counts, err := m.source.CountConfigs(ctx, m.namespaces)
+	if nacos.LacksRoute(err) {
+		return nil
+	}
+	if err != nil || total(counts) == 0 {
+		return err
+	}
+	m.configs = true
+	if err := m.checkName(); err != nil {
+		return err
+	}
+	return m.checkConfigs(ctx)
+}
+
+// checkName fails if --name cannot be the group of the records of copied configurations.
+func (m *migration) checkName() error {
+	if config.NewKey("", m.name, "any").Validate() != nil {
+		return cli.Usagef("--name %q: with --configs it must be valid as a group: letters, digits and _-.:", m.name)
+	}
+	return nil
+}
+
+func total(counts map[string]int) (sum int) {
+	for _, count := range counts {
+		sum += count
+	}
+	return sum
 }
 
 func (m *migration) newSyncer() *configsync.Syncer {
@@ -50,14 +84,10 @@ func (m *migration) configsResult(ctx context.Context, mode configsync.Mode) (co
 	}
 	counts, err := m.source.CountConfigs(ctx, m.namespaces)
 	if err != nil {
-		m.Note("Cannot count the configurations, which only --configs includes: %v", err)
+		m.Note("Cannot count the configurations, which are left out: %v", err)
 		return configsPart{}, ctx.Err()
 	}
-	left := 0
-	for _, count := range counts {
-		left += count
-	}
-	return configsPart{ConfigsLeft: &left}, nil
+	return configsPart{ConfigsLeft: new(total(counts))}, nil
 }
 
 func (p configsPart) items(keep func(configsync.Item) bool) []configsync.Item {

@@ -57,7 +57,7 @@ func TestImport_ConfigsTellWhichSideChanged(t *testing.T) {
 		ours.publish("own", "1")
 		sh := ours.shell(t)
 		run := func(line string) { sh.Record(line+" SOURCE", sh.Exec(line+" "+sourceURL(theirs.base)+fast)) }
-		run("import -n public")
+		run("import -n public --configs=false")
 		run("compare")
 		run("import -n ghost --configs --dry-run")
 		run("import -n public --configs")

@@ -103,7 +103,8 @@ func (m *migration) writeCopy(ctx context.Context, s *survey, users *accounts, f
 		return err
 	}
 	m.noteChecks(ctx, s.Inventory)
-	configs, err := m.configsResult(ctx, configsync.Mode{Copy: true, Overwrite: f.overwrite, DryRun: f.dryRun})
+	overwrite := f.overwrite && m.Cmd.Flags().Changed("configs") // only who names configurations undoes their edits
+	configs, err := m.configsResult(ctx, configsync.Mode{Copy: true, Overwrite: overwrite, DryRun: f.dryRun})
 	if err != nil {
 		copies, _, _ := configs.countKeys()
 		return fmt.Errorf("configurations: %w\nImported %s so far: run the import again to continue",

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -30,25 +31,25 @@ func newImport() *cobra.Command {
 		Use:     "import SOURCE",
 		GroupID: cli.GroupChange,
 		Short:   "Copy from Nacos; with --follow, bridge both registries while clients move",
-		Long: `Copy namespaces, service settings, persistent instances and the names of accounts; with
---configs also configurations. The copy adds what is missing and deletes nothing: after an
-interruption, run it again. --configs includes the MCP servers and agent cards of Nacos 3; its
-other AI resources are named, but not copied.
+		Long: `Copy namespaces, service settings, persistent instances, the names of accounts and, unless
+--configs=false, configurations. The copy adds what is missing and deletes nothing: after an
+interruption, run it again. Configurations include the MCP servers and agent cards of Nacos 3;
+its other AI resources are named, but not copied.
 
 --accounts copies users with their passwords, roles and permissions, and names what it leaves
 out. A user or role that has other rights in rollcall stays as it is, also with --overwrite. For
 accounts alone, SOURCE can be a SQL dump of Nacos' database, or - for standard input.
 
 --follow then mirrors the ephemeral instances of each registry into the other until it is
-stopped, so that clients can move one by one, and move back. With --configs it also copies
-changes and deletions of configurations from Nacos, and reports those edited on both sides.
+stopped, so that clients can move one by one, and move back. Only with --configs does it copy
+configurations, follow their changes and deletions in Nacos, and report those edited on both sides.
 The keys by which Dubbo's consumers find providers cross in both directions.
 
 --take and --keep settle differences that compare has named, and change nothing else. Both can
 be repeated, and * stands for any text. With --take, * selects only differences that block, and
 neither a deletion nor an instance with an override. Accounts are named user/NAME and role/NAME,
 and AI resources ai:KIND/NAMESPACE/NAME.`,
-		Example: `  rollcall import nacos://nacos.internal --configs --dry-run
+		Example: `  rollcall import nacos://nacos.internal --dry-run
   rollcall import nacos://admin@n1,n2,n3 -n public,prod
   rollcall import nacos.sql --accounts --admin nacos
   rollcall import nacos://nacos.internal --configs --follow --skip-copy
@@ -56,7 +57,7 @@ and AI resources ai:KIND/NAMESPACE/NAME.`,
 	}
 	var f importFlags
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "show the changes without making them")
-	cmd.Flags().BoolVar(&f.overwrite, "overwrite", false, "also replace what has other values in rollcall")
+	cmd.Flags().BoolVar(&f.overwrite, "overwrite", false, "also replace what has other values in rollcall; configurations only with --configs")
 	cmd.Flags().BoolVar(&f.follow, "follow", false, "keep mirroring ephemeral instances in both directions")
 	cmd.Flags().StringArrayVar(&f.take, "take", nil, "give rollcall Nacos' side of the difference with this `name`, even a deletion")
 	cmd.Flags().StringArrayVar(&f.keep, "keep", nil, "accept rollcall's side of the difference with this `name`")
@@ -65,7 +66,7 @@ and AI resources ai:KIND/NAMESPACE/NAME.`,
 	cli.AddYes(cmd)
 	following := f.followFlags()
 	cmd.Flags().AddFlagSet(following)
-	return withSource(cmd, time.Second, func(ctx context.Context, m *migration) error {
+	withSource(cmd, time.Second, func(ctx context.Context, m *migration) error {
 		if err := cmp.Or(f.validate(following), f.validateAccounts(m)); err != nil {
 			return err
 		}
@@ -74,6 +75,8 @@ and AI resources ai:KIND/NAMESPACE/NAME.`,
 		}
 		return m.runImport(ctx, f)
 	})
+	cmd.Flag("configs").Usage = "include configurations; the default, except with --follow"
+	return cmd
 }
 
 func (f *importFlags) followFlags() *pflag.FlagSet {
@@ -136,6 +139,11 @@ func (m *migration) runImport(ctx context.Context, f importFlags) error {
 	}
 	if f.skipCopy {
 		return m.follow(ctx, f)
+	}
+	if !f.follow && !m.Cmd.Flags().Changed("configs") {
+		if err := m.includeConfigs(ctx); err != nil {
+			return fmt.Errorf("configurations: %w\nNothing was changed. To import all else, pass --configs=false", err)
+		}
 	}
 	result, err := m.copy(ctx, f)
 	if err == nil {

@@ -13,7 +13,7 @@ func TestImport_OfAllConfigsEndsTheWait(t *testing.T) {
 		theirs, ours := startPair(t, func(o *server.Options) { o.AwaitConfigImport = true })
 		theirs.publish("a", "1")
 		sh, source := ours.shell(t), " "+sourceURL(theirs.base)+fast
-		for _, line := range []string{"import", "import --configs --dry-run", "import --configs -n public"} {
+		for _, line := range []string{"import --configs=false", "import --configs --dry-run", "import --configs -n public"} {
 			if sh.Must(line + source); !strings.Contains(ours.contents("absent"), "not been imported") {
 				t.Fatalf("%s has ended the wait", line)
 			}

@@ -161,7 +161,7 @@ func TestRecordedNacos_MovesAndCanBeSwitchedOff(t *testing.T) {
 			}
 		}
 		unchecked := before.serve(t, responding("/operator/switches", http.StatusOK, `{"healthCheckEnabled":false}`))
-		prints("import "+unchecked+fast, cli.ExitOK, "Not copied: 200 configurations", "Health checks are off", "lists no cluster without instances")
+		prints("import --configs=false "+unchecked+fast, cli.ExitOK, "Not copied: 200 configurations", "Health checks are off", "lists no cluster without instances")
 		if check := node.Node.State().Service(registry.NewServiceKey("staging", "G0", "svc-2")).Clusters[0].Checker; check.ExpectedCode != http.StatusOK {
 			t.Errorf("Nacos stores 204 and accepts 200; rollcall has %+v", check)
 		}

@@ -24,7 +24,6 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/configsync"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 )
@@ -108,8 +107,8 @@ func withSource(cmd *cobra.Command, interval time.Duration, action func(context.
 			return cli.Usagef("--namespace holds an empty id: the default namespace is public")
 		case m.name == "" || m.name == bridge.RollcallName:
 			return cli.Usagef("--name %q: must be neither empty nor %s", m.name, bridge.RollcallName)
-		case m.configs && config.NewKey("", m.name, "any").Validate() != nil:
-			return cli.Usagef("--name %q: with --configs it must be valid as a group: letters, digits and _-.:", m.name)
+		case m.configs && m.checkName() != nil:
+			return m.checkName()
 		}
 		m.Session, m.source, m.limiter = s, nacos.New(cfg), rate.NewLimiter(rate.Limit(cfg.Rate), api.Workers)
 		m.syncer = m.newSyncer()

@@ -38,7 +38,7 @@ func TestImport_IntoAnOpenClusterLeavesOnlyAdministrationToALogin(t *testing.T) 
 		if got := ours.contents("a"); !strings.Contains(got, "not been imported") {
 			t.Errorf("a refused import has written %q", got)
 		}
-		sh.Fails("import "+source, cli.ExitOK, "Leaving out the names of 1 user")
+		sh.Fails("import --configs=false "+source, cli.ExitOK, "Leaving out the names of 1 user")
 		sh.Fails("import --configs "+source, cli.ExitFailure, "still waits, because only an administrator")
 		if got := ours.contents("a"); got != "1" {
 			t.Errorf("clients get %q", got)

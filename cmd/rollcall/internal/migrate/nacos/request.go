@@ -45,6 +45,11 @@ func IsRefusal(err error) bool {
 // IsDenied reports whether the server refused the credentials or the permission.
 func IsDenied(err error) bool { return hasStatus(err, http.StatusUnauthorized, http.StatusForbidden) }
 
+// LacksRoute reports whether the server does not have a route, as a Nacos that runs only for naming.
+func LacksRoute(err error) bool {
+	return hasStatus(err, http.StatusNotFound, http.StatusNotImplemented)
+}
+
 func hasStatus(err error, statuses ...int) bool {
 	e, ok := errors.AsType[*Error](err)
 	return ok && slices.Contains(statuses, e.Status)

@@ -119,13 +119,14 @@ func (n Node) probeJoinList(ctx context.Context) []apiv1.PeerProbe {
 		dials.Go(func() { n.dial(ctx, &probes[i]) })
 	}
 	dials.Wait()
-	return slices.DeleteFunc(probes, func(p apiv1.PeerProbe) bool { return !strings.Contains(p.Error, " is of cluster ") })
+	return slices.DeleteFunc(probes, func(p apiv1.PeerProbe) bool { return len(p.Clusters) == 0 })
 }
 
 func (n Node) dial(ctx context.Context, p *apiv1.PeerProbe) {
 	err := n.Cluster.ProbePeer(ctx, p.ID, p.Address)
 	if err != nil {
 		p.Error = err.Error()
+		p.Clusters = clustersIn(p.Error)
 	}
 	op, ok := errors.AsType[*net.OpError](err)
 	p.Reached = !ok || op.Op != "dial"

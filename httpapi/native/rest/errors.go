@@ -94,7 +94,7 @@ func Translate(err error) apiv1.Error {
 		}
 		renamed := *e
 		renamed.Field = cmp.Or(fieldNames[e.Field], e.Field)
-		return apiv1.Error{Code: code, Message: renamed.Error(), Field: renamed.Field}
+		return apiv1.Error{Code: code, Message: renamed.Error(), Field: renamed.Field, Cause: causeOf(err)}
 	}
 	if e, ok := errors.AsType[*request.Error](err); ok && middlewareCodes[e.Status] != "" {
 		return apiv1.Error{Code: middlewareCodes[e.Status], Message: e.Text}
@@ -106,6 +106,9 @@ func Translate(err error) apiv1.Error {
 	case hasAdvice:
 		e := Translate(advised.Refusal)
 		e.Message += ". " + advised.Advice
+		if advised.AdvisesAdminLogin() {
+			e.Cause = apiv1.CauseAdminLogin
+		}
 		return e
 	case errors.As(err, new(*outside.Unavailable)):
 		return apiv1.Error{Code: apiv1.CodeUnavailable, Message: err.Error()}
@@ -121,6 +124,17 @@ func Translate(err error) apiv1.Error {
 		return apiv1.Error{Code: apiv1.CodeOutcomeUnknown, Message: "the request ended early; it may still take effect"}
 	}
 	return apiv1.Error{Code: apiv1.CodeInternal, Message: "internal error, see the log of this node"}
+}
+
+// causeOf tells apart the errors of the domain that share a code, and that tools treat differently.
+func causeOf(err error) string {
+	switch {
+	case errors.Is(err, registry.ErrUnsupported):
+		return apiv1.CauseUnsupported
+	case errors.As(err, new(outside.RoleKept)):
+		return apiv1.CauseRoleKept
+	}
+	return ""
 }
 
 // Fail answers err. known is false for a fault of the server, which the caller logs.

@@ -70,6 +70,7 @@ type Error struct {
 	Code    string `json:"code" doc:"Stable name of the failure, such as not_found."`
 	Message string `json:"message" doc:"Explanation for people."`
 	Field   string `json:"field,omitempty" doc:"The parameter or body field at fault."`
+	Cause   string `json:"cause,omitempty" doc:"Narrows the code, if present. unsupported: a member or the feature level is too old. admin_login: administration from this address needs a login. role_kept: the binding is gone, but a group still gives the role."`
 	Line    int    `json:"line,omitempty" doc:"Of a syntax error, from 1."`
 	Column  int    `json:"column,omitempty" doc:"Of a syntax error, from 1, in characters."`
 }
@@ -85,6 +86,13 @@ func (e *Error) Retryable() bool {
 	}
 	return false
 }
+
+// The values of Error.Cause.
+const (
+	CauseUnsupported = "unsupported"
+	CauseAdminLogin  = "admin_login"
+	CauseRoleKept    = "role_kept"
+)
 
 // The values of Error.Code, each with its HTTP status.
 const (

@@ -94,6 +94,7 @@ type Certificate struct {
 	ExpiresAt   time.Time `json:"expiresAt"`
 	CAExpiresAt time.Time `json:"caExpiresAt,omitzero" doc:"When an issuer, or the last certificate of the CA file, ends."`
 	Problem     string    `json:"problem,omitempty" doc:"Why the other side would refuse the certificate."`
+	NotYetValid bool      `json:"notYetValid,omitempty" doc:"The problem is, at least in part, a period that has not begun."`
 	Refused     string    `json:"refused,omitempty" doc:"Why the files on disk are not the ones in use."`
 }
 
@@ -108,6 +109,8 @@ type PeerProbe struct {
 	Behind  Duration `json:"clockBehind,omitempty" doc:"The peer's clock is behind this node's by at least so much."`
 
 	RoundTrip Duration `json:"roundTrip,omitempty" doc:"The shortest of three calls on an open connection."`
+
+	Clusters []string `json:"clusters,omitempty" doc:"If the handshake fails because the peer is of another cluster: the ids that the refusal names, one or two."`
 }
 
 // NodeDetails are the parts of a debug bundle that only a node has. They hold no secret.

@@ -22,6 +22,9 @@ func (e *Advised) Error() string { return e.Refusal.Error() + " " + e.Advice }
 
 func (e *Advised) Unwrap() error { return e.Refusal }
 
+// AdvisesAdminLogin reports whether the advice is to log in as an administrator.
+func (e *Advised) AdvisesAdminLogin() bool { return e.Advice == adviceAdministration }
+
 // Advise adds the remedies to a refusal of missing or wrong credentials. Under --auth the refusal stays as Nacos words it.
 func (a Allowance) Advise(refusal error, administration bool) error {
 	switch {

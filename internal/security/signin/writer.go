@@ -107,8 +107,9 @@ func (w Writer) bind(ctx context.Context, c command.Command, b account.RoleBindi
 func (w Writer) unbind(ctx context.Context, c command.Command, b account.RoleBinding) (command.Result, error) {
 	result, err := w.Next.Propose(ctx, c)
 	if p := w.Service.store.Accounts().Person(b.User); err == nil && p != nil && slices.Contains(p.Roles, b.Role) {
-		err = registry.Invalid("username", b.User, "has no binding of "+b.Role+" now, but keeps that role through a group: "+
+		refusal := registry.Invalid("username", b.User, "has no binding of "+b.Role+" now, but keeps that role through a group: "+
 			"remove the person from the group, then delete this user to end the present logins")
+		return result, outside.RoleKept{Refusal: refusal}
 	}
 	return result, err
 }

@@ -14,6 +14,9 @@ import (
 	"github.com/rollcall-io/rollcall/internal/text/input"
 )
 
+// ErrNotYetValid is in the flaw of a certificate whose period has not begun.
+var ErrNotYetValid = errors.New("is not valid before")
+
 // flaws are the reasons for which the other side would refuse a handshake, by check.
 type flaws map[string]error
 
@@ -131,7 +134,7 @@ func (m *material) flawsAt(now time.Time) flaws {
 func validAt(c *x509.Certificate, now time.Time, subject string) error {
 	switch {
 	case now.Before(c.NotBefore):
-		return fmt.Errorf("%s is not valid before %s", subject, c.NotBefore.UTC().Format(time.RFC3339))
+		return fmt.Errorf("%s %w %s", subject, ErrNotYetValid, c.NotBefore.UTC().Format(time.RFC3339))
 	case now.After(c.NotAfter):
 		return fmt.Errorf("%s expired at %s", subject, c.NotAfter.UTC().Format(time.RFC3339))
 	}

@@ -4,6 +4,7 @@ package certwatch
 
 import (
 	"context"
+	"errors"
 	"net"
 	"time"
 
@@ -100,6 +101,7 @@ func (w *Watch) Run(ctx context.Context) error {
 func (w *Watch) Certificates() (all []apiv1.Certificate) {
 	w.each(func(p port, s tlsconf.Status) {
 		c := apiv1.Certificate{Port: p.name, ExpiresAt: s.Leaf, Problem: text(s.Flaw), Refused: text(s.Refused)}
+		c.NotYetValid = errors.Is(s.Flaw, tlsconf.ErrNotYetValid)
 		for _, end := range []time.Time{s.Issuer, s.CA} {
 			if !end.IsZero() && (c.CAExpiresAt.IsZero() || end.Before(c.CAExpiresAt)) {
 				c.CAExpiresAt = end

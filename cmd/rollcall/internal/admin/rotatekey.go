@@ -40,8 +40,6 @@ The exit code is 7 if the key was replaced, but a member of 1.4.0 or earlier run
 		var plan apiv1.SigningKey
 		err := s.API.Do(ctx, api.Request{Path: api.Path("signing-key"), Hold: askingMembers}, &plan)
 		switch {
-		case api.IsNotFound(err):
-			return errors.New("this node runs rollcall 1.2.0 or earlier, which cannot replace the signing key: upgrade all members first")
 		case err != nil:
 			return err
 		case plan.Refusal != "":

@@ -27,6 +27,8 @@ var (
 type Error struct {
 	Status               int
 	Code, Message, Field string
+	// Cause narrows the code; see apiv1.Error.
+	Cause string
 	// Remote says that the node asks this caller for a login, but not its own machine.
 	Remote bool `json:"-"`
 }
@@ -52,6 +54,20 @@ func IsDenied(err error) bool {
 func IsNotFound(err error) bool {
 	e, ok := errors.AsType[*Error](err)
 	return ok && e.Status == http.StatusNotFound && e.Code != ""
+}
+
+// HasCause reports whether err is a refusal with one of the causes of apiv1.
+func HasCause(err error, cause string) bool {
+	e, ok := errors.AsType[*Error](err)
+	return ok && e.Cause == cause
+}
+
+// notAnOutage makes a plain failure of the refusal of a feature that some member lacks, whatever its status says.
+func notAnOutage(err error) error {
+	if e, ok := errors.AsType[*Error](err); ok && e.Cause == apiv1.CauseUnsupported {
+		return errors.New(e.Message)
+	}
+	return err
 }
 
 func (e *Error) temporary() bool {

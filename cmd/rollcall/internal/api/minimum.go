@@ -36,14 +36,11 @@ func SetMinimum(key apiv1.ServiceKey, n *int) Request {
 	return r
 }
 
-// ExplainMinimum names the cause if r sets a minimum and the node lacks that route. It returns other errors as they are.
+// ExplainMinimum names the cause if r sets a minimum and the feature level is too low. It returns other errors as they are.
 func ExplainMinimum(r Request, err error) error {
 	_, sets := r.Body.(apiv1.ServiceMinimum)
-	if sets && errors.Is(err, ErrUnavailable) && strings.Contains(err.Error(), "needs feature level") {
+	if sets && HasCause(err, apiv1.CauseUnsupported) {
 		return errors.New("a minimum of instances needs feature level 16: upgrade all members, and remove a lower --max-feature-level")
-	}
-	if sets && IsNotFound(err) {
-		return errors.New("this node runs a release without minimums of instances: upgrade all members")
 	}
 	return err
 }

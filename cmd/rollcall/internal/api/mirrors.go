@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"slices"
 	"time"
@@ -34,10 +33,7 @@ func (c *Client) Mirrors(ctx context.Context) (Mirrors, error) {
 func (c *Client) KeepMirror(ctx context.Context, id string, span time.Duration, reason string) (kept apiv1.KeptMirror, err error) {
 	r := Request{Method: http.MethodPut, Path: Path("mirror", "keep"), Query: Query("namespace", id, "reason", reason), Body: apiv1.MirrorKeep{For: apiv1.Duration(span)}}
 	err = c.Do(ctx, r, &kept)
-	if IsNotFound(err) { // not from Host, if that has refused for the feature level
-		return kept, errors.New("nothing was changed, because a member runs 1.2.0 or earlier, which cannot keep a mirror: see rollcall members, and upgrade it")
-	}
-	return kept, c.explainOlder(err, "kept mirrors")
+	return kept, notAnOutage(err)
 }
 
 // OwnInstances lists the instances of some namespaces, or of all, without those of mirrors.

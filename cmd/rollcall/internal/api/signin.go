@@ -48,5 +48,6 @@ func (c *Client) Issuer(ctx context.Context) (issuer string, err error) {
 
 // KeepsRole reports whether err is the response to a binding that was removed, while a group still gives its role.
 func KeepsRole(err error) bool {
-	return Status(err) == http.StatusBadRequest && strings.Contains(err.Error(), "keeps that role through a group")
+	const wordsOf140 = "keeps that role through a group" // that release sends no cause
+	return HasCause(err, apiv1.CauseRoleKept) || Status(err) == http.StatusBadRequest && strings.Contains(err.Error(), wordsOf140)
 }

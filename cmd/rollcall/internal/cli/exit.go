@@ -13,6 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // The exit codes; docs/cli.md lists them for scripts.
@@ -88,7 +89,7 @@ func classify(err error) (code int, advice string) {
 		return ExitNotFound, ""
 	case status == http.StatusBadRequest || status == http.StatusUnprocessableEntity:
 		return ExitUsage, ""
-	case api.IsDenied(err) && strings.Contains(err.Error(), "rollcall login"): // the node has given the advice
+	case api.HasCause(err, apiv1.CauseAdminLogin): // the node has given the advice
 		return ExitDenied, ""
 	case status == http.StatusUnauthorized:
 		return ExitDenied, "\nRun rollcall login, or pass --user with the password in ROLLCALL_PASSWORD"

@@ -75,7 +75,6 @@ func TestKeepFor_NamesWhatIsWrong(t *testing.T) {
 			s.says(line, cli.ExitUsage, want)
 		}
 		s.neverSays("namespaces", "wets")
-		s.says(keepWest+"4h --addr "+olderNode(t, s.east.HTTP, "/mirror/keep"), cli.ExitFailure, "nothing was changed.*a member runs 1.2.0 or earlier")
 		s.neverSays("status", "kept")
 	})
 }

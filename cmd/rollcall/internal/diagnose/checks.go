@@ -83,9 +83,9 @@ func checkPeers(n apiv1.NodeDiagnostics) (findings []finding) {
 		switch {
 		case p.Error == "":
 			continue
-		case p.ID == "" && unrelatedClusters(p.Error) != "":
+		case p.ID == "" && areUnrelated(p.Clusters):
 			f = separateCluster(n.ID, p)
-		case strings.Contains(p.Error, " is of cluster "):
+		case len(p.Clusters) > 0:
 			f.Check = "handshake"
 			f.Advice = "the nodes are of different clusters, as after a recovery: rollcall health on each says which one to empty"
 		case p.ID == n.ID: // some NATs keep a node from reaching its own public address

@@ -3,7 +3,6 @@ package diagnose
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -39,7 +38,7 @@ func checkCertificates(n apiv1.NodeDiagnostics, now time.Time) (findings []findi
 		case c.Problem != "":
 			f.Detail = fmt.Sprintf("%s port: %s", c.Port, c.Problem)
 			f.Advice = "replace the files: new connections fail, although open ones go on"
-			if strings.Contains(c.Problem, "is not valid before") {
+			if c.NotYetValid {
 				f.Advice = "check the clock of " + n.ID + "; if it is right, " + f.Advice
 			}
 		case c.Refused != "":

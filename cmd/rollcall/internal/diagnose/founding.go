@@ -1,8 +1,6 @@
 package diagnose
 
 import (
-	"regexp"
-
 	"github.com/rollcall-io/rollcall/internal/codec/lineage"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
@@ -19,26 +17,20 @@ func checkFounding(nodes []apiv1.NodeDiagnostics) (findings []finding) {
 	return findings
 }
 
-var twoClusters = regexp.MustCompile(`node \S+ is of cluster (\w+), node \S+ of cluster (\w+)`)
-
-// unrelatedClusters returns the part of a refused handshake that names two clusters. It is empty if there is
-// none, or if a recovery made one of the other: the nodes then know which one to keep.
-func unrelatedClusters(refusal string) string {
-	parts := twoClusters.FindStringSubmatch(refusal)
-	if parts == nil {
-		return ""
+// areUnrelated reports whether a refused handshake names two clusters, of which no recovery made one of the other.
+// After a recovery the nodes know which one to keep.
+func areUnrelated(clusters []string) bool {
+	if len(clusters) != 2 {
+		return false
 	}
-	one, other := lineage.Of(parts[1]), lineage.Of(parts[2])
-	if one.Origin == other.Origin && one.Recoveries != other.Recoveries {
-		return ""
-	}
-	return parts[0]
+	one, other := lineage.Of(clusters[0]), lineage.Of(clusters[1])
+	return one.Origin != other.Origin || one.Recoveries == other.Recoveries
 }
 
 // separateCluster is the finding for an address of --join that leads to an unrelated cluster.
 func separateCluster(node string, p apiv1.PeerProbe) finding {
 	return finding{"join", node, failed,
-		p.Address + " is in its --join, but belongs to another cluster: " + unrelatedClusters(p.Error),
+		p.Address + " is in its --join, but belongs to another cluster: " + p.Error,
 		"if that address is wrong, correct --join. If the nodes are meant to be one cluster, run rollcall members --addr NODE for each, " +
 			"and keep the cluster that clients use, which is usually the largest. Back up and stop all nodes outside it, " +
 			"empty their data directories, and start them with its members in --join. " +

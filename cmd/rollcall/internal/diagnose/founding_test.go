@@ -23,8 +23,8 @@ func TestCheckPeers_LeavesTheChoiceAfterARecoveryToTheNodes(t *testing.T) {
 		lineage.Of(first).Next("bbbbbbbbbbbb"): "join", // neither of two separate recoveries replaces the other
 		"fedcba9876543210fedcba9876543210":     "join",
 	} {
-		refusal := "refused: node n2 is of cluster " + recovered + ", node n1 of cluster " + other
-		got := checkPeers(apiv1.NodeDiagnostics{ID: "n1", Peers: []apiv1.PeerProbe{{Address: "n2:7848", Error: refusal}}})
+		refusal := "in any words, " + recovered + " is not " + other
+		got := checkPeers(apiv1.NodeDiagnostics{ID: "n1", Peers: []apiv1.PeerProbe{{Address: "n2:7848", Error: refusal, Clusters: []string{recovered, other}}}})
 		if len(got) != 1 || got[0].Check != check || got[0].Result != failed || !strings.Contains(got[0].Detail, other) {
 			t.Errorf("%s: %+v, want a failed check %q that names the clusters", refusal, got, check)
 		}

@@ -105,3 +105,10 @@ type Unavailable struct {
 func (u *Unavailable) Error() string {
 	return u.Source + " is unavailable; local accounts still work, and rollcall doctor names the cause"
 }
+
+// RoleKept is the error for a binding that was removed, while a group still gives its role.
+type RoleKept struct{ Refusal error }
+
+func (e RoleKept) Error() string { return e.Refusal.Error() }
+
+func (e RoleKept) Unwrap() error { return e.Refusal }

@@ -1,0 +1,30 @@
+package rest
+
+import (
+	"testing"
+
+	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/security/anonymous"
+	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
+	"github.com/rollcall-io/rollcall/registry"
+)
+
+func TestTranslate_AddsACauseAndKeepsTheCode(t *testing.T) {
+	invalid := registry.Invalid("username", "ann", "in any words")
+	for _, c := range []struct {
+		err         error
+		code, cause string
+	}{
+		{registry.ErrUnsupported.Because("in any words"), apiv1.CodeUnavailable, apiv1.CauseUnsupported},
+		{registry.ErrDiskFull, apiv1.CodeUnavailable, ""},
+		{outside.RoleKept{Refusal: invalid}, apiv1.CodeInvalid, apiv1.CauseRoleKept},
+		{invalid, apiv1.CodeInvalid, ""},
+		{anonymous.Use.Advise(auth.ErrUnknownUser, true), apiv1.CodeUnauthenticated, apiv1.CauseAdminLogin},
+		{anonymous.ForeignPage.Advise(auth.ErrUnknownUser, true), apiv1.CodeUnauthenticated, ""},
+	} {
+		if got := Translate(c.err); got.Code != c.code || got.Cause != c.cause {
+			t.Errorf("%v: %+v, want %s and %q", c.err, got, c.code, c.cause)
+		}
+	}
+}

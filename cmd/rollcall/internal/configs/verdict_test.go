@@ -26,7 +26,7 @@ func TestWait_RefusedClientsAreNamed(t *testing.T) {
 				}
 				f.unchanged("configs rollback orders.yaml --strict --wait", cli.ExitDiffers, "--allow refused-client", "10.0.0.1", "10.0.0.2")
 			}
-			f.prints("configs rollback orders.yaml --wait", 0, "refused", "10.0.0.1", "10.0.0.2")
+			f.prints("configs rollback orders.yaml --wait", cli.ExitDiffers, "Restored", "--allow refused-client", "10.0.0.1", "10.0.0.2")
 			f.prints("configs listeners orders.yaml", 0, "refused", "10.0.0.1", "10.0.0.2")
 			f.prints(setForAll+" --allow refused-client", 0, "10.0.0.1", "10.0.0.2")
 			f.holders("v: bad", 2)
@@ -80,13 +80,13 @@ func TestWait_NamesANearMiss(t *testing.T) {
 	})
 }
 
-func TestWait_AnAbsentMemberStopsOnlyStrictAndOnlyUntilItIsLost(t *testing.T) {
+func TestWait_AnAbsentMemberStopsStrictOnlyUntilItIsLost(t *testing.T) {
 	withFleet(t, 3, func(f *fleet) {
 		f.startSome(2, java)
 		f.cluster.Isolate(f.nodes[2], cluster.Fault{Drop: true})
 		time.Sleep(10 * time.Second)
 		f.unchanged(setForAll, cli.ExitDiffers, "n3", "--allow absent-member")
-		if got := f.prints("configs set orders.yaml -f $DIR/next --wait", 0, "n3"); strings.Count(got.Stderr, "n3") != 1 {
+		if got := f.prints("configs set orders.yaml -f $DIR/next --wait --allow absent-member", 0, "n3"); strings.Count(got.Stderr, "n3") != 1 {
 			f.T.Error(got.Stderr)
 		}
 		f.prints("configs rollback orders.yaml --strict --wait --allow absent-member", 0, "n3")

@@ -96,11 +96,12 @@ func (s *Session) NoteNamesAmong(all []apiv1.Namespace, ids []string) {
 	}
 }
 
-// NamespacesNamed is mistakes.NamespacesNamed for the API's list, which also has namespaces that are only in use, and so have no display name.
+// NamespacesNamed is mistakes.NamespacesNamed for the API's list, which also has namespaces that are only in use. Their name is their id.
 func NamespacesNamed(all []apiv1.Namespace, text string) []string {
 	var records []registry.Namespace
 	for _, n := range all {
-		if n.Manual {
+		named := n.Name != n.ID && n.ID != text
+		if n.Manual || named {
 			records = append(records, registry.Namespace{ID: n.ID, Name: n.Name})
 		}
 	}

@@ -136,8 +136,11 @@ func (o *single) published(ctx context.Context, gray *apiv1.ConfigGray, result a
 	}
 	o.noteMistakes(ctx, query(k))
 	o.noteOtherGroups(ctx, result.Steps)
-	if len(result.Steps) == 0 { // an edit that changed nothing
-		return o.await(ctx, apiv1.ConfigStep{ConfigKey: k, Gray: gray})
+	if _, waits := o.Wait(); !waits || len(result.Steps) > 0 {
+		return o.await(ctx, result.Steps...)
 	}
-	return o.await(ctx, result.Steps...)
+	if err := o.plan(ctx); err != nil { // an edit that changed nothing has no step yet
+		return err
+	}
+	return o.await(ctx, o.step())
 }

@@ -205,6 +205,7 @@ func TestStops_NoneBlocksARepair(t *testing.T) {
 		wider := f.set("orders.yaml --gray-ips 10.0.0.1,10.0.0.2", "v: 2")
 		f.set("orders.yaml --gray-ips 10.0.0.1", "v: bad")
 		f.set("orders.yaml", "v: worse")
+		f.holders("v: worse", 3)
 		f.kill("10.0.0.1")
 		f.refuse("10.0.0.4")
 		time.Sleep(10 * time.Second)

@@ -117,7 +117,7 @@ func TestStrict_SaysWhatItCannotCheckForAWriter(t *testing.T) {
 		f.addUser("writer")
 		f.Must("accounts bind writer pipeline")
 		f.Must("accounts grant pipeline public:*:config/* w")
-		f.Must("accounts unbind writer shop")
+		f.Must("accounts unbind writer shop --yes")
 		f.unchanged(setForAll+" --user writer", cli.ExitDenied, "permission to read")
 		f.prints("configs set orders.yaml -f $DIR/next --strict --user writer", 0, "--strict checks only the syntax")
 	})

@@ -52,7 +52,7 @@ func TestWait_AClientThatIsRefusedOneOfManyKeysIsNamed(t *testing.T) {
 			}
 			time.Sleep(time.Minute)
 			f.Must("accounts grant shop public:DEFAULT_GROUP:* r")
-			f.Must("accounts revoke shop public:*:* rw")
+			f.Must("accounts revoke shop public:*:* rw --yes")
 			time.Sleep(2 * time.Minute)
 			for _, name := range []string{"OTHER/0.yaml", "OTHER/99.yaml"} {
 				f.prints("configs set -f $DIR/next --strict --wait "+name, cli.ExitDiffers, "--allow refused-client", "10.0.0.1")
@@ -189,5 +189,15 @@ func TestListeners_SayIfGrayReleasesCouldNotBeLookedUp(t *testing.T) {
 		if got := f.Exec("configs listeners absent.yaml"); strings.Contains(got.Stderr, "Warning") {
 			f.T.Error(got.Stderr)
 		}
+	})
+}
+
+func TestWait_CoversAnEditThatChangesNothing(t *testing.T) {
+	withFleet(t, 1, func(f *fleet) {
+		f.startSome(1, java)
+		f.set("orders.yaml --gray-tag blue", "v: 2")
+		f.T.Setenv("EDITOR", "true")
+		f.prints("configs edit orders.yaml --wait", 0, "(no change)", "1 of 1 listener up to date")
+		f.prints("configs edit orders.yaml tag_blue --wait", cli.ExitDiffers, "reaches no listener")
 	})
 }

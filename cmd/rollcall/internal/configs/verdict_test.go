@@ -19,7 +19,8 @@ func TestWait_RefusedClientsAreNamed(t *testing.T) {
 			f.set("orders.yaml", "v: bad")
 			f.startSome(2, sdkmodel.Options{SDK: sdk})
 			f.Must("accounts rotate-key --now --yes")
-			for _, pause := range []time.Duration{time.Second, 4 * time.Second, time.Minute, 20 * time.Minute} {
+			// A node checks its listeners once a second, so a look after exactly that time would race with the check.
+			for _, pause := range []time.Duration{1500 * time.Millisecond, 4 * time.Second, time.Minute, 20 * time.Minute} {
 				time.Sleep(pause)
 				if sdk.HTTP() && pause < time.Minute {
 					continue // its poll is still open

@@ -41,6 +41,8 @@ type planReport struct {
 	audience map[registry.ServiceKey][]*consumers.Consumer
 	// partialCensus says that consumers may be missing from the audience.
 	partialCensus bool
+	// usedAcross marks the services that may have consumers in another site.
+	usedAcross map[registry.ServiceKey]bool
 	// unreachable are the mirrors whose sites did not respond.
 	unreachable []string
 }
@@ -49,8 +51,10 @@ func (r planReport) build() (plan apiv1.DrainPlan, err error) {
 	keys := r.Services()
 	counted := slices.DeleteFunc(slices.Clone(keys), func(k registry.ServiceKey) bool { return !r.needsConsumers(k) })
 	sources := r.reliedOn(keys)
+	loans := r.emptiedLoans(keys)
 	var probing sync.WaitGroup // beside the count, since each can take 2 s
 	probing.Go(func() { r.unreachable = r.unreachableAmong(sources) })
+	probing.Go(func() { r.usedAcross = r.askAcross(loans) })
 	plan.Incomplete = r.findAudience(counted)
 	probing.Wait()
 	keys = slices.DeleteFunc(keys, func(k registry.ServiceKey) bool { return !fits(r.only, k.Namespace) })
@@ -136,28 +140,8 @@ func (r *planReport) verdictOf(k registry.ServiceKey, o planner.Outcome, audienc
 		ServiceKey: view.ServiceKey(k), Verdict: r.verdictName(o.Verdict, o.Source), Worse: o.Worse, Step: o.Step,
 		Before: r.verdictName(o.Before, present), After: r.verdictName(o.After, r.Source(k)), Serving: o.Serving, MinInstances: o.Minimum,
 		Source: fallback.SourceName(k, o.Source), LosesLast: o.LosesLast, Consumers: len(audience),
-		Repair: o.Repair, Unused: r.knowsAllConsumers(k) && !slices.ContainsFunc(audience, r.isLive),
+		Repair: o.Repair, Unused: r.unused(k, audience),
 	}
-}
-
-// knowsAllConsumers is false for a namespace that another site mirrors, whose consumers no plan counts.
-func (r *planReport) knowsAllConsumers(k registry.ServiceKey) bool {
-	lent := r.Links != nil && len(r.Links.LentTo(k.Namespace)) > 0
-	return r.needsConsumers(k) && !r.partialCensus && !lent
-}
-
-// isLive is false for a person's one look at a list, and for the process of an instance that the plan takes out:
-// Spring Cloud subscribes to its own name.
-func (r *planReport) isLive(c *consumers.Consumer) bool {
-	if c.SingleRead() {
-		return false
-	}
-	provides := func(in *registry.Instance) bool { return in.Session != "" && in.Session == c.Connection }
-	has := func(s *registry.Service, test func(*registry.Instance) bool) bool {
-		return s != nil && slices.ContainsFunc(s.Instances(), test)
-	}
-	goesOn := func(in *registry.Instance) bool { return provides(in) && consumers.Serves(in) }
-	return !has(r.Before(c.Service), provides) || has(r.After(c.Service), goesOn)
 }
 
 // servicePlans has the shares of the selected services. Those who borrow a service count as its consumers.

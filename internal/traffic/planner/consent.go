@@ -111,7 +111,7 @@ func harmText(v apiv1.ServiceVerdict) string {
 		return fmt.Sprintf("%s would have no available instance in cluster %s.", service, v.Clusters)
 	}
 	if v.Consumers == 0 && !v.Unused {
-		return service + " would have no available instance, and may have consumers that cannot be counted."
+		return service + " would have no available instance, and may have consumers in another site or on a node that does not respond."
 	}
 	return service + " would have no available instance."
 }

@@ -45,6 +45,22 @@ func write(method, resource string, body any, selector ...string) api.Request {
 	return api.Request{Method: method, Path: api.Path(resource), Query: api.Query(selector...), Body: body}
 }
 
+// confirmSwitch asks, or stops, if a value costs running clients something.
+func confirmSwitch(ctx context.Context, s *cli.Session, name, value string) error {
+	harm, outage := plans.HarmOfSwitch(name, value)
+	if harm == "" {
+		return nil
+	}
+	if err := s.RequireAdmin(ctx, "set switches"); err != nil {
+		return err
+	}
+	if outage {
+		return s.Pass(cli.ExitFailure, []apiv1.Stop{{Name: apiv1.StopOutage, Message: harm + "."}})
+	}
+	s.Note("Warning: %s.", harm)
+	return s.Confirm("Go on?")
+}
+
 func newSwitches() *cobra.Command {
 	cmd := cli.List(&cobra.Command{
 		Use:     "switches",
@@ -59,15 +75,10 @@ func newSwitches() *cobra.Command {
 		ValidArgsFunction: cli.Positional(cli.CompleteNames("switches", func(v apiv1.Switch) string { return v.Name })),
 	})
 	cli.AddYes(set)
+	cli.AddAllow(set, apiv1.StopOutage)
 	cmd.AddCommand(cli.Remote(set, func(ctx context.Context, s *cli.Session, args []string) error {
-		if harm := plans.HarmOfSwitch(args[0], args[1]); harm != "" {
-			if err := s.RequireAdmin(ctx, "set switches"); err != nil {
-				return err
-			}
-			s.Note("Warning: %s.", harm)
-			if err := s.Confirm("Go on?"); err != nil {
-				return err
-			}
+		if err := confirmSwitch(ctx, s, args[0], args[1]); err != nil {
+			return err
 		}
 		put := write(http.MethodPut, "switch", apiv1.SwitchValue{Value: args[1]}, "name", args[0])
 		return s.Change(ctx, put, "Set %s to %s", args[0], args[1])

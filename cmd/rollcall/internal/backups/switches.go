@@ -8,7 +8,7 @@ import (
 
 func warnOfSwitches(s *cli.Session, changes outline.Changes) {
 	for _, saved := range changes.Switches {
-		if harm := plans.HarmOfSwitch(saved.Key, saved.Value); harm != "" {
+		if harm, _ := plans.HarmOfSwitch(saved.Key, saved.Value); harm != "" {
 			s.Note("Warning: the backup sets the switch %s to %s: %s.", saved.Key, saved.Value, harm)
 		}
 	}

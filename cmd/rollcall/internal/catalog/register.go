@@ -43,6 +43,7 @@ deregisters on Ctrl-C or SIGTERM. A --persistent instance stays, and the leader 
 	f.BoolVar(&r.persistent, "persistent", false, "keep the instance without heartbeats")
 	f.BoolVar(&r.disabled, "disabled", false, "hide the instance from consumers")
 	f.BoolVar(&r.keep, "keep", false, "send heartbeats until stopped, then deregister")
+	plans.AddStops(cmd)
 	return scopedWrite(cmd, r.run)
 }
 
@@ -56,9 +57,14 @@ func (r *registration) run(ctx context.Context, s *cli.Session, key apiv1.Instan
 	case r.keep && r.persistent:
 		return cli.Usagef("--keep does not go with --persistent: a persistent instance needs no heartbeats")
 	}
-	put := write(http.MethodPut, "instance", key, apiv1.InstanceSpec{
-		Ephemeral: new(!r.persistent), Enabled: new(!r.disabled), Weight: &r.weight, App: r.app, Metadata: metadata,
-	})
+	spec := apiv1.InstanceSpec{Ephemeral: new(!r.persistent), Enabled: new(!r.disabled), Weight: &r.weight, App: r.app, Metadata: metadata}
+	if r.disabled || r.weight == 0 { // it may replace an instance that gets calls
+		intended := instanceChange{change: apiv1.PlannedChange{Instance: &apiv1.PlannedInstance{InstanceKey: key, InstanceSpec: spec}}}
+		if _, err := intended.review(ctx, s); err != nil {
+			return err
+		}
+	}
+	put := write(http.MethodPut, "instance", key, spec)
 	if err := s.Change(ctx, put, "Registered %s", instanceName(key)); err != nil {
 		return err
 	}

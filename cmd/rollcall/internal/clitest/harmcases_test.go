@@ -70,11 +70,16 @@ type harmCase struct {
 
 	code         int
 	sendsNothing bool
+	// showsNothing marks a change that the test cannot read back, or whose intent holds already.
+	showsNothing bool
+	// stop is the one at which it must change nothing.
+	stop string
 	// removes is what the command is asked to take from the clients.
 	removes []string
-	// warns is how it announces any other loss. covers, unless nil, are all the losses that this warning may stand for.
-	warns  string
-	covers []string
+	// revokes is for a command that names an access, a switch or a whole state on which the clients depend. It must ask, with
+	// these words. covers, unless nil, are all the losses that the question may stand for.
+	revokes string
+	covers  []string
 }
 
 // losesAccess is in each warning about an account, and must not appear where nothing is lost.
@@ -86,24 +91,24 @@ var harmCases = []harmCase{
 	{line: "accounts create ann", stdin: otherPassword},
 	{line: "accounts bind shop more"},
 	{line: "accounts grant shop dev:*:* r"},
-	{line: "accounts password shop", stdin: otherPassword, warns: losesAccess},
+	{line: "accounts password shop", stdin: otherPassword, revokes: losesAccess},
 	{line: "accounts password shop", variant: "unchanged", stdin: shopPassword, sendsNothing: true},
-	{line: "accounts password --user shop", stdin: shopPassword + "\n" + otherPassword, warns: losesAccess},
+	{line: "accounts password --user shop", stdin: shopPassword + "\n" + otherPassword, revokes: losesAccess},
 	{line: "accounts password --user shop", variant: "unchanged", stdin: shopPassword + "\n" + shopPassword, sendsNothing: true},
-	{line: "accounts unbind shop shop", warns: losesAccess},
-	{line: "accounts unbind shop ops"},
+	{line: "accounts unbind shop shop", revokes: losesAccess},
+	{line: "accounts unbind shop ops", code: cli.ExitNotFound},
 	{line: "accounts unbind shop ops", variant: "with the same permissions", before: runs("accounts bind shop ops")},
-	{line: "accounts unbind shop ROLE_ADMIN", before: runs("accounts bind shop ROLE_ADMIN", "accounts unbind shop shop"), warns: losesAccess},
-	{line: "accounts revoke shop prod:*:* rw", warns: losesAccess},
-	{line: "accounts revoke shop prod:*:* r"},
-	{line: "accounts delete shop", warns: "will lose access"},
+	{line: "accounts unbind shop ROLE_ADMIN", before: runs("accounts bind shop ROLE_ADMIN", "accounts unbind shop shop"), revokes: losesAccess},
+	{line: "accounts revoke shop prod:*:* rw", revokes: losesAccess},
+	{line: "accounts revoke shop prod:*:* r", code: cli.ExitNotFound},
+	{line: "accounts delete shop", revokes: "will lose access"},
 	{line: "accounts delete shop", variant: "after the applications have moved", login: secondUser},
 	{line: "accounts rotate-key"},
-	{line: "accounts rotate-key --now", warns: "its instances leave their lists"},
+	{line: "accounts rotate-key --now", revokes: "its instances leave their lists"},
 	{line: "tokens create deploy prod rw"},
-	{line: "tokens revoke deploy", login: apiToken, warns: "will lose access"},
+	{line: "tokens revoke deploy", login: apiToken, revokes: "will lose access"},
 	{line: "login --user shop", stdin: shopPassword, sendsNothing: true},
-	{line: "logout", before: runs("login --user shop")},
+	{line: "logout", showsNothing: true, before: runs("login --user shop")},
 
 	{line: "register payments 127.0.1.7:8080 -n prod"},
 	{line: "register orders 127.0.1.1:8080 -n prod --weight 2", variant: "over an HTTP provider"},
@@ -112,7 +117,26 @@ var harmCases = []harmCase{
 	{line: "deregister orders 127.0.1.2:8080 -n prod", removes: providerIPs[1:2]},
 	{line: "drain orders 127.0.1.1:8080 -n prod", removes: providerIPs[:1]},
 	{line: "drain --ip 127.0.1.2 -n prod", removes: providerIPs[1:2]},
-	{line: "undrain orders 127.0.1.7:8080 -n prod", before: runs("register orders 127.0.1.7:8080 -n prod --disabled", "drain orders 127.0.1.7:8080 -n prod")},
+	{line: "undrain orders 127.0.1.7:8080 -n prod", code: cli.ExitDiffers,
+		before: runs("register orders 127.0.1.7:8080 -n prod --disabled", "drain orders 127.0.1.7:8080 -n prod")},
+	{line: "drain --all -n prod", code: cli.ExitFailure, stop: "outage"},
+	{line: "drain --inside 127.0.1.0/24 -A", code: cli.ExitFailure, stop: "outage"},
+	{line: "drain orders 127.0.1.1:8080 -n prod", variant: "at the minimum", before: atMinimum, code: cli.ExitFailure, stop: "below-minimum"},
+	{line: "deregister orders 127.0.1.2:8080 -n prod", variant: "at the minimum", before: atMinimum, code: cli.ExitFailure, stop: "below-minimum"},
+	{line: "set orders 127.0.1.2:8080 -n prod --weight 0", before: atMinimum, code: cli.ExitFailure, stop: "below-minimum"},
+	{line: "register orders 127.0.1.1:8080 -n prod --disabled", before: atMinimum, code: cli.ExitFailure, stop: "below-minimum"},
+	{line: "apply -f all.yaml", variant: "with a drain of all", before: writeDrainOfAll, code: cli.ExitFailure, stop: "outage"},
+	{line: "drain --ip 127.0.1.2", before: runs("register cart 127.0.1.2:80"), code: cli.ExitUsage, sendsNothing: true},
+	{line: `configs set orders.yaml -f orders.yaml -n ""`, code: cli.ExitUsage, stop: "empty-namespace"},
+	{line: "configs set orders.yaml -f orders.yaml -n Production", before: runs("namespaces set prod --name Production"), code: cli.ExitUsage, stop: "namespace-name"},
+	{line: "configs set orders.yaml -f broken.yaml -n prod", before: writeBroken, code: cli.ExitUsage, sendsNothing: true},
+	{line: "accounts delete sohp", code: cli.ExitNotFound},
+	{line: "tokens revoke dpeloy", code: cli.ExitNotFound},
+	{line: "undrain orders 127.0.1.8:8080 -n prod", code: cli.ExitNotFound, sendsNothing: true},
+	{line: "deregister orders 127.0.1.8:8080 -n prod", code: cli.ExitNotFound, sendsNothing: true},
+	{line: "services delete odrers -n prod", code: cli.ExitNotFound},
+	{line: "namespaces delete prdo", code: cli.ExitNotFound},
+	{line: "configs delete odrers.yaml -n prod", code: cli.ExitNotFound, sendsNothing: true},
 	{line: "set orders 127.0.1.2:8080 -n prod --weight 0.1 -m lane=blue"},
 	{line: "services set orders -n prod --threshold 0.9 --min-instances 9"},
 	{line: "services delete orders -n prod", code: cli.ExitFailure},
@@ -127,9 +151,9 @@ var harmCases = []harmCase{
 	{line: "switches set expireInstance false"},
 	{line: "switches set lightBeatEnabled false"},
 	{line: "switches set defaultInstanceEphemeral false"},
-	{line: "switches set pushEnabled false", warns: "get no new lists", covers: []string{listUpdates}},
+	{line: "switches set pushEnabled false", revokes: "get no new lists", covers: []string{listUpdates}},
 	{line: "switches set clientBeatInterval 10000"},
-	{line: "switches set clientBeatInterval 20000", warns: losesAccess, covers: providerIPs[:1]},
+	{line: "switches set clientBeatInterval 20000", code: cli.ExitFailure, stop: "outage"},
 
 	{line: "configs set orders.yaml -f orders.yaml -n prod"},
 	{line: "configs edit orders.yaml -n prod", before: setEditor},
@@ -144,58 +168,61 @@ var harmCases = []harmCase{
 	{line: "configs clone -n dev --to-namespace prod --overwrite", before: inDev},
 	{line: "configs import dev.zip -n prod --overwrite", before: inDev},
 	{line: "configs trim -n prod", before: runs("configs set orders.yaml -f orders.yaml -n prod")},
-	{line: "configs hold --release"},
+	{line: "configs hold --release", showsNothing: true},
 
 	{line: "apply -f all.yaml --prune", before: exportsThen("namespaces set dev")},
-	{line: "apply -f all.yaml --prune", variant: "without the user", login: afterExport(secondUser), warns: losesAccess},
-	{line: "apply -f all.yaml --prune", variant: "without the role", warns: losesAccess,
+	{line: "apply -f all.yaml --prune", variant: "without the user", login: afterExport(secondUser), revokes: losesAccess},
+	{line: "apply -f all.yaml --prune", variant: "without the role", revokes: losesAccess,
 		early: func(s *site) {
-			s.Must("accounts unbind shop shop")
+			s.Must("accounts unbind shop shop --yes")
 			exportsThen("accounts bind shop ops")(s)
 		}},
-	{line: "apply -f all.yaml --prune", variant: "without the permission", warns: losesAccess,
+	{line: "apply -f all.yaml --prune", variant: "without the permission", revokes: losesAccess,
 		early: func(s *site) {
-			s.Must("accounts revoke shop prod:*:* rw")
+			s.Must("accounts revoke shop prod:*:* rw --yes")
 			exportsThen("accounts grant shop prod:*:* rw")(s)
 		}},
 
 	{line: "backup restore old.rcbak", early: savesThen("namespaces set dev")},
-	{line: "backup restore old.rcbak --exact", early: savesThen(), warns: "consumers lose the providers that registered since", covers: providerIPs},
-	{line: "backup restore old.rcbak", variant: "without the user", login: afterBackup(secondUser), warns: losesAccess},
-	{line: "backup restore old.rcbak --keep-accounts", login: afterBackup(secondUser)},
-	{line: "backup restore old.rcbak", variant: "without the token", login: afterBackup(apiToken), warns: "whose clients lose access"},
-	{line: "backup restore old.rcbak", variant: "with another password", login: afterBackup(newPassword), warns: losesAccess},
-	{line: "backup restore old.rcbak", variant: "without the permission", warns: losesAccess,
+	{line: "backup restore old.rcbak --exact", early: savesThen(), revokes: "consumers lose the providers that registered since", covers: providerIPs},
+	{line: "backup restore old.rcbak", variant: "without the user", login: afterBackup(secondUser), revokes: losesAccess},
+	{line: "backup restore old.rcbak --keep-accounts", showsNothing: true, login: afterBackup(secondUser)},
+	{line: "backup restore old.rcbak", variant: "without the token", login: afterBackup(apiToken), revokes: "whose clients lose access"},
+	{line: "backup restore old.rcbak", variant: "with another password", login: afterBackup(newPassword), revokes: losesAccess},
+	{line: "backup restore old.rcbak", variant: "without the permission", revokes: losesAccess,
 		early: func(s *site) {
-			s.Must("accounts revoke shop prod:*:* rw")
+			s.Must("accounts revoke shop prod:*:* rw --yes")
 			savesThen("accounts grant shop prod:*:* rw")(s)
 		}},
-	{line: "backup restore old.rcbak", variant: "without pushes", warns: "get no new lists", covers: []string{listUpdates},
+	{line: "backup restore old.rcbak", variant: "without pushes", revokes: "get no new lists", covers: []string{listUpdates},
 		early: runs("switches set pushEnabled false", "backup save old.rcbak", "switches set pushEnabled true")},
-	{line: "backup restore old.rcbak", variant: "without a configuration", warns: "orders.yaml", covers: []string{"orders.yaml"},
+	{line: "backup restore old.rcbak", variant: "without a configuration", revokes: "orders.yaml", covers: []string{"orders.yaml"},
 		early: func(s *site) {
 			s.Must("configs delete orders.yaml -n prod --yes")
 			savesThen("configs set orders.yaml -f orders.yaml -n prod")(s)
 		}},
 
 	{line: "import nacos.sql --accounts", before: writeDump},
-	{line: "import nacos.sql --accounts --take user/shop", before: writeDump, warns: losesAccess},
-	{line: "import nacos.sql --accounts --take role/ops2", login: narrowedInNacos, before: writeDump, warns: losesAccess},
+	{line: "import nacos.sql --accounts --take user/shop", before: writeDump, revokes: losesAccess},
+	{line: "import nacos.sql --accounts --take role/ops2", login: narrowedInNacos, before: writeDump, revokes: losesAccess},
 
-	{line: "clients rebalance", nodes: 3},
+	{line: "clients rebalance", showsNothing: true, nodes: 3},
 	{line: "members transfer-leader", nodes: 3},
 	{line: "members demote n3", nodes: 3},
 	{line: "members promote n3", nodes: 3, before: runs("members demote n3")},
 	{line: "members remove n3", nodes: 3},
-	{line: "members allow n3", nodes: 3, before: runs("members remove n3")},
-	{line: "webhooks test pipeline", tweak: withWebhook, early: startReceiver},
-	{line: "webhooks skip pipeline", tweak: withWebhook, early: startReceiver, before: refuseAnEvent},
+	{line: "members allow n3", showsNothing: true, nodes: 3, before: runs("members remove n3")},
+	{line: "webhooks test pipeline", showsNothing: true, tweak: withWebhook, early: startReceiver},
+	{line: "webhooks skip pipeline", showsNothing: true, tweak: withWebhook, early: startReceiver, before: refuseAnEvent},
 }
 
 // runs gives each line the applications' password as its input.
 func runs(lines ...string) func(*site) {
 	return func(s *site) {
 		for _, line := range lines {
+			if strings.HasPrefix(line, "accounts unbind") || strings.HasPrefix(line, "switches set") {
+				line += " --yes"
+			}
 			s.Stdin = shopPassword
 			s.Must(line)
 		}
@@ -203,8 +230,9 @@ func runs(lines ...string) func(*site) {
 }
 
 var (
-	inBeta = runs("configs set orders.yaml -f orders.yaml -n prod --gray-ips 127.0.1.2")
-	inDev  = runs("namespaces set dev", "configs set orders.yaml -f orders.yaml -n dev", "configs export dev.zip -n dev")
+	atMinimum = runs("services set orders -n prod --min-instances 4")
+	inBeta    = runs("configs set orders.yaml -f orders.yaml -n prod --gray-ips 127.0.1.2 --wait")
+	inDev     = runs("namespaces set dev", "configs set orders.yaml -f orders.yaml -n dev", "configs export dev.zip -n dev")
 )
 
 func secondUser(s *site) (user, password string) {
@@ -218,7 +246,7 @@ func apiToken(s *site) (user, password string) {
 
 func newPassword(s *site) (user, password string) {
 	s.Stdin = otherPassword
-	s.Must("accounts password shop")
+	s.Must("accounts password shop --yes")
 	return "shop", otherPassword
 }
 
@@ -251,6 +279,12 @@ func afterBackup(login func(*site) (string, string)) func(*site) (string, string
 		return login(s)
 	}
 }
+
+func writeDrainOfAll(s *site) {
+	s.write("all.yaml", manifestHeader+"standingDrains: [{namespace: prod, select: [all]}]")
+}
+
+func writeBroken(s *site) { s.write("broken.yaml", "db:\n  password: #Abc123\n") }
 
 func setEditor(s *site) { s.T.Setenv("VISUAL", "cp orders.yaml") }
 

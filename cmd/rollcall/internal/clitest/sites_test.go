@@ -92,7 +92,7 @@ func TestLinks_CommandsFollowTheLossOfASite(t *testing.T) {
 			s.says("undrain --wait --ignore link=l "+what, 0, "left out on request")
 		}
 		s.says("set pay 127.1.0.1 --weight 2 --wait-timeout 1s", cli.ExitDiffers, failedWait)
-		s.says("deregister pay 127.1.0.1 --wait-timeout 1s", cli.ExitDiffers, failedWait)
+		s.says("deregister pay 127.1.0.1 --allow stale-failover --wait-timeout 1s", cli.ExitDiffers, failedWait)
 
 		time.Sleep(3 * time.Minute)
 		s.says("status", 0, "expired +0 (?s:.*)the export lease of namespace public has expired")

@@ -33,6 +33,15 @@ func dial(s *clitest.Shell, c *cluster.Cluster) *grpcclient.Client {
 	return grpcclient.Dial(s.T, c.Members()[1].Node.GRPC().Addr().String())
 }
 
+// native calls n1, and returns the body of a success.
+func native(s *clitest.Shell, c *cluster.Cluster, method, target string) string {
+	answer, err := c.Members()[0].Call(method, apiv1.Prefix+target, "")
+	if err != nil || answer.Status != http.StatusOK {
+		s.T.Fatalf("%s %s: %v, %v", method, target, answer, err)
+	}
+	return answer.Body
+}
+
 func subscribes(s *clitest.Shell, c *cluster.Cluster) {
 	dial(s, c).Subscribe("pay", "")
 	time.Sleep(time.Second)
@@ -80,7 +89,7 @@ func TestStops_AreThoseOfTheNodesPlan(t *testing.T) {
 			withPay(t, nil, func(s *clitest.Shell, c *cluster.Cluster) {
 				row.before(s, c)
 				var plan apiv1.DrainPlan
-				if err := json.Unmarshal([]byte(c.Leader().Must(s.T, http.MethodGet, "/api/v1/drain/plan", "ip=127.1.0.1")), &plan); err != nil {
+				if err := json.Unmarshal([]byte(native(s, c, http.MethodGet, "/drain/plan?ip=127.1.0.1")), &plan); err != nil {
 					s.T.Fatal(err)
 				}
 				var planned []string
@@ -116,6 +125,15 @@ func TestStops_AreThoseOfTheNodesPlan(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestStops_CountTheConsumersOfAnotherSite(t *testing.T) {
+	inTwoSites(t, func(t *testing.T, s twoSites) {
+		s.Must("namespaces set public --fallback west -y")
+		s.Must("drain tax 127.2.0.2 --context west -y --dry-run")
+		s.east.Must(t, http.MethodGet, "/nacos/v1/ns/instance/list", "serviceName=tax")
+		s.Fails("drain tax 127.2.0.2 --context west -y", cli.ExitFailure, "--allow outage")
+	})
 }
 
 func TestStops_BlockNoRepair(t *testing.T) {
@@ -177,7 +195,7 @@ func TestUndrain_FailsIfAHookKeepsTheInstanceOut(t *testing.T) {
 		dial(s, c).OK("InstanceRequest", grpcclient.InstanceBody("pay", "registerInstance", "127.1.0.2", 80))
 		for _, ip := range []string{"127.1.0.1", "127.1.0.2"} {
 			s.Must("drain pay -y " + ip)
-			c.Leader().Must(s.T, http.MethodPost, "/api/v1/instance/disable?service=pay&port=80&ip="+ip, "")
+			native(s, c, http.MethodPost, "/instance/disable?service=pay&port=80&ip="+ip)
 			s.Fails("undrain pay "+ip, cli.ExitDiffers, "stop hook")
 		}
 	})

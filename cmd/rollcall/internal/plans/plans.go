@@ -21,9 +21,14 @@ const GuardFlag = "require-serving"
 
 const advice = "Start more instances first, or end a drain."
 
+// AddStops gives a command the flag --allow.
+func AddStops(cmd *cobra.Command) {
+	cli.AddAllow(cmd, apiv1.StopOutage, apiv1.StopStaleFailover, apiv1.StopBelowMinimum)
+}
+
 // AddGuard gives a command the flags --allow and --require-serving.
 func AddGuard(cmd *cobra.Command) {
-	cli.AddAllow(cmd, apiv1.StopOutage, apiv1.StopStaleFailover, apiv1.StopBelowMinimum)
+	AddStops(cmd)
 	cmd.Flags().Bool(GuardFlag, false, "also stop if a service without a known consumer would be unavailable, or if the result is unknown")
 }
 

@@ -40,7 +40,7 @@ func (w *Wait) bridgedCopy(key registry.ServiceKey) (registry.Address, bool) {
 	}
 	// Somebody may have removed or disabled the copy's registration itself. The bridge will undo that.
 	superseded := map[registry.Address]bool{}
-	for _, change := range w.Reach.History(key).Changes {
+	for _, change := range w.history(key).Changes {
 		for _, e := range change.Changes {
 			a := consumers.AddressOf(e)
 			switch {

@@ -45,7 +45,7 @@ func instancesOf(s *registry.Service) []*registry.Instance {
 func (w *Wait) processesIn(keys ...registry.ServiceKey) waits.Processes {
 	found := waits.Processes{}
 	for _, key := range keys {
-		maps.Copy(found, w.Request.ProcessesIn(key, instancesOf(w.State.Service(key)), w.Reach.History(key)))
+		maps.Copy(found, w.Request.ProcessesIn(key, instancesOf(w.State.Service(key)), w.history(key)))
 	}
 	return found
 }

@@ -91,7 +91,7 @@ func (s *Services) stayedAway(w *Wait) waits.Part {
 	}
 	part := waits.Proved()
 	for _, key := range s.Keys {
-		history := w.Reach.History(key)
+		history := w.history(key)
 		present := slices.Concat(history.Hidden, cmp.Or(history.Service, new(registry.Service)).Instances())
 		if i := slices.IndexFunc(present, callable); i >= 0 {
 			return waits.Refuted(w.served(present[i].In(key)))

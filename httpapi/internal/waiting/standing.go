@@ -112,7 +112,7 @@ func (w *Wait) concerns(s *standing.Selector, svc *registry.Service) (matched, u
 	if slices.ContainsFunc(svc.Instances(), s.Matches) {
 		return true, false
 	}
-	history := w.Reach.History(svc.Key)
+	history := w.history(svc.Key)
 	events := w.Events(timeline.Query{Namespace: s.Namespace, Grouped: svc.Key.Grouped, Since: w.Now().Add(-lately).UnixMilli()})
 	forgotten := func(e *timeline.Event) bool {
 		return (e.Kind.Removal() || e.Detail == mirror.Copied) && e.Index <= history.Oldest() && svc.Instance(e.Address) == nil

@@ -37,7 +37,7 @@ func (w *Wait) remembers(key registry.ServiceKey, targets waits.Targets) bool {
 			return in.Override() != nil || in.IsWithheld()
 		}
 	}
-	history := w.Reach.History(key)
+	history := w.history(key)
 	left := func(e *timeline.Event) bool {
 		inNoList := history.Service == nil || e.Index <= history.Oldest()
 		return targets.Has(e.Address) && (e.Kind == timeline.Deregistered || e.Kind.Removal() && inNoList)

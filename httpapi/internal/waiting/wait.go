@@ -86,7 +86,8 @@ type Wait struct {
 	// coversEmpty says that a standing drain covers an empty service, of whose last instances nothing is known.
 	coversEmpty bool
 	// result is that of this cluster's last look, if there was one.
-	result waits.Result
+	result    waits.Result
+	histories map[registry.ServiceKey]readHistory
 }
 
 // Change is what a wait is for: *Services, *Host, *StandingDrain or *Fallback.
@@ -201,6 +202,26 @@ func (w *Wait) extendDeadlines() {
 	rc := http.NewResponseController(w.Call.Request.Gin.Writer)
 	_ = rc.SetReadDeadline(time.Time{})
 	_ = rc.SetWriteDeadline(time.Now().Add(max(w.Request.Timeout-w.Request.Spent, 0) + responseMargin))
+}
+
+// readHistory is the history of one state of a service.
+type readHistory struct {
+	of *registry.Service
+	*consumers.History
+}
+
+// history is read again only if the service has changed. A wait for a host asks several times for each of its services.
+func (w *Wait) history(key registry.ServiceKey) *consumers.History {
+	service := w.State.Service(key)
+	read, found := w.histories[key]
+	if found && read.of == service {
+		return read.History
+	}
+	if w.histories == nil {
+		w.histories = map[registry.ServiceKey]readHistory{}
+	}
+	w.histories[key] = readHistory{service, w.Reach.History(key)}
+	return w.histories[key].History
 }
 
 func (w *Wait) isMirror(namespace string) bool { return w.Links != nil && w.Links.IsMirror(namespace) }

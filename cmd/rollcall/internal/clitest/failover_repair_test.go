@@ -121,7 +121,7 @@ func TestFailover_AStaleMirrorSaysWhenItIsEmptied(t *testing.T) {
 func TestFailover_AMirrorThatIsOnlyDrainedIsNotCalledEmpty(t *testing.T) {
 	withConsumers(t, func(t *testing.T, s twoSites) {
 		s.gets(s.east, "tax", "127.2.0.2")
-		s.Must("drain tax 127.2.0.2 -y --context west")
+		s.Must("drain tax 127.2.0.2 --allow outage --context west")
 		s.Until("instances tax -n west", clitest.Prints("disabled"))
 		time.Sleep(2 * time.Second) // a census serves for 1.5 s
 		s.says("problems", cli.ExitDiffers, "tax .*no instance is available here or in the mirror")

@@ -143,22 +143,22 @@ func TestRequireServing_FailsIfTheOtherSiteIsLostDuringTheWait(t *testing.T) {
 	})
 }
 
-func TestRequireServing_TwoSitesNeverBothSucceed(t *testing.T) {
+func TestDrain_TwoSitesNeverBothSucceed(t *testing.T) {
 	withFailover(t, func(t *testing.T, s twoSites) {
 		// A consumer that has yet to poll again holds east's wait while west drains too.
 		poll := func() { s.east.Must(t, "GET", "/nacos/v1/ns/instance/list", "serviceName=pay") }
 		for _, what := range []string{"pay 127.1.0.1", "--ip 127.1.0.1", "-A --inside 127.1.0.0/16"} {
 			poll()
-			east := s.Start("drain " + what + " --wait" + guarded)
+			east := s.Start("drain " + what + " --wait --yes")
 			time.Sleep(time.Second)
-			s.Must("drain pay 127.2.0.1 --yes --context west")
+			s.Must("drain pay 127.2.0.1 --allow outage --context west")
 			time.Sleep(time.Second)
 			poll()
 			r := east.Wait()
 			if r.Code != cli.ExitDiffers || !strings.Contains(r.Stderr, "pay in namespace public has no available instance") {
 				t.Errorf("%s: %+v", what, r)
 			}
-			s.says("drain "+what+" --wait -o json"+guarded, cli.ExitDiffers, `has no available instance(?s:.*)"done": false`)
+			s.says("drain "+what+" --wait -o json --yes", cli.ExitDiffers, `has no available instance(?s:.*)"done": false`)
 			s.Must("undrain " + what)
 			s.Must("undrain pay 127.2.0.1 --context west")
 			time.Sleep(time.Second)

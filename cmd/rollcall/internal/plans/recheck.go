@@ -37,7 +37,11 @@ func (p *Plan) Recheck(ctx context.Context) (service apiv1.ServiceKey, failure s
 			services = append(services, v.ServiceKey)
 		}
 	}
-	now, err := p.judgeUndo(ctx, services)
+	now, err := p.judge(ctx, nil, services)
+	inDoubt := func(v apiv1.ServiceVerdict) bool { return v.Before != apiv1.VerdictServes }
+	if err == nil && slices.ContainsFunc(now.Verdicts, inDoubt) {
+		now, err = p.judge(ctx, p.Undo, services)
+	}
 	if err != nil {
 		return service, "it is unknown whether all services are still available: " + err.Error()
 	}
@@ -69,12 +73,12 @@ func (p *Plan) wouldStop(v apiv1.ServiceVerdict) bool {
 	return len(p.session.Unmet(needed.Stops)) > 0
 }
 
-// judgeUndo gets the verdicts of Undo and of some services, in as many requests as those need.
-func (p *Plan) judgeUndo(ctx context.Context, services []apiv1.ServiceKey) (all apiv1.Judgement, err error) {
+// judge gets the verdicts of some changes and of some services, in as many requests as those need.
+func (p *Plan) judge(ctx context.Context, changes []apiv1.PlannedChange, services []apiv1.ServiceKey) (all apiv1.Judgement, err error) {
 	seen := map[subject]bool{}
 	for {
 		n := min(len(services), apiv1.MaxPlanChanges)
-		part, err := p.session.API.Plan(ctx, apiv1.PlanRequest{Changes: p.Undo, Services: services[:n]}, true)
+		part, err := p.session.API.Plan(ctx, apiv1.PlanRequest{Changes: changes, Services: services[:n]}, true)
 		if err != nil {
 			return all, err
 		}

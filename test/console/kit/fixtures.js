@@ -33,6 +33,7 @@ export class Console {
   field = (label, within = this.page) =>
     within.getByLabel(new RegExp(`^${label}( \\*)?$`)).and(this.page.locator('input, select, textarea'));
 
+  stop = (name) => this.plan.getByRole('group', { name, exact: true });
   tile = (label) => this.page.getByRole('main').getByRole('link', { name: new RegExp(`^${label} [\\d,–]+$`) });
   tab = (name) => this.page.getByRole('tab', { name, exact: true });
   menu = (name) => this.link(name, this.page.getByRole('navigation'));
@@ -101,12 +102,15 @@ export class Console {
   }
 
   /** Expects the dialog to hold its change back until a box is ticked, and ticks it. */
-  async consent(label) {
-    await expect(this.field(label, this.dialog)).not.toBeChecked();
+  async #tick(box) {
+    await expect(box).not.toBeChecked();
     await this.#dialogLoaded();
     await expect(this.submitButton).toBeDisabled();
-    await this.field(label, this.dialog).check();
+    await box.check();
   }
+
+  consent = (label) => this.#tick(this.field(label, this.dialog));
+  pass = (name) => this.#tick(this.stop(name).getByRole('checkbox'));
 
   /** Saves a screenshot in $ROLLCALL_SHOTS, if that is set. */
   async shoot(name, options) {

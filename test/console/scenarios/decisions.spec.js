@@ -84,8 +84,7 @@ test('Enter publishes only from the reason, and not for an input method or over 
   await pressEnter('reason', reason);
   await ui.field('Publish to').selectOption('addresses');
   await ui.field('IP addresses').fill('127.0.0.99');
-  await ui.field('Publish although no listener gets it').waitFor();
-  for (const question of await ui.plan.getByRole('checkbox').all()) await question.check();
+  await expect(ui.plan).toContainText('This rule reaches no listener');
   await pressEnter('addresses', ui.field('IP addresses'));
   await ui.cancel();
 
@@ -121,7 +120,11 @@ test('a dialog counts the changed lines that are masked, and reveals no others',
   }
 });
 
-test('warnings are shown once and asked about, also those of a newer node', async ({ ui, page, cluster }) => {
+test('warnings are shown once and only stops are asked about, also those of a newer node', async ({
+  ui,
+  page,
+  cluster,
+}) => {
   const key = { namespace: 'warnings', dataId: 'pool.yaml' };
   await cluster.publish({ ...key, content: 'size: 1\n' });
   await cluster.publish({ ...key, content: 'size: 2\n', gray: { name: 'beta', rule: '10.0.0.1' } });
@@ -129,16 +132,18 @@ test('warnings are shown once and asked about, also those of a newer node', asyn
   await page.route('**/configs/plan', async (route) => {
     const json = await (await route.fetch()).json();
     json.steps[0].warnings = codes.map((code) => ({ code, message: `message of ${code}` }));
+    json.strictStops = [...codes, 'newer-doubt'].map((name) => ({ name, message: `message of ${name}` }));
+    json.stops = [{ name: 'newer-stop', message: '<b>harm</b>' }];
     await route.fulfill({ json });
   });
   await ui.open(at('/config', key));
   await ui.append('size', '0');
   await ui.openDialog('Review and publish');
-  for (const code of codes.slice(1)) await expect(ui.plan).toContainText(`message of ${code}`);
+  for (const code of [...codes.slice(1), 'newer-doubt'])
+    await expect(ui.plan.getByText(`message of ${code}`)).toHaveCount(1);
   await expect(ui.plan).toContainText('Gray content beta (Addresses 10.0.0.1) stays.');
   await expect(ui.plan).not.toContainText('leftover-beta');
-  await ui.consent('Go on although some addresses do not listen');
-  await ui.consent('Go on although refused clients do not get it');
+  await expect(ui.stop('newer-stop')).toContainText('<b>harm</b>');
   await ui.consent('Go on despite the warning');
   await expect(ui.submitButton).toBeEnabled();
 

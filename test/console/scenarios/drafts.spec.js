@@ -221,7 +221,7 @@ test(
     held.close(0);
     await expect.poll(async () => (await cluster.call('GET /config/rollout', key)).total).toBe(1);
     await ui.submit();
-    await expect(ui.dialog).toContainText('The canaries have become worse');
+    await expect(ui.dialog).toContainText('The plan has a new stop');
     await ui.shoot('draft-lost-canary');
     expect(held()[1]).toBe('size: 1\n');
     await ui.consent('Go on although the canaries do not show that the text works');

@@ -2,7 +2,7 @@ import { readList } from '../kit/clients.js';
 import { daily, expect, test } from '../kit/fixtures.js';
 
 test(
-  "a host's drain shows its plan, and it and its undo keep a separate drain",
+  "a host's drain shows its plan, and it and its end keep a separate drain",
   daily,
   async ({ ui, page, cluster }) => {
     const ip = '10.7.0.1';
@@ -33,8 +33,6 @@ test(
     await ui.confirm();
     await expect(ui.result.filter({ hasText: 'Enable: stored' })).toContainText(kept);
     await expect.poll(drains).toEqual(['host-faulty: keep out']);
-    await ui.button('Undo').click();
-    await expect.poll(drains).toEqual(all);
   },
 );
 
@@ -94,6 +92,7 @@ test(
     await expect(ui.submitButton).toBeDisabled();
     fail();
     await expect(ui.plan).toContainText('The plan could not be read');
+    await ui.pass('unknown-result');
     await expect(ui.submitButton).toBeEnabled();
     await page.unrouteAll({ behavior: 'wait' });
     await ui.button('Cancel').click();

@@ -50,6 +50,7 @@ test('a fallback is set, named wherever it lends, planned for in drains, and rem
   await ui.button('Drain').click();
   await expect(ui.plan).toContainText('lent falls back to lender');
   await ui.shoot('fallback-drain-en');
+  await ui.pass('failover');
   await ui.confirm();
   await read();
   await expect(borrowed).toContainText(lent.ip);

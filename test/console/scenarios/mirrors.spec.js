@@ -78,7 +78,8 @@ test('a stale mirror shows in problems and plans, within permissions', daily, as
   await ui.shoot('mirror-overview-en');
   await ui.open('/service?service=tax');
   await ui.button('Drain').click();
-  await expect(ui.plan).toContainText('west is a stale mirror');
+  await expect(ui.stop('stale-failover')).toContainText('west');
+  await ui.pass('stale-failover');
   await ui.confirm();
   await page.evaluate(() => localStorage.setItem('rollcall-language', 'zh-CN'));
   await ui.open('/namespaces');

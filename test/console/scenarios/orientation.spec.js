@@ -99,33 +99,33 @@ test('a write of many configurations is one row, which leads to them all', async
   }
 });
 
-test('a host is drained from its page, one namespace at a time', async ({ ui, page, cluster }) => {
+test('a host is drained from its page, in all namespaces at once', async ({ ui, cluster }) => {
   const ip = '127.40.1.1';
   for (const key of [{ service: 'a' }, { service: 'b' }, { service: 'a', namespace: 'aside' }])
     await cluster.register({ namespace: 'hosted', ...key, ip });
   await cluster.sync();
-  await ui.open(at('/host', { ip }));
-  await ui.openDialog('Drain host in hosted');
-  await ui.consent('Leave no available instance');
-  await ui.confirm();
-  await expect(heading(page)).toBeFocused();
-  await expect(ui.main.getByRole('button', { name: 'Drain host' })).toHaveText(['Drain host in aside']);
-  const { items } = await cluster.call('GET /instances', { ip, health: 'disabled' });
-  expect(items.map(({ namespace, service }) => `${namespace}/${service}`)).toEqual(['hosted/a', 'hosted/b']);
-
+  const drained = async () => {
+    const { items } = await cluster.call('GET /instances', { ip, health: 'disabled' });
+    return items.map(({ namespace, service }) => `${namespace}/${service}`);
+  };
+  const drainHost = async () => {
+    await ui.openDialog('Drain host');
+    await ui.consent('Leave no available instance');
+    await ui.shoot('host-drain');
+    await ui.confirm();
+    expect(await drained()).toEqual(['aside/a', 'hosted/a', 'hosted/b']);
+    await expect(ui.progress).toContainText(/^done/);
+  };
   await ui.open(at('/host', { ip, namespace: 'hosted' }));
-  const buttons = ui.main.getByRole('button', { name: / host in / });
-  await expect(buttons).toHaveText(['Enable host in hosted', 'Drain host in aside']);
-  await ui.openDialog('Enable host in hosted');
-  await ui.confirm();
-  await expect(buttons).toHaveText(['Drain host in hosted', 'Drain host in aside']);
-  expect((await cluster.call('GET /instances', { ip, health: 'disabled' })).items).toEqual([]);
+  await drainHost();
+  await ui.button('Undo').click();
+  await expect.poll(drained).toEqual([]);
 
   await cluster.call('PUT /drain', { namespace: 'hosted', service: 'a', ip, port: 8080 }, {});
-  await cluster.sync();
-  await page.reload();
-  await expect(ui.main).toContainText('drained');
-  await expect(buttons).toHaveText(['Drain host in hosted', 'Drain host in aside']);
+  await drainHost();
+  await ui.change('Enable host');
+  await expect(ui.result).toContainText(`drains were kept: DEFAULT_GROUP / a ${ip}:8080`);
+  expect(await drained()).toEqual(['hosted/a']);
 });
 
 test('the header says that a mistyped namespace is unknown', async ({ ui }) => {

@@ -1,6 +1,6 @@
 import { expect, test } from '../kit/fixtures.js';
 
-test('the plan says who gets a change, and asks before an idle rule, an undone change or a wrong type', async ({
+test('the plan says who gets a change, warns of an idle rule or a wrong type, and stops at an undone change', async ({
   ui,
   page,
   cluster,
@@ -20,7 +20,7 @@ test('the plan says who gets a change, and asks before an idle rule, an undone c
   await ui.field('IP addresses').fill('127.0.0.99');
   await expect(ui.plan).toContainText('Listeners that get this change: 0 of 4.');
   await ui.shoot('gray-reaches-nobody');
-  await ui.consent('Publish although no listener gets it');
+  await expect(ui.plan).toContainText('This rule reaches no listener');
   await ui.field('IP addresses').fill('127.0.0.11:8080，127.0.0.12');
   await expect(ui.plan).toContainText('Listeners that get this change: 2 of 4.');
   await ui.confirm();
@@ -51,7 +51,7 @@ test('the plan says who gets a change, and asks before an idle rule, an undone c
   const { version } = await cluster.call('GET /config', key);
   await ui.button('Promote').click();
   await expect(ui.dialog.getByRole('heading')).toHaveText('Promote db.yaml (beta)live / SHOP');
-  await expect(ui.plan).toContainText(`admin published revision ${version.revision}, which this gray content lacks.`);
+  await expect(ui.stop('later-change')).toContainText(`revision ${version.revision}`);
   await ui.shoot('promotion-undoes');
   await ui.consent('Undo the later change');
   await ui.confirm({ Reason: 'the canary is fine' });
@@ -69,7 +69,7 @@ test('the plan says who gets a change, and asks before an idle rule, an undone c
   await ui.button('Review and publish').click();
   await expect(ui.diff).toHaveText(['  port: 1']);
   await ui.shoot('type-contradicts');
-  await ui.consent('Publish with a type that contradicts the name');
+  await expect(ui.plan).toContainText('The type contradicts the name');
 });
 
 test('a share is chosen with a button, and a promotion asks about a lost canary', async ({
@@ -111,9 +111,9 @@ test('a share is chosen with a button, and a promotion asks about a lost canary'
   held.close(canary);
   await expect.poll(async () => (await cluster.call('GET /config/rollout', key)).total).toBe(9);
   await ui.submit();
-  await expect(ui.dialog).toContainText('The canaries have become worse');
+  await expect(ui.dialog).toContainText('The plan has a new stop');
   await expect(ui.plan).toContainText('Listeners that have the gray text: 0.');
-  await expect(ui.plan).toContainText(`${address} does not listen any more.`);
+  await expect(ui.stop('lost-canary')).toContainText(`${address} does not listen any more`);
   await ui.shoot('lost-canary-en');
   expect(holders()).toBe(1);
 

@@ -32,11 +32,10 @@ const en = {
   rollBack: 'Roll back',
   republish: 'Republish as gray',
   undoes: (n, to) => `Revision ${n} was itself a rollback, to revision ${to}.`,
-  undo: 'Undo the earlier rollback',
   lacks: 'which this gray content lacks',
   lacksRepeated: 'the gray content does not have that change',
   silent: 'These nodes do not respond, so their listeners are missing: n2.',
-  refused: 'These clients are refused, and get no change: 127.0.0.1.',
+  refused: 'clients at 127.0.0.1 are refused for their credentials or permissions, and keep the text that they have',
 };
 const zh = {
   locale: 'zh-CN',
@@ -65,11 +64,10 @@ const zh = {
   rollBack: '回滚',
   republish: '重新灰度发布',
   undoes: (n, to) => `版本 ${n} 本身就是一次回滚（回滚到版本 ${to}）。`,
-  undo: '确认撤销之前的回滚',
   lacks: '此灰度内容不包含该修改',
   lacksRepeated: '此灰度内容缺少正式内容之后的修改。',
   silent: '以下节点无响应，缺少其监听者：n2。',
-  refused: '以下客户端被拒绝，收不到任何变更：127.0.0.1。',
+  refused: '以下客户端因凭据或权限被拒绝，仍在使用原有内容：127.0.0.1',
 };
 
 /** Opens the page of a configuration in a browser of its own, as a new account with a permission for its namespace. */
@@ -302,8 +300,7 @@ test('an own draft goes back into the editor, and a stale one overwrites nothing
   // A ready draft for a share, opened from the list of configurations, stays one for that share.
   await ann.field('Publish to').selectOption('addresses');
   await ann.field('IP addresses').fill('127.0.0.99');
-  await ann.field('Publish although no listener gets it').waitFor();
-  for (const question of await ann.plan.getByRole('checkbox').all()) await question.check();
+  await expect(ann.plan).toContainText('This rule reaches no listener');
   await ann.confirm({ Reason: 'a share' });
   await ann.result.getByRole('link').click();
   await expect(ann.dialog).toContainText('This is your own draft');
@@ -356,25 +353,24 @@ for (const [words, details] of [
     await ann.page.close();
   });
 
-  test(`a second rollback asks first in ${locale}`, details, async ({ browser, watch, cluster }) => {
+  test(`a second rollback warns first in ${locale}`, details, async ({ browser, watch, cluster }) => {
     const key = { namespace: `twice-${locale}`, dataId: 'orders.yaml' };
     const good = await cluster.publish({ ...key, content: 'size: 1\n' });
     const bad = await cluster.publish({ ...key, content: 'size: 2\n' });
     const back = await cluster.publish({ ...key, action: 'rollback', revision: good });
     await propose(cluster, { action: 'rollback', ...key, revision: bad });
     const ann = await visit({ browser, watch, cluster }, key, 'rw', words);
-    const expectQuestion = async () => {
+    const expectWarning = async () => {
       await expect(ann.dialog.locator('.notice[data-tone=warn]')).toContainText(words.undoes(back, good));
       await expect(ann.diff).toHaveText(['size: 1', 'size: 2']);
-      await ann.consent(words.undo);
       await expect(ann.submitButton).toBeEnabled();
     };
     await ann.button(words.rollBack).first().click();
-    await expectQuestion();
+    await expectWarning();
     await ann.shoot(`second-rollback-${locale}`);
     await ann.page.keyboard.press('Escape');
     await ann.openDialog(words.review);
-    await expectQuestion();
+    await expectWarning();
     await submit(ann, words, 'it was good after all');
     await ann.page.close();
   });
@@ -397,7 +393,10 @@ for (const [words, details] of [
     const { key } = await startRelease({ cluster, listen }, `silent-${locale}`);
     const reader = await visit({ browser, watch, cluster }, key, 'r', words);
     await expect(reader.green).toHaveText(words.well);
-    await alter(reader.page, '**/configs/plan', (plan) => (plan.unanswered = ['n2']));
+    await alter(reader.page, '**/configs/plan', (plan) => {
+      plan.unanswered = ['n2'];
+      plan.strictStops = [{ name: 'absent-member', message: 'n2 does not respond' }];
+    });
     await reader.page.reload();
     await expect(reader.panel(words.strip).locator('.notice[data-tone=warn]')).toContainText(words.silent);
     await expect(reader.green).toHaveCount(0);
@@ -412,7 +411,7 @@ for (const [words, details] of [
     const reader = await visit({ browser, watch, cluster }, key, 'r', words);
     const rollout = reader.panel(words.rollout);
     await expect(rollout.getByRole('progressbar')).toHaveAttribute('style', /--good/);
-    await alter(reader.page, '**/config/rollout?*', (answer) => (answer.unanswered = ['n2']));
+    await alter(reader.page, '**/config/rollout?*', (answer) => (answer.verdict.done = false));
     await expect(rollout.getByRole('progressbar')).toHaveAttribute('style', /--warn/);
     await reader.page.unrouteAll({ behavior: 'wait' });
     await expect(rollout.getByRole('progressbar')).toHaveAttribute('style', /--good/);
@@ -500,7 +499,7 @@ test('a release by tag or labels says that it misses a canary that has gone', as
   await cluster.publish({ ...key, content: 'size: 1\n' });
   for (const [name, rule] of Object.entries(rules))
     await cluster.publish({ ...key, content: 'size: 2\n', gray: { name, rule } });
-  await alter(page, '**/configs/plan', ({ steps }) => (steps[0].canaries.holders = 1));
+  await alter(page, '**/configs/plan', (plan) => (plan.stops = []));
   await ui.open(at('/config', key));
   for (const name of Object.keys(rules))
     await expect(ui.panel(`Gray release ${name}`).locator('.notice[data-tone=plain]')).toHaveText(

@@ -7,15 +7,8 @@ import { springImport } from '../../../console/web/src/pages/config/spring.ts';
 import { lastDifferent } from '../../../console/web/src/pages/config/versions.ts';
 import { doubtsAbout } from '../../../console/web/src/pages/instances/doubts.ts';
 import { allIsWell } from '../../../console/web/src/pages/overview/verdict.ts';
-import {
-  emptiedBy,
-  hasEnded,
-  sumUp,
-  toneOfConsumer,
-  toneOfConsumers,
-  warningsOf,
-} from '../../../console/web/src/pages/service/verdicts.ts';
-import { collisions, copiesTooMuch, overwriteOf, pinned, questionsOf } from '../../../console/web/src/plan/steps.ts';
+import { hasEnded, sumUp, toneOfConsumer, toneOfConsumers } from '../../../console/web/src/pages/service/progress.ts';
+import { allowFor, collisions, copiesTooMuch, overwriteOf, pinned } from '../../../console/web/src/plan/steps.ts';
 import { isSecretEntry } from '../../../console/web/src/ui/secretEntry.ts';
 
 test('metadata is masked by the rule of the command line', () => {
@@ -60,10 +53,7 @@ test('a commit names the revisions that its plan saw', () => {
 });
 
 test('a tick holds for one content only', () => {
-  const slip = (md5, line) => questionsOf([{ md5, warnings: [{ code: 'syntax', message: 'tab', line }] }]);
-  expect(slip('a', 1)).toEqual(slip('a', 1));
-  expect(slip('a', 1)).not.toEqual(slip('b', 1));
-  expect(slip('a', 1)).not.toEqual(slip('a', 2));
+  expect(overwriteOf({ md5: 'a' })).not.toBe(overwriteOf({ md5: 'b' }));
   expect(overwriteOf({ source: { revision: 1 } })).not.toBe(overwriteOf({ source: { revision: 2 } }));
 });
 
@@ -73,35 +63,9 @@ test('clones with one target collide, and 5 MiB bound what they copy', () => {
   expect([5, 6].map((n) => copiesTooMuch(copies(n)))).toEqual([false, true]);
 });
 
-test('each kind of warning is one question, and another warning is another question', () => {
-  const step = (revision, ...codes) => ({ replaces: { revision }, warnings: codes.map((code) => ({ code })) });
-  const codes = questionsOf([step(1, 'syntax', 'note'), step(2, 'syntax', 'similar-namespace')]).map(
-    ({ code }) => code,
-  );
-  expect(codes).toEqual(['syntax', 'similar-namespace']);
-  expect(questionsOf([step(1, 'later-change')])).not.toEqual(questionsOf([step(2, 'later-change')]));
-});
-
-test('only a change that takes the last available instance empties a service', () => {
-  const [last, ...rest] = [
-    { serving: 1, remaining: 0 },
-    { serving: 2, remaining: 1 },
-    { serving: 0, remaining: 0 },
-  ];
-  expect(emptiedBy({ services: [last, ...rest] })).toEqual([last]);
-});
-
-test("a node's verdicts decide what needs consent and what only warns", () => {
-  const outage = { service: 'a', verdict: 'outage', worse: true };
-  const filter = { service: 'b', clusters: 'HZ', verdict: 'outage', worse: true };
-  const short = { service: 'c', verdict: 'below_minimum', worse: true };
-  const harmless = [
-    { service: 'dead', verdict: 'outage' },
-    { service: 'b', verdict: 'failover', worse: true },
-  ];
-  const verdicts = [outage, { ...outage, clusters: 'HZ' }, filter, short, ...harmless];
-  expect(emptiedBy({ verdicts })).toEqual([outage]);
-  expect(warningsOf({ verdicts })).toEqual([filter, short]);
+test('a commit allows only what its plan has shown', () => {
+  const step = (...codes) => ({ warnings: codes.map((code) => ({ code })) });
+  expect(allowFor([{}, step('syntax', 'note'), step('similar-namespace')])).toEqual(['similar-namespace']);
 });
 
 test('a standing drain is doubted if it may be mistyped, hides services or shortens a rule', () => {

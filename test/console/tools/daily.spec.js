@@ -141,7 +141,7 @@ test('gray addresses are checked in place, and can be chosen from the listeners'
   await expect(ui.dialog).not.toContainText('IP address');
   await ui.field('Name', ui.dialog).fill('west');
   await ui.field('Labels').fill('zone=wset');
-  await ui.consent('Publish although no listener gets it');
+  await expect(ui.plan).toContainText('This rule reaches no listener');
   await ui.field('Publish to').selectOption('addresses');
   await ui.field('IP addresses').fill('');
   await ui.dialog.getByText('127.0.0.12 shop-2').click();

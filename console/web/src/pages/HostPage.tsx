@@ -3,6 +3,7 @@ import { useSnapshot } from '../api/configs';
 import { maxRows, requestDeadline, slowPollMs, useApi } from '../api/queries';
 import { useMayUseConfigs, useMayUseServices } from '../api/session';
 import { serviceKey, serviceLink, serviceTabLink, useParam } from '../app/location';
+import { StopWarnings } from '../change/stops';
 import { formatCount } from '../i18n/format';
 import { ApplicationAnchor, Several } from '../ui/anchors';
 import { DataTable, type Column } from '../ui/DataTable';
@@ -16,7 +17,7 @@ import { HostDrains } from './instances/HostDrains';
 import { InstanceTable } from './instances/InstanceTable';
 import { Switches } from './service/borrowed';
 import { Incomplete, Subscriptions } from './service/consumers';
-import { emptiedBy } from './service/verdicts';
+import { emptiedBy } from './service/plans';
 import { t } from './applications/words';
 
 type ServicePlan = Schemas['ServicePlan'];
@@ -78,6 +79,11 @@ function Verdict({ plan }: { plan: Schemas['DrainPlan'] }) {
   );
 }
 
+/** The verdict names the outages already. */
+function besidesOutages({ stops = [], strictStops = [] }: Schemas['DrainPlan']) {
+  return [...stops, ...strictStops].filter(({ name }) => name !== 'outage');
+}
+
 /** The applications that subscribe to a service. They are read again only when the number of its consumers changes. */
 function Consumers({ plan }: { plan: ServicePlan }) {
   const query = { ...serviceKey(plan), limit: maxRows };
@@ -126,6 +132,7 @@ function AfterDrain({ ip }: { ip: string }) {
         <>
           {query.error ? <ErrorNotice error={query.error} /> : <Verdict plan={plan} />}
           <Switches plan={plan} />
+          <StopWarnings stops={besidesOutages(plan)} />
           <Incomplete reasons={plan.incomplete} />
           {plan.services.length > 0 && (
             <Panel title={t('After a drain of this host')}>

@@ -4,27 +4,15 @@ import { useState, type ComponentProps } from 'react';
 import { hasStatus } from '../api/client';
 import { useMayUseConfigs } from '../api/session';
 import { ChangeDialog } from '../change/ChangeDialog';
+import { stopsToTick, useStops, type Consent } from '../change/stops';
 import { MaskedLines } from '../editor/Diff';
-import { t, type Message } from '../i18n';
+import { t } from '../i18n';
 import { formatCount, revealControls } from '../i18n/format';
 import { ErrorNotice, Loaded, Notice } from '../ui/status';
-import type { Entry, Planner } from './planner';
+import type { Entry, Plan, Planner } from './planner';
 import { PlanView } from './PlanView';
 import { reportOf, reportOfDraft } from './report';
-import { copiesTooMuch, isApprovalNote, maxWriteMiB, overwriteOf, questionsOf, stopping } from './steps';
-
-const answers: Record<string, Message> = {
-  syntax: 'Publish although applications may fail to load it',
-  type: 'Publish with a type that contradicts the name',
-  'later-change': 'Undo the later change',
-  'second-rollback': 'Undo the earlier rollback',
-  'similar-namespace': 'Create a second namespace',
-  'no-listener': 'Publish although no listener gets it',
-  'lost-canary': 'Go on although the canaries do not show that the text works',
-  untried: 'Go on although the canaries do not show that the text works',
-  'absent-address': 'Go on although some addresses do not listen',
-  'refused-client': 'Go on although refused clients do not get it',
-};
+import { allowFor, copiesTooMuch, isApprovalNote, maxWriteMiB, overwriteOf } from './steps';
 
 type Frame = Omit<ComponentProps<typeof ChangeDialog>, 'apply' | 'undo' | 'next' | 'report' | 'invalid'>;
 
@@ -42,6 +30,18 @@ interface Props extends Frame {
   blocked?: boolean;
 }
 
+/** The node's lists, without what the dialog has already: it confirms a deletion, and shows each warning at its entry. */
+function consentOf({ errors, stops, questions, strictStops, entries }: Plan): Consent {
+  const warnings = entries.flatMap(({ step }) => step?.warnings ?? []);
+  const shown = new Set<string>(['absent-member', ...warnings.map(({ code }) => code)]);
+  return {
+    errors,
+    stops,
+    questions: questions?.filter(({ name }) => name !== 'in-use'),
+    strictStops: strictStops?.filter(({ name }) => !shown.has(name)),
+  };
+}
+
 /** Every change of configurations passes through this dialog: it shows the server's plan, and commits or drafts exactly that. */
 export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, blocked, children, ...frame }: Props) {
   const ticked = useSet<string>();
@@ -55,7 +55,8 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
     (entry) => !['refused', 'skipped'].includes(entry.outcome) && (!needsTick(entry) || ticked.has(overwriteId(entry))),
   );
   const steps = chosen.flatMap(({ step }) => step ?? []);
-  const questions = blocked ? [] : questionsOf(steps);
+  const consent = planner.data && !blocked ? consentOf(planner.data) : undefined;
+  const stops = useStops(consent, planner.data?.entries.map(overwriteId));
   const tooLarge = copiesTooMuch(steps);
   const idle = chosen.every(({ outcome, step }) => outcome === 'unchanged' && step?.action !== 'promote');
   const [wantsDraft, setWantsDraft] = useState(false);
@@ -71,7 +72,7 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
   };
 
   const apply = async (reason: string) => {
-    const allow = stopping.filter((code) => questions.some((question) => question.code === code));
+    const allow = allowFor(steps);
     try {
       const report = drafting
         ? reportOfDraft(await draft!(chosen, allow, reason), planner.data!.entries, chosen)
@@ -89,10 +90,8 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
       wide
       {...frame}
       {...asDraft}
-      danger={!drafting && (frame.danger || questions.length > 0)}
-      invalid={
-        blocked || cannotDraft || !planner.current || idle || tooLarge || questions.some(({ id }) => !ticked.has(id))
-      }
+      danger={!drafting && (frame.danger || stops.needed)}
+      invalid={blocked || cannotDraft || !planner.current || idle || tooLarge || stops.missing}
       apply={apply}
       report={(report) => report}
     >
@@ -108,6 +107,7 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
                   <PlanView
                     plan={plan}
                     list={list}
+                    asked={stopsToTick(consent)}
                     overwrite={(entry) => (needsTick(entry) ? tick(overwriteId(entry)) : undefined)}
                   />
                 </MaskedLines>
@@ -119,9 +119,7 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
                     )}
                   </Notice>
                 )}
-                {questions.map(({ code, id }) => (
-                  <Checkbox key={code} label={t(answers[code] ?? 'Go on despite the warning')} {...tick(id)} />
-                ))}
+                {stops.field}
               </Stack>
             )
           }

@@ -2,7 +2,8 @@ import { Box, Button, Checkbox, Group, Stack } from '@mantine/core';
 import { useState } from 'react';
 import type { Schemas } from '../api/client';
 import { useSnapshot } from '../api/configs';
-import { t } from '../i18n';
+import type { Stop } from '../change/stops';
+import { language, t } from '../i18n';
 import { formatCount, formatTime } from '../i18n/format';
 import { Comparison } from '../pages/config/Comparison';
 import { Unanswered } from '../pages/config/Rollout';
@@ -11,7 +12,7 @@ import { DataTable, type Column } from '../ui/DataTable';
 import { Loaded, Notice, Status } from '../ui/status';
 import { Ago, Hint, maxName, UserText } from '../ui/text';
 import { readReplaced, type Entry, type Plan } from './planner';
-import { isApprovalNote, kindOf, repeatsStay, widens, type Step, type Warning } from './steps';
+import { isApprovalNote, undoneRollback, widens, type Step, type Warning } from './steps';
 import { endOf, movesOf, outcomes, reachOf, stayOf, warningOf } from './words';
 
 interface Tick {
@@ -22,17 +23,19 @@ interface Tick {
 interface Props {
   plan: Plan;
   list?: boolean;
+  /** The stops that stand below the plan. */
+  asked: Stop[];
   /** The check box of an entry that is carried out only if the user ticks it. */
   overwrite: (entry: Entry) => Tick | undefined;
 }
 
-export function PlanView({ plan, list, overwrite }: Props) {
+export function PlanView({ plan, list, asked, overwrite }: Props) {
   const only = list ? undefined : plan.entries[0];
   const tick = only && overwrite(only);
   return (
     <>
       {plan.namespaces.map((target) => target.new && <NewNamespace key={target.id} {...target} />)}
-      {only ? <Details entry={only} /> : <Entries entries={plan.entries} overwrite={overwrite} />}
+      {only ? <Details entry={only} asked={asked} /> : <Entries entries={plan.entries} overwrite={overwrite} />}
       {(plan.writes ?? 1) > 1 && (
         <Notice tone="warn">
           {t('This import takes {n} steps. If one fails, import again.', { n: plan.writes! })}
@@ -57,10 +60,18 @@ function NewNamespace({ id, similarTo }: Schemas['ConfigTarget']) {
 
 /** The dialog shows the other warnings once for all entries, or as the gray contents that stay. */
 const isOfEntry = (warning: Warning) =>
-  warning.code !== 'similar-namespace' && !isApprovalNote(warning) && !repeatsStay(warning.code);
+  warning.code !== 'similar-namespace' && !isApprovalNote(warning) && warning.code !== 'leftover-beta';
+
+/** A stop has the message of its warning, so only a translation adds something to it. */
+function repeatsStop(warning: Warning, step: Step, asked: Stop[]) {
+  const translated = language.get() !== 'en' && !warningOf(warning, step).includes(warning.message);
+  return !translated && asked.some(({ message }) => message.includes(warning.message));
+}
+
+const toneOf = (warning: Warning) => (warning.code === 'note' && !undoneRollback(warning) ? 'plain' : 'warn');
 
 /** All that a plan says about one configuration. */
-function Details({ entry }: { entry: Entry }) {
+function Details({ entry, asked }: { entry: Entry; asked: Stop[] }) {
   const { step, reason, outcome } = entry;
   const reach = step && outcome !== 'unchanged' && !reason && reachOf(step);
   return (
@@ -97,8 +108,9 @@ function Details({ entry }: { entry: Entry }) {
       ))}
       {step?.warnings?.map(
         (warning, i) =>
-          isOfEntry(warning) && (
-            <Notice key={i} tone={kindOf(warning) === 'note' ? 'plain' : 'warn'}>
+          isOfEntry(warning) &&
+          !repeatsStop(warning, step, asked) && (
+            <Notice key={i} tone={toneOf(warning)}>
               <UserText text={warningOf(warning, step)} max={600} />
             </Notice>
           ),

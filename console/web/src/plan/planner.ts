@@ -1,8 +1,10 @@
 import { useDebouncedValue } from '@mantine/hooks';
 import { api, ApiError, bodyOf, changedMeanwhile, withQuery, type Schemas } from '../api/client';
 import { configKey, readConfig, readRevision, useSnapshot, type Version } from '../api/configs';
+import { stopsToTick, type Consent } from '../change/stops';
 import { t } from '../i18n';
-import { canariesWorsened, collisions, pinned, stopping, syntaxRefusal, widens, type Change, type Step } from './steps';
+import { collisions, pinned, stopping, syntaxRefusal, widens, type Change, type Step } from './steps';
+import { positioned } from './words';
 
 /** A text to compare. One that is not stored yet has no version. */
 export interface Content {
@@ -27,7 +29,7 @@ export interface Entry {
   readOld?: () => Promise<Content | undefined>;
 }
 
-export interface Plan {
+export interface Plan extends Consent {
   namespaces: Schemas['ConfigTarget'][];
   entries: Entry[];
   unanswered?: string[];
@@ -82,15 +84,13 @@ async function checkEnded({ step, ends = [] }: Entry) {
     throw new ApiError(changedMeanwhile(), 412);
 }
 
-/** Fails as a conflict if canaries were lost while the plan was shown. planAgain gives the same steps, as they are now. */
-export async function checkCanaries(shown: Step[], planAgain: () => Promise<{ steps: Step[] }>) {
-  if (!shown.some(({ canaries }) => canaries)) return;
-  const { steps } = await planAgain();
-  if (shown.some((step, i) => canariesWorsened(step, steps[i]!)))
-    throw new ApiError(
-      t('The canaries have become worse since this plan was made. Nothing was published: check it again.'),
-      409,
-    );
+/** No revision pins the canaries, so this fails as a conflict if their plan has got a new stop while it was shown. */
+export async function checkCanaries(shown: Schemas['ConfigPlan'], planAgain: () => Promise<Consent>) {
+  if (!shown.steps.some(({ canaries }) => canaries)) return;
+  const ticked = new Set(stopsToTick(shown).map(({ message }) => message));
+  const now = stopsToTick(await planAgain());
+  if (now.some(({ message }) => !ticked.has(message)))
+    throw new ApiError(t('The plan has a new stop. Nothing was published: check it again.'), 409);
 }
 
 const typeWarnings = ({ warnings = [] }: Step) => warnings.filter(({ code }) => code === 'type');
@@ -110,7 +110,9 @@ async function plan(wanted: Change[]): Promise<Plan> {
   // A content that does not parse is planned again without the check, to show what publishing it anyway would do.
   const refusals = checked.steps.map(syntaxRefusal);
   const changes = wanted.map((change, i) => (refusals[i] ? { ...change, force: true } : change));
-  const { steps, ...rest } = refusals.some(Boolean) ? await ask(changes) : checked;
+  const shown = refusals.some(Boolean) ? await ask(changes) : checked;
+  const { steps, errors = [], ...rest } = shown;
+  const unparsed = refusals.flatMap((refusal) => (refusal ? { name: refusal.code, message: positioned(refusal) } : []));
   const ended = await Promise.all(steps.map(readEnded));
   const planned = steps.map((step, i) => ({
     ...entryOf(
@@ -132,7 +134,7 @@ async function plan(wanted: Change[]): Promise<Plan> {
   });
   const commit: Plan['commit'] = async (chosen, allow, reason) => {
     await Promise.all(chosen.map(checkEnded));
-    await checkCanaries(steps, () => ask(changes));
+    await checkCanaries(shown, () => ask(changes));
     const names = namesOf(chosen);
     const done = (await bodyOf(api.POST('/configs/changes', request(names, allow, reason)))).steps.map(entryOf);
     return entries.map((entry) => (names.has(entry.name) ? done.shift()! : { ...entry, outcome: 'skipped' }));
@@ -142,7 +144,8 @@ async function plan(wanted: Change[]): Promise<Plan> {
     if (!result.draft) throw new Error(t('Nothing differs from what is published.'));
     return result.draft;
   };
-  return { ...rest, entries, commit, draft: steps.some(({ hidden }) => hidden) ? undefined : draft };
+  const draftable = !steps.some(({ hidden }) => hidden);
+  return { ...rest, errors: [...unparsed, ...errors], entries, commit, draft: draftable ? draft : undefined };
 }
 
 /** Asks for a plan whenever the input has settled. */

@@ -63,7 +63,7 @@ const lossPhrases = {
   instance: '{address} has lost its instance of {service}.',
 } as const;
 
-export function lossesOf({ lost, losses = [] }: Schemas['ConfigCanaries']) {
+function lossesOf({ lost, losses = [] }: Schemas['ConfigCanaries']) {
   if (lost === 0) return t('No listener has the gray text, so nothing shows that it works.');
   const named = losses.map(({ cause, address, service = '' }) => t(lossPhrases[cause], { address, service }));
   return [t('Lost canaries: {n}. The gray text may be the cause.', { n: formatCount(lost) }), ...named].join(' ');

@@ -53,11 +53,3 @@ export function MirrorNotices({ ailing = [], shown }: { ailing?: Mirror[]; shown
     </>
   );
 }
-
-export function StaleSource({ source = '' }: { source?: string }) {
-  return (
-    <Notice tone="warn">
-      <UserText text={t('{source} is a stale mirror, whose instances may be gone.', { source })} max={600} />
-    </Notice>
-  );
-}

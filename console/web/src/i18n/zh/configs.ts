@@ -115,7 +115,6 @@ export default {
   'unknown content': '未知内容',
   'via {address}': '经由 {address}',
   'No client listens to this configuration.': '没有客户端监听此配置。',
-  'These clients are refused, and get no change: {clients}.': '以下客户端被拒绝，收不到任何变更：{clients}。',
   'These nodes do not respond, so their listeners are missing: {ids}.': '以下节点无响应，缺少其监听者：{ids}。',
 
   History: '历史版本',
@@ -212,13 +211,6 @@ export default {
   '{n} of {total} listeners': '{n} / {total} 个监听者',
   'Import into namespace {name}': '导入到命名空间 {name}',
   'Line {line}, column {column}: {message}': '第 {line} 行第 {column} 列：{message}',
-  'Publish although applications may fail to load it': '即使应用可能无法加载，仍然发布',
-  'Publish with a type that contradicts the name': '即使格式与扩展名不符，仍然发布',
-  'Publish although no listener gets it': '即使没有监听者收到，仍然发布',
-  'Go on although the canaries do not show that the text works': '即使灰度实例未能验证该内容，仍然继续',
-  'Go on although some addresses do not listen': '即使部分地址未在监听，仍然继续',
-  'Go on although refused clients do not get it': '即使被拒绝的客户端收不到，仍然继续',
-  'Go on despite the warning': '已知悉警告，仍然继续',
   'An address that joins the gray release does not listen.': '将加入灰度的地址中，有的未在监听。',
   'A client that was refused for this configuration will not get the change.':
     '有客户端访问此配置时被拒绝，将收不到此变更。',
@@ -236,18 +228,13 @@ export default {
   '{address} has lost its instance of {service}.': '{address} 上 {service} 的实例已注销或不健康。',
   'Revision {n} was itself a rollback, to revision {to}. Undoing it may bring a bad text back.':
     '版本 {n} 本身就是一次回滚（回滚到版本 {to}）。撤销它可能使有问题的内容重新生效。',
-  'Undo the earlier rollback': '确认撤销之前的回滚',
   'This gray content lacks a later change of the formal content.': '此灰度内容缺少正式内容之后的修改。',
-  'Undo the later change': '确认撤销之后的修改',
-  'Create a second namespace': '确认新建另一个命名空间',
   'One clone can copy at most {n} MiB, and these configurations are larger. Select fewer, or export and import them.':
     '一次克隆最多复制 {n} MiB，所选配置超出此限制。请减少选择，或改用导出和导入。',
   'Not cloned from group {group}: another selected configuration has the same target. Keep the groups, or select only one.':
     '未从分组 {group} 克隆：另一个所选配置的目标与它相同。请保留原分组，或只选择其中一个。',
   'Overwrite the configuration that exists': '覆盖已存在的配置',
   'Someone else changed this meanwhile. Check the plan again.': '其他人已修改此配置，请重新查看计划。',
-  'The canaries have become worse since this plan was made. Nothing was published: check it again.':
-    '灰度实例的状况已变差，未发布任何内容，请重新查看计划。',
 
   Draft: '草稿',
   'Draft: {change}': '草稿：{change}',

@@ -10,6 +10,7 @@ import registry from './registry';
 import signin from './signin';
 import standing from './standing';
 import states from './states';
+import stops from './stops';
 
 /** Simplified Chinese, keyed by the English text. */
 export const zh = {
@@ -25,4 +26,5 @@ export const zh = {
   ...fallback,
   ...mirrors,
   ...states,
+  ...stops,
 };

@@ -10,7 +10,6 @@ export default {
   'Its instances may be gone, and it is emptied in {time}.': '其中的实例可能已不存在，镜像将在 {time}后清空。',
   'Read-only: link {link} copies namespace {source} of another cluster. Only drains are possible, and they affect only this site.':
     '只读：由链路 {link} 从另一集群的命名空间 {source} 复制而来。只能下线实例，且仅影响本站点。',
-  '{source} is a stale mirror, whose instances may be gone.': '镜像 {source} 已过时，其中的实例可能已不存在。',
   'link {link}': '链路 {link}',
   'Links whose other cluster has not confirmed the change: {names}': '以下链路的对端集群尚未确认此变更：{names}',
   'This site no longer excludes the instance. It is available if its own cluster has enabled it.':

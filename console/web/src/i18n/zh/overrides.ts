@@ -12,7 +12,6 @@ export default {
   'This standing drain exists already. It gets the new reason and time limit.':
     '该下线规则已存在，其原因和有效期将被替换。',
   'You may not change all that this standing drain can cover.': '您无权修改该下线规则可能涵盖的全部服务。',
-  'Drain despite these warnings': '已了解以上警告，仍然下线',
   'A term matches no instance, so a propagation check would prove nothing.':
     '有条件未匹配任何实例，因此传播检查的结果不可信。',
   'Matching instances that are still disabled: {n}': '仍有 {n} 个匹配的实例处于禁用状态',

@@ -9,8 +9,10 @@ export default {
   '{n} changes in one write': '一次写入 {n} 项变更',
   'These are the changes of {time}.': '这些是 {time} 的变更。',
   'Show all changes': '显示全部变更',
-  'Drain host in {name}': '在 {name} 中下线主机',
-  'Enable host in {name}': '在 {name} 中上线主机',
+  'Drain host': '下线主机',
+  'Enable host': '上线主机',
+  'This ends the drain of the host, also for instances that are absent now. Separate drains stay.':
+    '将解除该主机的下线，包括当前未注册的实例。被单独下线的实例保持下线。',
   'No connections. Nacos 1.x clients use HTTP and appear with their services. Later SDKs must reach the gRPC port, 1000 above the HTTP port.':
     '暂无连接。Nacos 1.x 客户端使用 HTTP，可在对应服务中查看。更新的 SDK 必须能访问 gRPC 端口，它比 HTTP 端口大 1000。',
   'Switches apply to the whole cluster at once.': '开关立即对整个集群生效。',

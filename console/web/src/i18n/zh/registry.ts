@@ -115,24 +115,18 @@ export default {
   'Consumers will receive this instance again.': '消费者将重新获取到此实例。',
   'Until it is changed back or deregistered': '直到手动恢复或实例注销',
   'Also the other instances at {ip} in this namespace: {n}': '同时处理此命名空间中 {ip} 上的其他 {n} 个实例',
-  'Changed: {n} of {total}.': '{total} 个中已变更 {n} 个。',
   Share: '占比',
   'Available instances: {before} → {after}': '可用实例：{before} → {after}',
   'Consumers: {n}': '消费者：{n}',
   'Shares of the other instances': '其他实例的占比',
   'Dubbo ignores weights, so only a drain stops its calls.': 'Dubbo 不遵循权重，只有下线才能停止对它的调用。',
-  '{service} falls below its minimum of {min}. Available instances: {n}.':
-    '{service} 将低于最小实例数 {min}。可用实例：{n}。',
-  '{service} has no available instance left in cluster {clusters}. Consumers that ask for it: {n}.':
-    '{service} 在集群 {clusters} 中将没有可用实例。查询该集群的消费者：{n}。',
-  'It is unknown whether all services stay available: {why}.': '无法确定所有服务是否仍然可用：{why}。',
-  'Leave no available instance': '确认不保留任何可用实例',
   'The plan could not be read. This change may leave a service without an available instance.':
     '无法获取计划。此变更可能使服务没有可用实例。',
   'Until all nodes are upgraded, a drain shares its reason and time limit with the override.':
     '所有节点升级之前，下线与手动调整共用同一个原因和有效期。',
   'A weight is relative to the others. The Nacos SDKs obey weights when they pick an instance, Spring Cloud only with its Nacos load balancer, and Dubbo does not.':
     '权重是相对值。Nacos SDK 选择实例时遵循权重；Spring Cloud 仅在启用 Nacos 负载均衡器时遵循；Dubbo 不遵循。',
+  'These instances are still disabled: {names}': '以下实例仍处于禁用状态：{names}',
   'Separate or earlier drains were kept: {names}': '以下实例此前已下线或被单独下线，保持下线：{names}',
   'The drain keeps its own reason and time limit.': '下线的原因和有效期保持不变。',
   'Duration of the drain': '下线有效期',

@@ -1,9 +1,11 @@
-import { Box, Progress } from '@mantine/core';
-import type { Schemas } from '../../api/client';
+import { Progress } from '@mantine/core';
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { api, bodyOf, hasStatus, withQuery, type Schemas } from '../../api/client';
 import type { ConfigKey } from '../../api/configs';
-import { maxRows, useApi } from '../../api/queries';
+import { maxRows, pace, requestDeadline, useOutcome } from '../../api/queries';
 import { t } from '../../i18n';
 import { formatCount } from '../../i18n/format';
+import { sentence } from '../../i18n/sentences';
 import { silenceOf } from '../../plan/words';
 import { ApplicationAnchor, HostAnchor } from '../../ui/anchors';
 import { DataTable, type Column } from '../../ui/DataTable';
@@ -52,28 +54,33 @@ export function Unanswered({ members }: { members?: string[] }) {
   return members && <Notice tone="warn">{silenceOf(members)}</Notice>;
 }
 
-function Refused({ clients }: { clients: string[] }) {
-  const translated = clients.map((client) =>
-    client.replace(/via (.+)/, (_, address: string) => t('via {address}', { address })),
-  );
-  const text = t('These clients are refused, and get no change: {clients}.', { clients: translated.join(', ') });
-  return (
-    <Notice tone="warn">
-      <UserText text={text} max={20_000} />
-    </Notice>
+/** The listeners with the node's verdict on them. A 1.4.0 node has only the listeners. */
+function readRollout(name: ConfigKey) {
+  const options = { ...withQuery({ ...name, limit: maxRows }), signal: requestDeadline() };
+  return bodyOf(api.POST('/config/rollout', { ...options, body: {} })).catch((error) =>
+    hasStatus(error, 405) ? bodyOf(api.GET('/config/rollout', options)) : Promise.reject(error),
   );
 }
 
-export const useRollout = (name: ConfigKey) => useApi('/config/rollout', { ...name, limit: maxRows }, rolloutPollMs);
+export function useRollout(name: ConfigKey) {
+  const { data, error } = useQuery({
+    queryKey: ['rollout', name],
+    queryFn: () => readRollout(name),
+    placeholderData: keepPreviousData,
+    ...pace(rolloutPollMs),
+  });
+  return useOutcome({ data, error });
+}
 
 /** Which client holds which revision. Those that are behind come first. */
 export function Rollout({ query, releases }: { query: ReturnType<typeof useRollout>; releases: Release[] }) {
-  const { total = 0, current = 0, refused, unanswered } = query.data ?? {};
+  const { total = 0, current = 0, verdict: delivery, unanswered } = query.data ?? {};
+  const silent = delivery ? delivery.leftOut : unanswered;
   const label = t('{n} of {total} current', { n: formatCount(current), total: formatCount(total) });
   // A canary that dies leaves the list, and all who remain are current.
   const doubted = releases.filter(({ verdict }) => verdict.tone === 'warn' || verdict.tone === 'bad');
   const proven = releases.every(({ verdict }) => verdict.tone === 'good');
-  const color = proven && !refused && !unanswered ? 'var(--good)' : 'var(--warn)';
+  const color = proven && delivery?.done ? 'var(--good)' : 'var(--warn)';
   const progress = total > 0 && !query.data?.missing && (
     <>
       <Progress w={140} color={color} value={(100 * current) / total} aria-label={label} />
@@ -92,13 +99,15 @@ export function Rollout({ query, releases }: { query: ReturnType<typeof useRollo
           <UserText text={`${gray.name}: ${verdict.text}`} max={2 * maxName} />
         </Notice>
       ))}
-      {refused && <Refused clients={refused} />}
+      {delivery?.pending?.map((reason) => (
+        <Notice key={reason} tone="warn">
+          <UserText text={sentence(reason)} max={20_000} />
+        </Notice>
+      ))}
+      <Unanswered members={silent} />
       <Loaded query={query}>
-        {({ listeners, unanswered, missing }) => (
+        {({ listeners, missing }) => (
           <>
-            <Box p={unanswered && 'sm'}>
-              <Unanswered members={unanswered} />
-            </Box>
             <DataTable
               rows={listeners}
               columns={missing ? columnsOfMissing : columns}

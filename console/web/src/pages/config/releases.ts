@@ -6,7 +6,7 @@ import type { ConfigKey, Version } from '../../api/configs';
 import { pace, queryClient, requestDeadline } from '../../api/queries';
 import { t } from '../../i18n';
 import { sentence } from '../../i18n/sentences';
-import { lossesOf, silenceOf, warningOf } from '../../plan/words';
+import { silenceOf, warningOf } from '../../plan/words';
 import type { Tone } from '../../ui/status';
 import { grayKind } from './words';
 
@@ -33,13 +33,15 @@ async function planPromotion(key: ConfigKey, name: string) {
   return canaries ? plan : new Error(error?.message);
 }
 
-/** What speaks against a promotion, however its canaries are. */
-function doubtsOf({ steps, unanswered }: Schemas['ConfigPlan']) {
+/** The node's stops and doubts about a promotion, in the user's language as far as its plan has the facts. */
+function doubtsOf({ steps, stops = [], strictStops = [], unanswered = [] }: Schemas['ConfigPlan']) {
   const step = steps[0]!;
-  const later = step.warnings?.find(({ code }) => code === 'later-change');
-  const doubts = unanswered ? [silenceOf(unanswered)] : [];
-  if (later) doubts.push(warningOf(later, step));
-  return doubts;
+  const texts = [...stops, ...strictStops].map(({ name, message }) => {
+    if (name === 'absent-member') return silenceOf(unanswered);
+    const warning = step.warnings?.find((one) => one.code === name && message.includes(one.message));
+    return warning ? warningOf(warning, step) : message;
+  });
+  return [...new Set(texts)];
 }
 
 function verdictOn(gray: string, plan?: Schemas['ConfigPlan'] | Error): Verdict {
@@ -49,10 +51,9 @@ function verdictOn(gray: string, plan?: Schemas['ConfigPlan'] | Error): Verdict 
       tone: 'warn',
       text: t('The canaries could not be checked. {error}', { error: sentence(plan.message) }),
     };
-  const canaries = plan.steps[0]!.canaries!;
-  const { holders, lost } = canaries;
+  const { holders, lost } = plan.steps[0]!.canaries!;
+  if (!plan.stops) return { tone: 'warn', text: t('This node is too old to judge the canaries.'), holders };
   const doubts = doubtsOf(plan);
-  if (lost > 0 || holders === 0) doubts.unshift(lossesOf(canaries));
   if (doubts.length > 0) return { tone: lost > 0 ? 'bad' : 'warn', text: doubts.join(' '), holders };
   if (grayKind(gray) !== 'addresses')
     return {

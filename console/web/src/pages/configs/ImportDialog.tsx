@@ -22,17 +22,17 @@ async function planImport(file: File, options: Query): Promise<Plan> {
       }),
     );
   const dryRun = { dryRun: true, allow: stopping };
-  const { items, namespace, asOf, unanswered, entries } = await send(dryRun);
+  const { items, namespace, asOf, entries, ...rest } = await send(dryRun);
   const read = async (show: string) => ({
     content: (await send({ ...dryRun, show })).items.find(({ name, step }) => step && name === show)?.content ?? '',
   });
   return {
+    ...rest,
     namespaces: [namespace],
     entries: items.map((item) => ({
       ...item,
       read: item.step && !item.step.hidden && item.outcome !== 'unchanged' ? () => read(item.name) : undefined,
     })),
-    unanswered,
     writes: entries,
     commit: async (_, allow, reason) =>
       (await send({ asOf, allow: allow.length > 0 ? allow : undefined, reason })).items,

@@ -32,12 +32,13 @@ function entryAt({ steps, texts, changes }: Review, i: number): Entry {
 /** As a conflict, an error keeps its text and makes the dialog read the draft again. */
 const conflict = (message: string) => new ApiError(message, 409);
 
-async function approve({ id, steps }: Review, reason: string) {
+async function approve(review: Review, reason: string) {
+  const { id } = review;
   const explain = (error: Error): never => {
     if (hasStatus(error, 404)) throw conflict(goneText(id));
     throw hasStatus(error, 403) ? conflict(error.message) : error;
   };
-  await checkCanaries(steps, () => readReview(id)).catch(explain);
+  await checkCanaries(review, () => readReview(id)).catch(explain);
   const result = await bodyOf(api.POST('/configs/draft/approve', withQuery({ id, reason }))).catch((error: Error) => {
     if (isRefusal(error)) return explain(error);
     const text =
@@ -50,6 +51,9 @@ async function approve({ id, steps }: Review, reason: string) {
 export const planOf = (review: Review): Plan => ({
   namespaces: review.namespaces,
   unanswered: review.unanswered,
+  stops: review.stops,
+  questions: review.questions,
+  strictStops: review.strictStops,
   entries: review.steps.map((_, i) => entryAt(review, i)),
   commit: (_entries, _allow, reason) => approve(review, reason),
 });

@@ -5,6 +5,7 @@ import { api, bodyOf, hasStatus, serverNow, withQuery, type Schemas } from '../.
 import { defaultGroup, serviceLink } from '../../app/location';
 import { ChangeDialog } from '../../change/ChangeDialog';
 import { useFields } from '../../change/fields';
+import { useStops } from '../../change/stops';
 import { formatCount, parseDuration } from '../../i18n/format';
 import { ruleText, sentence } from '../../i18n/sentences';
 import { NamespaceSelect } from '../../ui/filters';
@@ -15,8 +16,8 @@ import { Switches } from '../service/borrowed';
 import { ConsumerProgress } from '../service/ConsumerProgress';
 import { Incomplete } from '../service/consumers';
 import { useExpiry } from '../service/OverrideButtons';
-import { ServicePlan, useConsent, useEmptyConsent, usePlan } from '../service/TrafficDialog';
-import { emptiedBy } from '../service/verdicts';
+import { emptiedBy, usePlan } from '../service/plans';
+import { ServicePlan } from '../service/TrafficDialog';
 import { doubtsAbout, misses } from './doubts';
 import { t } from './words';
 
@@ -32,19 +33,16 @@ export function SetDialog({ namespace }: { namespace: string }) {
   const end = limit ? serverNow() + parseDuration(limit) : Infinity;
   const doubts = plan ? doubtsAbout(plan, select, end).map((doubt) => t(...doubt)) : [];
   if (plan?.escapes) doubts.push(sentence(plan.escapes));
-  const doubted = useConsent(
-    t('Drain despite these warnings'),
-    doubts.length > 0 ? JSON.stringify([selector, doubts]) : '',
-  );
-  const emptied = useEmptyConsent(plan);
+  const questions = doubts.map((message) => ({ name: 'selector', message }));
+  const stops = useStops(plan && { ...plan, questions: [...(plan.questions ?? []), ...questions] }, selector);
   return (
     <ChangeDialog
       action={t('Drain')}
       title={t('Drain by selector')}
       subject={select.join(',')}
       effect={t('Consumers stop receiving all matching instances, also those that start or restart later.')}
-      danger={emptied.needed}
-      invalid={!settled || !plan || Boolean(error) || plan.readOnly || doubted.missing || emptied.missing}
+      danger={stops.needed}
+      invalid={!settled || !plan || Boolean(error) || plan.readOnly || stops.missing}
       apply={async (reason) => {
         // A wait for a mistyped selector would say "done" while the zone still serves.
         const missed = misses(plan!, select);
@@ -81,11 +79,7 @@ export function SetDialog({ namespace }: { namespace: string }) {
               <RuleHint {...plan.present} />
             </Notice>
           )}
-          {doubts.map((doubt) => (
-            <Warning key={doubt} text={doubt} />
-          ))}
-          {doubted.field}
-          {emptied.field}
+          {stops.field}
         </PlanView>
       )}
     </ChangeDialog>
@@ -96,12 +90,13 @@ export function SetDialog({ namespace }: { namespace: string }) {
 export function EndDialog({ namespace, group = '', service, select, name }: Schemas['StandingDrain']) {
   const selector = { namespace, group, service, select };
   const planned = usePlan('/standing-drain/plan', { ...selector, end: true }, true);
+  const stops = useStops(planned.plan, selector);
   return (
     <ChangeDialog
       action={t('End drain')}
       subject={ruleText(name)}
       place={<Place of={selector} />}
-      invalid={planned.plan?.readOnly || hasStatus(planned.error, 403)}
+      invalid={planned.plan?.readOnly || hasStatus(planned.error, 403) || stops.missing}
       apply={(reason) => bodyOf(api.DELETE('/standing-drain', withQuery({ ...selector, reason })))}
       report={({ stillDisabled = 0, heldBy }) => ({
         partly: stillDisabled > 0,
@@ -116,7 +111,7 @@ export function EndDialog({ namespace, group = '', service, select, name }: Sche
         progress: <ConsumerProgress services={[{ ...selector, end: true }]} />,
       })}
     >
-      <PlanView {...planned} />
+      <PlanView {...planned}>{stops.field}</PlanView>
     </ChangeDialog>
   );
 }

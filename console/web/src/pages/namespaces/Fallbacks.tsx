@@ -5,6 +5,7 @@ import { useParam } from '../../app/location';
 import { ChangeButton } from '../../change/ChangeButton';
 import { ChangeDialog } from '../../change/ChangeDialog';
 import { useFields } from '../../change/fields';
+import { useStops } from '../../change/stops';
 import { formatCount } from '../../i18n/format';
 import { DataTable, type Column } from '../../ui/DataTable';
 import { NamespaceSelect } from '../../ui/filters';
@@ -15,7 +16,7 @@ import { UserText } from '../../ui/text';
 import { Switches } from '../service/borrowed';
 import { ConsumerProgress } from '../service/ConsumerProgress';
 import { Incomplete } from '../service/consumers';
-import { useConsent, useEmptyConsent, usePlan } from '../service/TrafficDialog';
+import { usePlan } from '../service/plans';
 import { t } from './words';
 
 type Rule = Required<Schemas['Fallback']> & { namespace: string };
@@ -72,9 +73,8 @@ function FallbackDialog({ namespace = '', group = '', sources, remove = false }:
   const source = remove ? [] : typed.split(/[\s,，、]+/).filter(Boolean);
   const complete = remove || source.length > 0;
   const { plan, error, settled } = usePlan('/fallback/plan', { ...scope, source }, complete);
-  const unknown = plan?.unknown?.join(', ') ?? '';
-  const doubted = useConsent(t('Use sources that have no service and may be mistyped'), unknown, unknown);
-  const emptied = useEmptyConsent(plan);
+  const questions = plan?.unknown?.map((message) => ({ name: 'unknown-source', message })) ?? [];
+  const stops = useStops(plan && { ...plan, questions: [...(plan.questions ?? []), ...questions] }, [scope, source]);
   return (
     <ChangeDialog
       action={t(remove ? 'Remove fallback' : 'Set fallback')}
@@ -86,8 +86,8 @@ function FallbackDialog({ namespace = '', group = '', sources, remove = false }:
               'While a service has no available instance, its consumers see and call those of the first source that has one.',
             )
       }
-      danger={emptied.needed}
-      invalid={!complete || !settled || !plan || Boolean(error) || doubted.missing || emptied.missing}
+      danger={stops.needed}
+      invalid={!complete || !settled || !plan || Boolean(error) || stops.missing}
       apply={(reason) => {
         const query = withQuery({ ...scope, reason });
         return remove ? api.DELETE('/fallback', query) : api.PUT('/fallback', { ...query, body: { sources: source } });
@@ -118,8 +118,7 @@ function FallbackDialog({ namespace = '', group = '', sources, remove = false }:
           )}
           {plan.switchesTotal ? <Switches plan={plan} /> : t('Services that switch their list: {n}', { n: 0 })}
           <Incomplete reasons={plan.incomplete} />
-          {doubted.field}
-          {emptied.field}
+          {stops.field}
         </Stack>
       )}
     </ChangeDialog>

@@ -10,15 +10,16 @@ import { hostOf } from '../../ui/addresses';
 import { ErrorNotice, Notice, Status } from '../../ui/status';
 import { Hint, UserText } from '../../ui/text';
 import { Incomplete, whyOf } from './consumers';
-import { hasEnded, sumUp } from './verdicts';
+import { hasEnded, sumUp } from './progress';
 
 type Subscriber = Schemas['Subscriber'];
 
-/** With a selector, or instances as ip:port, the wait asks whether anybody can still call them; otherwise, who lacks a change. */
+/** With a selector, a host, or instances as ip:port, the wait asks whether anybody can still call them; otherwise, who lacks a change. */
 export type Awaited =
   | (ServiceKey & { instance?: string[]; cluster?: string })
   | QueryOf<'/standing-drain/wait'>
-  | (QueryOf<'/fallback/wait'> & { source: string[]; service?: never });
+  | (QueryOf<'/fallback/wait'> & { source: string[]; service?: never })
+  | { host: QueryOf<'/host/drain/wait'>; service?: never };
 
 const exemptions: Record<NonNullable<Subscriber['leftOutAs']>, Message> = {
   exited: 'has exited',
@@ -40,6 +41,14 @@ const retryMs = 2000;
 /** The page waits without a limit, so new subscribers get their time to acknowledge although each request is short. */
 const headers = { 'X-Rollcall-Wait-Timeout': '5m' };
 
+function wait(awaited: Awaited, query: { revision?: number; timeout: string; limit: number }, signal: AbortSignal) {
+  const options = <const Query extends object>(of: Query) => ({ ...withQuery({ ...of, ...query }), headers, signal });
+  if ('host' in awaited) return api.GET('/host/drain/wait', options(awaited.host));
+  if ('select' in awaited) return api.GET('/standing-drain/wait', options(awaited));
+  if ('source' in awaited) return api.GET('/fallback/wait', options(awaited));
+  return api.GET('/subscribers/wait', options({ ...awaited, service: [awaited.service] }));
+}
+
 /** Waits for the services in turn, since a browser has only six connections to a node. */
 function useRollouts(services: Awaited[]) {
   const [state, setState] = useState<{ rollouts?: Schemas['Rollout'][]; error?: Error }>({});
@@ -56,17 +65,7 @@ function useRollouts(services: Awaited[]) {
           limit: maxNamed,
         };
         const signal = AbortSignal.any([stop.signal, requestDeadline()]);
-        rollouts[i] = await bodyOf(
-          'select' in service
-            ? api.GET('/standing-drain/wait', { ...withQuery({ ...service, ...query }), headers, signal })
-            : 'source' in service
-              ? api.GET('/fallback/wait', { ...withQuery({ ...service, ...query }), headers, signal })
-              : api.GET('/subscribers/wait', {
-                  ...withQuery({ ...service, service: [service.service], ...query }),
-                  headers,
-                  signal,
-                }),
-        );
+        rollouts[i] = await bodyOf(wait(service, query, signal));
       }
     };
     const follow = async () => {

@@ -19,6 +19,7 @@ import { Ago, Hint, UserText } from '../../ui/text';
 import { BorrowedInstances } from './borrowed';
 import { instanceKey, remove } from './override';
 import { OverrideButtons } from './OverrideButtons';
+import { reportOf } from './reports';
 import { CheckerDialog } from './settings';
 import { Share } from './Share';
 import { TrafficDialog } from './TrafficDialog';
@@ -263,9 +264,9 @@ function Actions({ instance, writable }: { instance: Instance; writable: boolean
             action={t('Remove')}
             effect={t('The instance is deregistered. It comes back only if someone registers it again.')}
             danger
-            instance={instance}
+            target={instance}
             planned={{ enabled: 'false' }}
-            apply={remove}
+            apply={(reason) => remove(instance, reason).then(reportOf)}
           />
         </ChangeButton>
       )}

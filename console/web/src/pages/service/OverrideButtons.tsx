@@ -8,7 +8,9 @@ import { t } from '../../i18n';
 import { formatDuration, formatTime, parseDuration } from '../../i18n/format';
 import { RuleHint } from '../../ui/registry';
 import { Hint } from '../../ui/text';
-import { drain, endDrain, isDrained, setOverride, specOf } from './override';
+import { drainHost, enableHost } from './host';
+import { drain, endDrain, isDrained, plannedOf, setOverride, specOf } from './override';
+import { reportOf } from './reports';
 import { TrafficDialog } from './TrafficDialog';
 import { useWholeAddress } from './wholeAddress';
 
@@ -58,13 +60,16 @@ export function useExpiry(label: string, until?: string, unlimited = t('Until it
   };
 }
 
-/** With wholeHost it ends the drain of all instances at the address in the namespace. */
-export function EnableDialog({ instance, wholeHost }: Props & { wholeHost?: boolean }) {
-  const { host, field } = useWholeAddress(instance, isDrained, wholeHost);
+function EnableDialog({ instance }: Props) {
+  const { host, field } = useWholeAddress(instance, isDrained);
   // Ending a drain is not enough for an instance that its client has disabled.
   const disabledBeneath = !ownValues(instance).enabled || hidesEdit(instance, 'enabled');
-  const force = disabledBeneath && !instance.link && !wholeHost;
+  const force = disabledBeneath && !instance.link;
   const resume = host ? 'Consumers will receive these instances again.' : 'Consumers will receive this instance again.';
+  const apply = (reason: string) => {
+    if (force) return setOverride(instance, { enabled: true }, reason).then(reportOf);
+    return host ? enableHost(host, reason) : endDrain(instance, reason).then(reportOf);
+  };
   return (
     <TrafficDialog
       action={t('Enable')}
@@ -73,36 +78,39 @@ export function EnableDialog({ instance, wholeHost }: Props & { wholeHost?: bool
           ? 'This site no longer excludes the instance. It is available if its own cluster has enabled it.'
           : resume,
       )}
-      instance={instance}
-      host={host}
+      repair
+      target={host ?? instance}
       planned={{ enabled: force ? 'true' : 'own' }}
-      apply={(one, reason) =>
-        force ? setOverride(one, { enabled: true }, reason) : endDrain(one, Boolean(host), reason)
-      }
+      apply={apply}
     >
       {!force && field}
     </TrafficDialog>
   );
 }
 
-/** With wholeHost it drains all instances at the address in the namespace. */
-export function DrainDialog({ instance, wholeHost }: Props & { wholeHost?: boolean }) {
-  const expiry = useExpiry(t('Duration of the drain'));
-  const { host, field } = useWholeAddress(instance, undefined, wholeHost);
-  const stop = host
+/** What a drain causes, and what ends it. */
+export function effectOfDrain(several: boolean) {
+  const stop = several
     ? t('Consumers stop receiving these instances, which keep running.')
     : t('Consumers stop receiving this instance, which keeps running.');
   const end = t(
     'A normal restart ends the drain, because most clients deregister at a clean shutdown. A crash or a reconnect does not.',
   );
+  return `${stop} ${end}`;
+}
+
+function DrainDialog({ instance }: Props) {
+  const expiry = useExpiry(t('Duration of the drain'));
+  const { host, field } = useWholeAddress(instance);
+  const apply = (reason: string) =>
+    host ? drainHost(host, expiry.spec, reason) : drain(instance, expiry.spec, reason).then(reportOf);
   return (
     <TrafficDialog
       action={t('Drain')}
-      effect={`${stop} ${end}`}
-      instance={instance}
-      host={host}
+      effect={effectOfDrain(Boolean(host))}
+      target={host ?? instance}
       planned={{ enabled: 'false' }}
-      apply={(one, reason) => drain(one, Boolean(host), expiry.spec, reason)}
+      apply={apply}
     >
       {expiry.field}
       {field}
@@ -137,9 +145,9 @@ function EditDialog({ instance }: Props) {
     <TrafficDialog
       action={t('Override')}
       invalid={!inRange(form.weight, maxWeight) || hasDuplicateKeys(form.pairs)}
-      instance={instance}
-      planned={{ weight: String(fields.weight ?? 'own'), enabled: `${fields.enabled ?? 'own'}` }}
-      apply={(one, reason) => setOverride(one, fields, reason)}
+      target={instance}
+      planned={plannedOf(fields)}
+      apply={(reason) => setOverride(instance, fields, reason).then(reportOf)}
     >
       <Group justify="space-between">
         <Switch

@@ -1,63 +1,61 @@
-import { Box, Checkbox, Group, Stack } from '@mantine/core';
-import { useDebouncedValue } from '@mantine/hooks';
-import { keepPreviousData, useQuery } from '@tanstack/react-query';
-import { useState, type ReactNode } from 'react';
-import { api, bodyOf, withQuery, type Schemas } from '../../api/client';
-import { requestDeadline, useOutcome, type QueryOf } from '../../api/queries';
-import { serviceKey, serviceLink } from '../../app/location';
+import { Box, Group, Stack } from '@mantine/core';
+import type { ReactNode } from 'react';
+import type { Schemas } from '../../api/client';
+import { serviceLink } from '../../app/location';
 import { useNamespaceLabel } from '../../app/namespaces';
 import type { Report } from '../../change/announce';
 import { ChangeDialog } from '../../change/ChangeDialog';
+import { useStops, type Consent } from '../../change/stops';
 import { t } from '../../i18n';
 import { formatAddress, formatCount, formatShare } from '../../i18n/format';
-import { sentence } from '../../i18n/sentences';
-import { Loading, Notice, Status } from '../../ui/status';
+import { Loading, Status } from '../../ui/status';
 import { Hint, maxName, UserText } from '../../ui/text';
 import { Switches } from './borrowed';
-import { ConsumerProgress, type Awaited } from './ConsumerProgress';
 import { Incomplete } from './consumers';
-import { instanceKey, type Outcome } from './override';
+import type { Host } from './host';
+import { instanceKey, type Planned } from './override';
+import { usePlan } from './plans';
 import { whyNoShare } from './Share';
-import { emptiedBy } from './verdicts';
-
-type Instance = Schemas['Instance'];
-type PlanQuery = QueryOf<'/drain/plan'>;
 
 interface Props {
   action: string;
   effect?: string;
   danger?: boolean;
   invalid?: boolean;
-  instance: Instance;
-  /** The instances at its address, if the change is for all of them. */
-  host?: Instance[];
-  /** What the change makes of them. */
-  planned: Pick<PlanQuery, 'enabled' | 'weight'>;
-  apply: (instance: Instance, reason: string) => Promise<Outcome>;
+  /** The change brings traffic back, so it needs no tick if its plan cannot be read. */
+  repair?: boolean;
+  target: Schemas['Instance'] | Host;
+  /** What the change makes of the instances. */
+  planned: Planned;
+  apply: (reason: string) => Promise<Report>;
   children?: ReactNode;
 }
 
-/** Every change of instances passes through this dialog: it shows what remains, and then follows the consumers. */
-export function TrafficDialog({ instance, host, planned, apply, invalid, children, ...frame }: Props) {
-  const { namespace, ip } = instance;
-  const scope = host ? { namespace, ip, host: true } : instanceKey(instance);
-  const { plan, error, settled } = usePlan('/drain/plan', { ...scope, ...planned }, !invalid);
-  const emptied = useEmptyConsent(plan);
-  const place = [useNamespaceLabel()(namespace), ...(host ? [] : [instance.group, instance.service])].join(' / ');
+/** What stands in for the node's decision if there is none. */
+function withoutPlan(error: Error, repair?: boolean): Consent {
+  const text = t('The plan could not be read. This change may leave a service without an available instance.');
+  const unknown = [{ name: 'unknown-result', message: `${text} ${error.message}` }];
+  return repair ? { stops: [], strictStops: unknown } : { stops: unknown };
+}
+
+/** Every change of instances passes through this dialog: it shows what remains, and the node's stops. */
+export function TrafficDialog({ target, planned, repair, invalid, children, ...frame }: Props) {
+  const instance = 'service' in target ? target : undefined;
+  const scope = instance ? instanceKey(instance) : { namespace: target.namespace, ip: target.ip, host: true };
+  const query = { ...scope, ...planned };
+  const { plan, error, settled } = usePlan('/drain/plan', query, !invalid);
+  const stops = useStops(error ? withoutPlan(error, repair) : plan, query);
+  const label = useNamespaceLabel();
+  const namespace = target.namespace ? label(target.namespace) : t('All namespaces');
+  const place = instance ? `${namespace} / ${instance.group} / ${instance.service}` : namespace;
   return (
     <ChangeDialog
       {...frame}
-      subject={host ? ip : formatAddress(instance)}
+      subject={instance ? formatAddress(instance) : target.ip}
       place={<UserText text={place} max={2 * maxName} />}
-      danger={frame.danger || emptied.needed}
-      invalid={invalid || host?.length === 0 || !settled || emptied.missing}
-      apply={(reason) =>
-        each(
-          (host ?? [instance]).map((one) => ({ instance: one })),
-          (one) => apply(one.instance, reason),
-        )
-      }
-      report={reportOf}
+      danger={frame.danger || stops.needed}
+      invalid={invalid || !settled || stops.missing}
+      report={(report) => report}
     >
       {children}
       <Stack role="group" aria-label={t('Plan')} aria-busy={!settled} gap="xs" opacity={plan && !settled ? 0.6 : 1}>
@@ -66,12 +64,6 @@ export function TrafficDialog({ instance, host, planned, apply, invalid, childre
         ))}
         <Switches plan={plan} />
         {!plan && !error && <Loading />}
-        {error && (
-          <Notice tone="warn">
-            {t('The plan could not be read. This change may leave a service without an available instance.')}{' '}
-            <UserText text={error.message} max={600} />
-          </Notice>
-        )}
         <Incomplete reasons={plan?.incomplete} />
         {plan?.oneLimit && (
           <Hint>{t('Until all nodes are upgraded, a drain shares its reason and time limit with the override.')}</Hint>
@@ -81,58 +73,10 @@ export function TrafficDialog({ instance, host, planned, apply, invalid, childre
             'A weight is relative to the others. The Nacos SDKs obey weights when they pick an instance, Spring Cloud only with its Nacos load balancer, and Dubbo does not.',
           )}
         </Hint>
-        {emptied.field}
+        {stops.field}
       </Stack>
     </ChangeDialog>
   );
-}
-
-/** A box to tick unless about is empty. A tick holds only for what it was given for. */
-export function useConsent(label: string, about: string, description?: ReactNode) {
-  const [accepted, setAccepted] = useState('');
-  const needed = about !== '';
-  return {
-    needed,
-    missing: needed && accepted !== about,
-    field: needed && (
-      <Checkbox
-        label={label}
-        description={description}
-        checked={accepted === about}
-        onChange={({ target }) => setAccepted(target.checked ? about : '')}
-      />
-    ),
-  };
-}
-
-export function useEmptyConsent(plan?: Partial<Schemas['DrainPlan']>) {
-  const emptied = emptiedBy(plan);
-  const names = <UserText text={[...new Set(emptied.map(({ service }) => service))].join(', ')} max={maxName} />;
-  return useConsent(t('Leave no available instance'), emptied.map(serviceLink).join(), names);
-}
-
-interface Plans {
-  '/fallback/plan': Schemas['FallbackPlan'];
-  '/drain/plan': Schemas['DrainPlan'];
-  '/standing-drain/plan': Schemas['StandingDrainPlan'];
-}
-
-/** The last plan stays while another loads. It is settled once that of this very query has come, or has failed. */
-export function usePlan<Path extends keyof Plans>(path: Path, query: QueryOf<Path>, enabled: boolean) {
-  const route: keyof Plans = path;
-  const wanted = JSON.stringify(query);
-  const [asked] = useDebouncedValue(wanted, 150);
-  const result = useQuery({
-    queryKey: [path, asked],
-    queryFn: () => bodyOf<unknown>(api.GET(route, { ...withQuery(JSON.parse(asked)), signal: requestDeadline() })),
-    enabled: enabled && asked === wanted,
-    placeholderData: keepPreviousData,
-    gcTime: 0,
-  });
-  const known = result.dataUpdatedAt > 0;
-  const failed = !known && result.errorUpdateCount > 0;
-  const { data, error } = useOutcome({ data: failed ? undefined : result.data, error: result.error });
-  return { plan: data as Plans[Path] | undefined, error, settled: asked === wanted && (known || failed) };
 }
 
 /** The server lists no more instances beside the selected ones. */
@@ -192,58 +136,4 @@ function Shares({ rows }: { rows: Schemas['InstanceShare'][] }) {
       )}
     </Group>
   ));
-}
-
-const nameOf = (instance: Instance) => `${instance.group} / ${instance.service} ${formatAddress(instance)}`;
-
-/** Runs a step for each item, also after a failure, and then throws an error that names every failure. */
-async function each(items: Outcome[], step: (item: Outcome) => Promise<Outcome>) {
-  const results: Outcome[] = [];
-  const failures: string[] = [];
-  for (const item of items) {
-    try {
-      results.push(await step(item));
-    } catch (error) {
-      if (items.length === 1) throw error;
-      failures.push(`${nameOf(item.instance)}: ${sentence((error as Error).message)}`);
-    }
-  }
-  if (failures.length === 0) return results;
-  throw new Error(
-    `${t('Changed: {n} of {total}.', { n: results.length, total: items.length })} ${failures.join('; ')}`,
-  );
-}
-
-/** A wait takes no more instances. */
-const maxAwaited = 64;
-
-/** One wait for each service. It names the instances if the change has taken all of them out of traffic. */
-function waitsFor(outcomes: Outcome[]): Awaited[] {
-  const services = new Map(outcomes.map(({ instance }) => [serviceLink(instance), serviceKey(instance)]));
-  return [...services].map(([id, key]) => {
-    const own = outcomes.filter(({ instance }) => serviceLink(instance) === id);
-    if (own.length > maxAwaited || !own.every(({ withdrawn }) => withdrawn)) return key;
-    // The same address may go on serving in another cluster.
-    const [cluster, another] = new Set(own.map(({ instance }) => instance.cluster));
-    return {
-      ...key,
-      cluster: another ? undefined : cluster,
-      instance: own.map(({ instance }) => formatAddress(instance)),
-    };
-  });
-}
-
-function reportOf(outcomes: Outcome[]): Report {
-  const kept = outcomes.filter((outcome) => outcome.kept).map(({ instance }) => nameOf(instance));
-  const undoable = outcomes.filter(({ undo }) => undo);
-  return {
-    undo: undoable.length > 0 ? async () => reportOf(await each(undoable, ({ undo }) => undo!())) : undefined,
-    partly: kept.length > 0,
-    text: kept.length > 0 && (
-      <Box c="var(--warn)">
-        <UserText text={t('Separate or earlier drains were kept: {names}', { names: kept.join(', ') })} max={600} />
-      </Box>
-    ),
-    progress: <ConsumerProgress services={waitsFor(outcomes)} />,
-  };
 }

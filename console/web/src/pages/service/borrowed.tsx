@@ -5,17 +5,14 @@ import { serviceKey, serviceLink, type ServiceKey } from '../../app/location';
 import { useNamespaces } from '../../app/namespaces';
 import { t } from '../../i18n';
 import { formatAddress, formatCount } from '../../i18n/format';
-import { sentence } from '../../i18n/sentences';
 import { HostAnchor, Several } from '../../ui/anchors';
 import type { Column } from '../../ui/DataTable';
 import { ListPanel } from '../../ui/ListPanel';
 import { MetadataChips } from '../../ui/Metadata';
-import { StaleSource } from '../../ui/mirrors';
 import { Place } from '../../ui/registry';
 import { Notice, Status } from '../../ui/status';
 import { Hint, UserText } from '../../ui/text';
 import { Share } from './Share';
-import { staleSources, warningsOf } from './verdicts';
 
 const columns: Column<Schemas['Instance']>[] = [
   { title: 'Instance', cell: (instance) => <HostAnchor address={formatAddress(instance)} /> },
@@ -61,47 +58,10 @@ function switchText({ from, to, serving }: Schemas['ListSwitch']) {
 
 const maxSwitches = 50;
 
-const maxWarnings = 10;
-
-function warningText({ service, clusters = '', serving, minInstances = 0, consumers }: Schemas['ServiceVerdict']) {
-  if (!clusters)
-    return t('{service} falls below its minimum of {min}. Available instances: {n}.', {
-      service,
-      min: minInstances,
-      n: serving,
-    });
-  return t('{service} has no available instance left in cluster {clusters}. Consumers that ask for it: {n}.', {
-    service,
-    clusters,
-    n: formatCount(consumers),
-  });
-}
-
-function Warnings({ plan }: { plan: Partial<Schemas['DrainPlan']> }) {
-  const all = warningsOf(plan);
-  const texts = all.slice(0, maxWarnings).map(warningText);
-  if (all.length > maxWarnings) texts.push(t('and {n} more', { n: formatCount(all.length - maxWarnings) }));
-  for (const why of plan.unjudged ?? [])
-    texts.push(t('It is unknown whether all services stay available: {why}.', { why: sentence(why) }));
-  return texts.map((text, i) => (
-    <Box key={i} c="var(--warn)">
-      <UserText text={text} max={600} />
-    </Box>
-  ));
-}
-
-/** The warnings of a planned change, and what fallbacks make of it. Services that get nothing come first. */
+/** What fallbacks make of a planned change. Services that get nothing come first. */
 export function Switches({ plan = {} }: { plan?: Partial<Schemas['DrainPlan']> }) {
   const { switches = [], switchesTotal = 0, keepOldList = [], keepOldListTotal = 0 } = plan;
-  const warnings = (
-    <>
-      <Warnings plan={plan} />
-      {staleSources(plan).map((source) => (
-        <StaleSource key={source} source={source} />
-      ))}
-    </>
-  );
-  if (switchesTotal + keepOldListTotal === 0) return warnings;
+  if (switchesTotal + keepOldListTotal === 0) return null;
   const shown = switches.toSorted((a, b) => Math.sign(a.serving) - Math.sign(b.serving)).slice(0, maxSwitches);
   return (
     <>
@@ -118,7 +78,6 @@ export function Switches({ plan = {} }: { plan?: Partial<Schemas['DrainPlan']> }
         ))}
         {switchesTotal > shown.length && t('and {n} more', { n: formatCount(switchesTotal - shown.length) })}
       </Box>
-      {warnings}
       {keepOldListTotal > 0 && (
         <Notice tone="warn">
           {t('Consumers ({n}) that keep calling the old instances, since their SDK ignores an empty list:', {

@@ -13,7 +13,7 @@ import { ListPanel } from '../../ui/ListPanel';
 import { PlacedService } from '../../ui/registry';
 import { Notice, Status } from '../../ui/status';
 import { Hint, UserText, useNow } from '../../ui/text';
-import { toneOfConsumer, toneOfConsumers } from './verdicts';
+import { toneOfConsumer, toneOfConsumers } from './progress';
 
 type Subscriber = Schemas['Subscriber'];
 

@@ -1,10 +1,14 @@
 import { api, bodyOf, changedMeanwhile, hasStatus, withQuery, type Schemas } from '../../api/client';
+import type { QueryOf } from '../../api/queries';
 import { serviceKey } from '../../app/location';
+import { stopsToTick } from '../../change/stops';
 import { t } from '../../i18n';
 
 type Instance = Schemas['Instance'];
 type Override = Schemas['Override'];
 type Spec = Schemas['OverrideSpec'];
+
+export type Planned = Pick<QueryOf<'/drain/plan'>, 'enabled' | 'weight'>;
 
 /** What a change has done to an instance. */
 export interface Outcome {
@@ -63,19 +67,23 @@ async function expectRevision(instance: Instance, revision: number) {
   if ((await presentRevision(instance)) !== revision) throw new Error(changedMeanwhile());
 }
 
-/** Whether somebody has changed a drain since revision, without ending it. */
-async function drainedAnew(instance: Instance, revision: number) {
-  const now = await bodyOf(api.GET('/override', withQuery(instanceKey(instance)))).catch((error) =>
-    hasStatus(error, 404) ? undefined : Promise.reject(error),
-  );
-  return now?.enabled === false && now.revision !== revision;
+/** The values of an override, as its plan takes them. */
+export function plannedOf({ weight, enabled }: Spec): Planned {
+  return { weight: String(weight ?? 'own'), enabled: `${enabled ?? 'own'}` };
+}
+
+/** An undo has no dialog in which a stop could be ticked, so it fails at one. */
+async function expectNoStop(instance: Instance, planned: Planned) {
+  const plan = await bodyOf(api.GET('/drain/plan', withQuery({ ...instanceKey(instance), ...planned })));
+  const [stop] = stopsToTick(plan);
+  if (stop) throw new Error(t('This needs a confirmation, so use the buttons of the instance: {message}', stop));
 }
 
 const putDrain = (instance: Instance, host: boolean, body: Schemas['DrainSpec'], reason: string) =>
   bodyOf(api.PUT('/drain', { ...withQuery({ ...instanceKey(instance), host, reason }), body }));
 
-const deleteDrain = (instance: Instance, host: boolean, reason: string) =>
-  bodyOf(api.DELETE('/drain', withQuery({ ...instanceKey(instance), host, reason })));
+const deleteDrain = (instance: Instance, reason: string) =>
+  bodyOf(api.DELETE('/drain', withQuery({ ...instanceKey(instance), reason })));
 
 /** Brings back the drain that the instance had, unless its override has changed since revision. */
 async function drainAgain(instance: Instance, revision: number) {
@@ -93,6 +101,7 @@ export async function setOverride(instance: Instance, fields: Spec, reason: stri
   const after = { ...before, ...fields, reason: shared ? before.reason : reason };
   const revision = await write(instance, after, revisionOf(override), reason);
   const undo = async () => {
+    await expectNoStop(instance, plannedOf(before));
     const endedDrain = override?.drain && after.enabled !== false;
     await write(instance, before, endedDrain ? await drainAgain(instance, revision) : revision, t('Undo'));
     return { instance, withdrawn: !instance.enabled };
@@ -100,16 +109,10 @@ export async function setOverride(instance: Instance, fields: Spec, reason: stri
   return { instance, withdrawn: after.enabled === false, undo };
 }
 
-/** With host, the server leaves alone what somebody has drained separately. */
-export async function drain(
-  instance: Instance,
-  host: boolean,
-  spec: Schemas['DrainSpec'],
-  reason: string,
-): Promise<Outcome> {
+export async function drain(instance: Instance, spec: Schemas['DrainSpec'], reason: string): Promise<Outcome> {
   const before = instance.override;
-  if (!host) await expectRevision(instance, revisionOf(before));
-  const { outcome, override } = await putDrain(instance, host, { ...spec, reason }, reason);
+  await expectRevision(instance, revisionOf(before));
+  const { outcome, override } = await putDrain(instance, false, { ...spec, reason }, reason);
   if (outcome === 'already_drained' || isDrained(instance))
     return {
       instance,
@@ -123,21 +126,23 @@ export async function drain(
       await write(instance, specOf(before), revisionOf(override), t('Undo'));
       return { instance };
     }
-    if (!host) await expectRevision(instance, override.revision);
-    else if (await drainedAnew(instance, override.revision)) return { instance, kept: true };
-    return { instance, kept: (await deleteDrain(instance, host, t('Undo'))).outcome === 'kept' };
+    await expectRevision(instance, override.revision);
+    await deleteDrain(instance, t('Undo'));
+    return { instance };
   };
   return { instance, withdrawn: true, undo };
 }
 
-export async function endDrain(instance: Instance, host: boolean, reason: string): Promise<Outcome> {
-  if (!host) await expectRevision(instance, revisionOf(instance.override));
-  const { outcome, override } = await deleteDrain(instance, host, reason);
-  if (outcome !== 'ended') return { instance, kept: outcome === 'kept' };
-  return {
-    instance,
-    undo: () => drainAgain(instance, revisionOf(override)).then(() => ({ instance, withdrawn: true })),
+export async function endDrain(instance: Instance, reason: string): Promise<Outcome> {
+  await expectRevision(instance, revisionOf(instance.override));
+  const { outcome, override } = await deleteDrain(instance, reason);
+  if (outcome !== 'ended') return { instance };
+  const undo = async () => {
+    await expectNoStop(instance, { enabled: 'false' });
+    await drainAgain(instance, revisionOf(override));
+    return { instance, withdrawn: true };
   };
+  return { instance, undo };
 }
 
 export async function remove(instance: Instance, reason: string): Promise<Outcome> {

@@ -1,29 +1,5 @@
+// How far the consumers have got with a change.
 import type { Schemas } from '../../api/client';
-
-type Plan = Partial<Schemas['DrainPlan']>;
-
-/** The services whose consumers a plan leaves without a serving instance. A node of 1.2.0 sends no verdicts. */
-export function emptiedBy({ verdicts, services = [] }: Plan = {}): Schemas['ServiceKey'][] {
-  if (verdicts) return verdicts.filter(({ worse, verdict, clusters }) => worse && verdict === 'outage' && !clusters);
-  return services.filter(({ serving, remaining, fallsBackTo }) => serving > 0 && remaining === 0 && !fallsBackTo);
-}
-
-/** The verdicts that need no consent: a minimum that is missed, or a cluster filter that finds nothing in a service that serves. */
-export function warningsOf({ verdicts = [] }: Plan) {
-  const nameOf = ({ namespace, group, service }: Schemas['ServiceKey']) => JSON.stringify([namespace, group, service]);
-  const emptied = new Set(emptiedBy({ verdicts }).map(nameOf));
-  return verdicts.filter(
-    (one) => one.worse && !emptied.has(nameOf(one)) && (one.verdict === 'below_minimum' || one.verdict === 'outage'),
-  );
-}
-
-/** The stale mirrors from which consumers would get their lists after a plan. */
-export const staleSources = ({ services = [], switches = [] }: Plan) => [
-  ...new Set([
-    ...services.filter(({ stale }) => stale).map(({ fallsBackTo }) => fallsBackTo),
-    ...switches.filter(({ stale }) => stale).map(({ to }) => to),
-  ]),
-];
 
 /** Being behind is ordinary for a while, as between two polls. The server says when it no longer is. */
 export const toneOfConsumer = ({ state, overdue }: Schemas['Subscriber']) =>

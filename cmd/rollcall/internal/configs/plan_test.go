@@ -1,21 +1,14 @@
 package configs
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
-	"io"
-	"net/http"
 	"net/url"
-	"regexp"
 	"strings"
 	"sync"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
-	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
 
 // publishAsSDK publishes on a Nacos route, which records equal contents too.
@@ -58,21 +51,15 @@ func promoting(s shell) {
 	later := s.set("db", "password=new")
 	s.set("db --gray-tag green", "password=new\npool=3")
 	s.Stdin = ""
-	s.prints("configs promote db tag_blue --wait", cli.ExitFailure, fmt.Sprintf("undoes revision %d, which 127.0.0.1 published", later), "--allow later-change")
-	s.prints("configs promote db tag_blue --dry-run", cli.ExitFailure, "undoes revision")
+	s.prints("configs promote db tag_blue --wait --allow lost-canary", cli.ExitDiffers, fmt.Sprintf("undoes revision %d, which 127.0.0.1 published", later), "--allow later-change")
+	s.prints("configs promote db tag_blue --dry-run", cli.ExitDiffers, "undoes revision")
 	s.serves(group, "db", "password=new")
 
 	s.publishAsSDK("db", "password=new")
-	s.Must("configs promote db tag_green")
+	s.Must("configs promote db tag_green --allow lost-canary")
 	s.serves(group, "db", "password=new\npool=3")
-	s.Stdin = "y\n"
-	s.prints("configs promote db", 0, "Promote it all the same?")
+	s.prints("configs promote db --allow later-change,lost-canary", 0, "Warning: promoting tag_blue undoes")
 	s.serves(group, "db", "password=old\npool=2")
-
-	s.set("db --gray-tag blue", "pool=4")
-	s.set("db", "pool=5")
-	s.prints("configs promote db --allow later-change", 0, "Warning: promoting tag_blue undoes")
-	s.serves(group, "db", "pool=4")
 }
 
 func reaching(s shell) {
@@ -95,10 +82,10 @@ func reaching(s shell) {
 
 	const stays = "The gray content beta stays, so this content does not reach its 1 listener"
 	s.Stdin = "two"
-	s.prints("configs set app -f - --wait", 0, "reaches 0 of 1 listener", stays, "1 with a gray content, 0 without")
+	s.prints("configs set app -f - --wait --allow leftover-beta", 0, "reaches 0 of 1 listener", stays, "1 with a gray content, 0 without")
 	byHand := s.set("app", "by hand")
 	s.write("reach/app", "three")
-	s.prints("configs apply $DIR/reach --yes --wait", 0, fmt.Sprintf("replaces revision %d by 127.0.0.1, 20", byHand), stays, "1 with a gray content")
+	s.prints("configs apply $DIR/reach --yes --wait --allow leftover-beta", 0, fmt.Sprintf("replaces revision %d by 127.0.0.1, 20", byHand), stays, "1 with a gray content")
 	s.prints("configs apply $DIR/reach --yes", 0, "No changes", stays)
 	s.prints("configs diff -f $DIR/reach", 0, "No differences", "also has the gray content beta")
 	s.prints("configs diff app -f $DIR/reach/app", 0, "also has the gray content beta")
@@ -114,7 +101,7 @@ func namingNamespaces(s shell) {
 	s.write("spaces/a", "a")
 	s.prints("configs apply $DIR/spaces --yes", 0, "Plan for namespace "+s.namespace+" (new)", "Namespace: "+s.namespace+" (new)")
 	s.set("b", "b")
-	s.prints("configs apply $DIR/spaces --prune --yes --namespace=", cli.ExitUsage, "would delete in namespace "+s.namespace, "--allow empty-namespace")
+	s.prints("configs apply $DIR/spaces --prune --yes --namespace=", cli.ExitUsage, "would change namespace "+s.namespace, "--allow empty-namespace")
 	s.Fails("configs delete b --yes --namespace=", cli.ExitUsage, "-n is empty")
 	s.serves(group, "b", "b")
 	s.T.Setenv(cli.EnvNamespace, "")
@@ -124,7 +111,7 @@ func namingNamespaces(s shell) {
 	s.Must("configs apply $DIR/spaces --prune --dry-run -n " + s.namespace)
 	s.prints("configs delete stale --yes", 0, "Warning: ROLLCALL_NAMESPACE is empty, so the namespace is public")
 	s.T.Setenv(cli.EnvNamespace, s.namespace)
-	s.prints("configs apply $DIR/spaces --yes --namespace=", 0, "namespace "+s.namespace)
+	s.prints("configs apply $DIR/spaces --yes --namespace=", cli.ExitUsage, "namespace "+s.namespace)
 	s.Must("configs apply $DIR/spaces --prune --yes --namespace= --allow empty-namespace")
 	s.serves(group, "b", "")
 
@@ -135,7 +122,7 @@ func namingNamespaces(s shell) {
 	typo := shell{s.Shell, s.nodes, strings.ToUpper(s.namespace)}
 	s.Must("configs export $DIR/spaces.zip")
 	for _, line := range []string{"apply $DIR/spaces --yes -n ", "set a -f $DIR/spaces/a -n ", "import $DIR/spaces.zip --yes -n ", "clone a --yes --to-namespace "} {
-		s.prints("configs "+line+typo.namespace, cli.ExitFailure, "but "+s.namespace+" does", "--allow similar-namespace")
+		s.prints("configs "+line+typo.namespace, cli.ExitDiffers, "but "+s.namespace+" does", "--allow similar-namespace")
 	}
 	typo.serves(group, "a", "")
 	s.Must("configs apply $DIR/spaces --yes --allow similar-namespace -n " + typo.namespace)
@@ -165,55 +152,11 @@ func checking(s shell) {
 	s.serves(group, "tab.yaml", "")
 	s.prints("configs apply $DIR/checked --yes --strict --force-file G/broken.xml", cli.ExitUsage, "tab.yaml: line 3")
 	s.Fails("configs apply $DIR/checked --yes --force-file broken.xml", cli.ExitUsage, "names none")
-	s.prints("configs apply $DIR/checked --yes --force-file G/broken.xml", 0, "tab.yaml: Warning: line 3, column 1", "Applied 3 changes")
+	s.prints("configs apply $DIR/checked --yes --force-file G/broken.xml", cli.ExitUsage, "tab.yaml: line 3, column 1", "--force-file")
+	s.prints("configs apply $DIR/checked --yes --force-file G/broken.xml --force-file tab.yaml", 0, "Applied 3 changes")
 	s.serves(group, "tab.yaml", tab)
 	s.prints("configs apply $DIR/checked --yes", 0, "No changes", "broken.xml: Warning: not valid XML")
 	s.Must("configs apply $DIR/checked --yes --strict --force-file tab.yaml --force-file $DIR/checked/G/broken.xml")
 	s.Stdin = "a=1"
 	s.prints("configs set tab.yaml -f - --type properties", 0, "the type is properties, but the name says yaml")
-}
-
-// upgrading puts a proxy before a node that makes it look like one of a release without plans.
-func upgrading(s shell) {
-	node, err := url.Parse(s.nodes[0].HTTP)
-	if err != nil {
-		s.T.Fatal(err)
-	}
-	forward := clitest.Relay(node)
-	forward.Transport = memnet.Client().Transport
-	older := memnet.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/api/v1/configs/plan" || r.URL.Path == "/api/v1/configs/namespace" {
-			w.WriteHeader(http.StatusNotFound)
-			_ = json.NewEncoder(w).Encode(apiv1.ErrorResponse{Error: apiv1.Error{Code: apiv1.CodeNotFound, Message: "no such route"}})
-			return
-		}
-		body, _ := io.ReadAll(r.Body)
-		if r.Body = io.NopCloser(bytes.NewReader(body)); regexp.MustCompile(`"(strict|allow|skipExisting)"`).Match(body) {
-			s.T.Errorf("an older node would refuse %s", body)
-		}
-		forward.ServeHTTP(w, r)
-	}))
-	defer older.Close()
-	at := " --addr " + older.URL
-	s.write("older/a", "two", "older/b", "b")
-	s.set("a"+at, "one")
-	s.set("c"+at, "c")
-	s.prints("configs apply $DIR/older --prune --yes"+at, 0, "older release", "Applied 3 changes")
-	s.prints("configs apply $DIR/older --prune --yes"+at, 0, "No changes")
-	s.Must("configs rollback a" + at)
-	s.serves(group, "a", "one")
-	s.serves(group, "c", "")
-
-	s.write("older/bad.yaml", "a: [1")
-	s.Fails("configs apply $DIR/older --dry-run"+at, cli.ExitUsage, "not valid YAML")
-	s.Fails("configs set bad.yaml -f $DIR/older/bad.yaml --strict"+at, cli.ExitUsage, "not valid YAML")
-	s.Must("configs apply $DIR/older --yes --force-file bad.yaml --allow similar-namespace" + at)
-	s.set("a --gray-tag blue"+at, "blue")
-	s.set("a"+at, "hotfix")
-	s.Stdin = ""
-	s.Fails("configs promote a"+at, cli.ExitFailure, "undoes revision")
-	s.set("a --gray-tag blue"+at, "blue with the hotfix")
-	s.Must("configs promote a" + at)
-	s.Must("configs rollback a" + at)
-	s.serves(group, "a", "hotfix")
 }

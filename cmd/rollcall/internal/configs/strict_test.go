@@ -38,7 +38,7 @@ func TestStrict_ALeftoverBetaStopsAFormalChange(t *testing.T) {
 		f.prints(approve+" --wait --allow leftover-beta", 0, canaries[0], canaries[1])
 		f.holders("v: 2", 2)
 		f.unchanged(apply, cli.ExitDiffers, "--allow leftover-beta")
-		f.prints("configs set orders.yaml -f $DIR/next --wait", 0, canaries[0], canaries[1])
+		f.prints("configs set orders.yaml -f $DIR/next --wait", cli.ExitDiffers, canaries[0], canaries[1])
 
 		f.Must("configs delete orders.yaml --gray beta --yes")
 		f.set("orders.yaml --gray-tag blue", "v: 8")
@@ -90,7 +90,7 @@ func TestStrict_AnAddedAddressMustListen(t *testing.T) {
 	})
 }
 
-func TestStrict_JudgesCanariesThatALargePlanHadNoTimeFor(t *testing.T) {
+func TestStrict_ALargePlanHidesNoCanaryAndNoRefusedClient(t *testing.T) {
 	withFleet(t, 3, func(f *fleet) {
 		f.startSome(3, java)
 		f.Must(firstStep)
@@ -102,9 +102,13 @@ func TestStrict_JudgesCanariesThatALargePlanHadNoTimeFor(t *testing.T) {
 		for i := range 30 {
 			f.write(fmt.Sprintf("all/a%d.yaml", i), "v: 1")
 		}
-		f.unchanged("configs apply $DIR/all --strict --yes --wait", cli.ExitDiffers, canary+" does not listen any more")
+		f.unchanged("configs apply $DIR/all --yes", cli.ExitDiffers, canary+" does not listen any more")
 		f.write("all/orders.yaml", "v: corrected")
 		f.prints("configs apply $DIR/all --strict --yes --wait", 0, "2 of 2 listeners up to date.")
+		f.write("all/orders.yaml", "v: 3")
+		f.refuse(f.hosts()[0])
+		time.Sleep(10 * time.Second)
+		f.unchanged("configs apply $DIR/all --strict --yes", cli.ExitDiffers, "--allow refused-client")
 	})
 }
 
@@ -122,7 +126,7 @@ func TestStrict_SaysWhatItCannotCheckForAWriter(t *testing.T) {
 func TestStrict_NoOtherWayLeadsPastLostCanaries(t *testing.T) {
 	withFleet(t, 1, func(f *fleet) {
 		f.startSome(4, java)
-		wider := f.set("orders.yaml --gray-ips 10.0.0.1,10.0.0.2", "v: 2")
+		wider := f.set("orders.yaml --gray-ips 10.0.0.1,10.0.0.2 --wait", "v: 2")
 		f.set("orders.yaml --gray-ips 10.0.0.1", "v: 2")
 		f.holders("v: 2", 1)
 		f.kill("10.0.0.1")
@@ -137,7 +141,7 @@ func TestStrict_AnOutdatedBetaStopsAlsoWithANewAttribute(t *testing.T) {
 	withFleet(t, 1, func(f *fleet) {
 		f.startSome(2, java)
 		f.set("orders.yaml --gray-ips 10.0.0.1", "v: 9")
-		f.prints("configs set orders.yaml -f $DIR/next --wait", 0, "2 of 2 listeners up to date", "do not have the change")
+		f.prints("configs set orders.yaml -f $DIR/next --wait --allow leftover-beta", 0, "2 of 2 listeners up to date", "do not have the change")
 		f.unchanged(setForAll+" --description build-2", cli.ExitDiffers, "--allow leftover-beta")
 	})
 }
@@ -213,9 +217,9 @@ func TestStrict_GivesTheClientsOfARestartedNodeTimeToReturn(t *testing.T) {
 func TestStrict_AnApprovedRollbackSkipsNoStepOfAnEndedRelease(t *testing.T) {
 	withFleet(t, 1, func(f *fleet) {
 		f.startSome(4, java)
-		f.set("orders.yaml --gray-ips 10.0.0.1", "v: 2")
+		f.set("orders.yaml --gray-ips 10.0.0.1 --wait", "v: 2")
 		wider := f.set("orders.yaml --gray-ips 10.0.0.1,10.0.0.2", "v: 2")
-		f.set("orders.yaml --gray-ips 10.0.0.1,10.0.0.2", "v: bad")
+		f.set("orders.yaml --gray-ips 10.0.0.1,10.0.0.2 --allow untried", "v: bad")
 		f.Must("configs approve --strict --yes --wait " + f.draft(fmt.Sprint("configs rollback orders.yaml ", wider))) // nobody joins
 		f.holders("v: 2", 2)
 		f.Must("configs delete orders.yaml --gray beta --yes")

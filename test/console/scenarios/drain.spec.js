@@ -14,7 +14,7 @@ test(
         ({ service, override }) => `${service}: ${override.reason}${override.drain.host ? ', host' : ''}`,
       );
     const all = ['host-faulty: keep out', 'host-rpc: reboot, host', 'host-web: reboot, host'];
-    const kept = `Separate or earlier drains were kept: DEFAULT_GROUP / host-faulty ${ip}:8080`;
+    const kept = `Separate or earlier drains were kept: public / DEFAULT_GROUP / host-faulty ${ip}:8080`;
     const whole = page.getByLabel(`Also the other instances at ${ip}`);
 
     await ui.open('/service?service=host-web');

@@ -124,7 +124,7 @@ test('a host is drained from its page, in all namespaces at once', async ({ ui, 
   await cluster.call('PUT /drain', { namespace: 'hosted', service: 'a', ip, port: 8080 }, {});
   await drainHost();
   await ui.change('Enable host');
-  await expect(ui.result).toContainText(`drains were kept: DEFAULT_GROUP / a ${ip}:8080`);
+  await expect(ui.result).toContainText(`drains were kept: hosted / DEFAULT_GROUP / a ${ip}:8080`);
   expect(await drained()).toEqual(['hosted/a']);
 });
 

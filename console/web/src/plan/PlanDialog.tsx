@@ -12,7 +12,7 @@ import { ErrorNotice, Loaded, Notice } from '../ui/status';
 import type { Entry, Plan, Planner } from './planner';
 import { PlanView } from './PlanView';
 import { reportOf, reportOfDraft } from './report';
-import { allowFor, copiesTooMuch, isApprovalNote, maxWriteMiB, overwriteOf } from './steps';
+import { allowFor, copiesTooMuch, maxWriteMiB, overwriteOf } from './steps';
 
 type Frame = Omit<ComponentProps<typeof ChangeDialog>, 'apply' | 'undo' | 'next' | 'report' | 'invalid'>;
 
@@ -63,7 +63,7 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
   const [maskedLines, setMaskedLines] = useState(0);
   const writes = useMayUseConfigs('w');
   const draft = planner.data?.draft;
-  const needsApproval = draft && (!writes || steps.some(({ warnings }) => warnings?.some(isApprovalNote)));
+  const needsApproval = draft && (!writes || steps.some(({ warnings }) => warnings?.some((warning) => warning.draft)));
   const drafting = needsApproval || wantsDraft;
   const cannotDraft = wantsDraft && planner.data && !draft;
   const asDraft = drafting && {

@@ -12,7 +12,7 @@ import { DataTable, type Column } from '../ui/DataTable';
 import { Loaded, Notice, Status } from '../ui/status';
 import { Ago, Hint, maxName, UserText } from '../ui/text';
 import { readReplaced, type Entry, type Plan } from './planner';
-import { isApprovalNote, undoneRollback, widens, type Step, type Warning } from './steps';
+import { undoneRollback, widens, type Step, type Warning } from './steps';
 import { endOf, movesOf, outcomes, reachOf, stayOf, warningOf } from './words';
 
 interface Tick {
@@ -60,7 +60,7 @@ function NewNamespace({ id, similarTo }: Schemas['ConfigTarget']) {
 
 /** The dialog shows the other warnings once for all entries, or as the gray contents that stay. */
 const isOfEntry = (warning: Warning) =>
-  warning.code !== 'similar-namespace' && !isApprovalNote(warning) && warning.code !== 'leftover-beta';
+  warning.code !== 'similar-namespace' && !warning.draft && warning.code !== 'leftover-beta';
 
 /** A stop has the message of its warning, so only a translation adds something to it. */
 function repeatsStop(warning: Warning, step: Step, asked: Stop[]) {

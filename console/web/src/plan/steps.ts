@@ -28,10 +28,6 @@ export function syntaxRefusal({ error }: Step): Warning | undefined {
   return { code: 'syntax', message: error.message, line: error.line, column: error.column, stops: true };
 }
 
-/** The server's note on a change that the caller may draft, but not publish. */
-export const isApprovalNote = ({ code, message }: Warning) =>
-  code === 'note' && message.startsWith('this change needs an approval');
-
 /** The revisions in the server's note on a rollback that undoes another. */
 export function undoneRollback({ message }: Warning) {
   const found = /^this undoes revision (\d+), which was itself a rollback, to revision (\d+)/.exec(message);

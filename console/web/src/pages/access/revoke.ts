@@ -1,14 +1,20 @@
-import { api, hasStatus, withQuery } from '../../api/client';
+import { api, ApiError, withQuery } from '../../api/client';
 import type { Report } from '../../change/announce';
 import { reportRemoval, type Removal } from '../../change/removal';
 import { t } from './words';
+
+function keepsRole(error: unknown) {
+  if (!(error instanceof ApiError) || error.status !== 400) return false;
+  // A 1.4.0 node sends no cause.
+  return error.cause ? error.cause === 'role_kept' : error.message.includes('keeps that role through a group');
+}
 
 /** Removes a binding, and says whether a group still gives the role. The node reports that as a 400, after the removal. */
 export async function revoke(role: string, user: string, reason: string): Promise<Removal | 'kept'> {
   try {
     return await api.DELETE('/role', withQuery({ role, user, reason }));
   } catch (error) {
-    if (hasStatus(error, 400) && (error as Error).message.includes('keeps that role through a group')) return 'kept';
+    if (keepsRole(error)) return 'kept';
     throw error;
   }
 }

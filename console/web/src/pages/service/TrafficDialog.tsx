@@ -60,7 +60,12 @@ export function TrafficDialog({ target, planned, repair, invalid, children, ...f
       {children}
       <Stack role="group" aria-label={t('Plan')} aria-busy={!settled} gap="xs" opacity={plan && !settled ? 0.6 : 1}>
         {plan?.services.map((service) => (
-          <ServicePlan key={serviceLink(service)} plan={service} alone={plan.services.length === 1} />
+          <ServicePlan
+            key={serviceLink(service)}
+            plan={service}
+            alone={plan.services.length === 1}
+            placed={!target.namespace}
+          />
         ))}
         <Switches plan={plan} />
         {!plan && !error && <Loading />}
@@ -84,12 +89,20 @@ const maxOthers = 100;
 /** More than these are folded away. */
 const fewOthers = 5;
 
-export function ServicePlan({ plan, alone }: { plan: Schemas['ServicePlan']; alone: boolean }) {
-  const { group, service, serving, remaining, consumers, instances, fallsBackTo } = plan;
+interface ServiceProps {
+  plan: Schemas['ServicePlan'];
+  alone: boolean;
+  /** Names the namespace too. */
+  placed?: boolean;
+}
+
+export function ServicePlan({ plan, alone, placed }: ServiceProps) {
+  const { namespace, group, service, serving, remaining, consumers, instances, fallsBackTo } = plan;
   const others = instances.filter(({ selected }) => !selected);
   return (
     <Stack className="panel" p="sm" gap={6}>
       <Box fw={500}>
+        {placed && <UserText text={`${namespace} / `} />}
         <UserText text={`${group} / ${service}`} max={maxName} />
       </Box>
       <Group gap="xs">

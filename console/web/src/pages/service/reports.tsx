@@ -9,9 +9,10 @@ import { UserText } from '../../ui/text';
 import { ConsumerProgress } from './ConsumerProgress';
 import type { Outcome } from './override';
 
-type Named = Pick<Schemas['Instance'], 'group' | 'service' | 'ip' | 'port'>;
+type Named = Pick<Schemas['Instance'], 'namespace' | 'group' | 'service' | 'ip' | 'port'>;
 
-const nameOf = (instance: Named) => `${instance.group} / ${instance.service} ${formatAddress(instance)}`;
+const nameOf = (instance: Named) =>
+  `${instance.namespace} / ${instance.group} / ${instance.service} ${formatAddress(instance)}`;
 
 /** Names the instances whose drains a change has left alone, and those that stay disabled for another reason. */
 export function exceptionsOf(kept: Named[], disabled: Named[] = []): Report {

@@ -43,7 +43,7 @@ api.use({
     const offset = Date.parse(response.headers.get('Date') ?? '') - Date.now();
     clockOffset = Math.abs(offset) > 3000 ? offset : 0;
     if (response.ok) return;
-    const body: { error?: { message: string; cause?: string } } = await response.json().catch(() => ({})); // a proxy sends HTML
+    const body: Partial<Schemas['ErrorResponse']> = await response.json().catch(() => ({})); // a proxy sends HTML
     const message = response.status === 412 ? changedMeanwhile() : body.error?.message;
     throw new ApiError(message ?? `HTTP ${response.status}`, response.status, body.error?.cause);
   },

@@ -364,8 +364,8 @@ const patterns: [RegExp, string][] = [
     '命名空间 $2 中的 $1 在集群 $3 中将没有可用实例。',
   ],
   [
-    /^(.+) in namespace (\S+) would have no available instance, and a member.*/,
-    '命名空间 $2 中的 $1 将没有可用实例，且有成员可能尚未得知其全部消费者。',
+    /^(.+) in namespace (\S+) would have no available instance, and may have.*/,
+    '命名空间 $2 中的 $1 将没有可用实例，且可能存在无法统计的消费者。',
   ],
   [/^It is unknown whether all services stay available: /, '无法确定所有服务是否仍然可用：'],
   [/^No instance matches the selector\.$/, '没有实例匹配该选择器。'],

@@ -101,7 +101,8 @@ export async function setOverride(instance: Instance, fields: Spec, reason: stri
   const after = { ...before, ...fields, reason: shared ? before.reason : reason };
   const revision = await write(instance, after, revisionOf(override), reason);
   const undo = async () => {
-    await expectNoStop(instance, plannedOf(before));
+    // Any other undo is a repair, which must not depend on a plan.
+    if (!instance.enabled || instance.weight === 0) await expectNoStop(instance, plannedOf(before));
     const endedDrain = override?.drain && after.enabled !== false;
     await write(instance, before, endedDrain ? await drainAgain(instance, revision) : revision, t('Undo'));
     return { instance, withdrawn: !instance.enabled };

@@ -43,10 +43,10 @@ spec:
                   - sh
                   - -c
                   - |
-                    curl -sS --fail-with-body --connect-timeout 2 -m 15 --retry 5 --retry-delay 1 --retry-max-time 25 --retry-all-errors \
-                      -u "$SPRING_CLOUD_NACOS_USERNAME:$SPRING_CLOUD_NACOS_PASSWORD" -w 'rollcall hook: %{http_code}\n' -X POST \
-                      "http://rollcall:8848/api/v1/instance/disable?service=greeter&ip=$POD_IP&port=8080&timeout=10s" >>/proc/1/fd/1 2>&1
-                    result=$?
+                    response=$(curl -sS --fail-with-body --connect-timeout 2 -m 15 --retry 5 --retry-delay 1 --retry-max-time 25 --retry-all-errors \
+                      -u "$SPRING_CLOUD_NACOS_USERNAME:$SPRING_CLOUD_NACOS_PASSWORD" -X POST \
+                      "http://rollcall:8848/api/v1/instance/disable?service=greeter&ip=$POD_IP&port=8080&timeout=10s" 2>&1); result=$?
+                    printf 'rollcall hook: %s\n' "$response" >>/proc/1/fd/1
                     sleep 4; exit $result
 ---
 apiVersion: apps/v1

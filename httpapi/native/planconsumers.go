@@ -15,21 +15,44 @@ const maxAskedAcross, askAcrossMs = 16, 1000
 
 // unused reports whether some consumers of a service were counted in full, and none of them is live.
 func (r *planReport) unused(k registry.ServiceKey, audience []*consumers.Consumer) bool {
-	return r.needsConsumers(k) && !r.partialCensus && !r.usedAcross[k] && !slices.ContainsFunc(audience, r.isLive)
+	counted := r.needsConsumers(k) && !r.partialCensus && !r.usedAcross[k]
+	return counted && !slices.ContainsFunc(audience, r.isLive) && !r.strandsHiddenBorrower(k)
 }
 
-// isLive is false for a person's one look at a list, and for the process of an instance that the plan takes out:
-// Spring Cloud subscribes to its own name.
+// strandsHiddenBorrower reports whether a live consumer loses a service's instances through a fallback that the caller
+// may not read. That borrower has no verdict of its own.
+func (r *planReport) strandsHiddenBorrower(k registry.ServiceKey) bool {
+	for borrower := range r.Rules().Borrowers(k) {
+		lender, _ := r.Before(borrower).Source()
+		hidden := lender == k && !r.call.MayRead(borrower)
+		if hidden && r.Outcome(borrower).Verdict == planner.Outage && slices.ContainsFunc(r.audience[borrower], r.isLive) {
+			return true
+		}
+	}
+	return false
+}
+
+// isLive is false for a person's one look at a list. It is also false for a provider of the service whose own instance is
+// out of traffic before or after the plan: Spring Cloud subscribes to its own name.
 func (r *planReport) isLive(c *consumers.Consumer) bool {
 	if c.SingleRead() {
 		return false
 	}
-	provides := func(in *registry.Instance) bool { return in.Session != "" && in.Session == c.Connection }
-	has := func(s *registry.Service, test func(*registry.Instance) bool) bool {
-		return s != nil && slices.ContainsFunc(s.Instances(), test)
+	before := instanceOf(c, r.Before(c.Service))
+	return before == nil || consumers.Serves(before) && consumers.Serves(instanceOf(c, r.After(c.Service)))
+}
+
+// instanceOf finds the instance that a consumer's connection has registered in a service, which may be nil.
+func instanceOf(c *consumers.Consumer, s *registry.Service) *registry.Instance {
+	if s == nil || c.Connection == "" {
+		return nil
 	}
-	goesOn := func(in *registry.Instance) bool { return provides(in) && consumers.Serves(in) }
-	return !has(r.Before(c.Service), provides) || has(r.After(c.Service), goesOn)
+	for _, in := range s.Instances() {
+		if in.Session == c.Connection {
+			return in
+		}
+	}
+	return nil
 }
 
 // emptiedLoans are the services that another site mirrors, and that the plan leaves without any instance.

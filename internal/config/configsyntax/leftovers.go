@@ -12,7 +12,7 @@ import (
 
 var conflictMarker = pattern(`^(?:(?:<{7}|>{7}|\|{7})(?: |$)|={7}$)`)
 
-// examineConflicts finds Git's markers. In YAML and properties, none can be meant. Elsewhere a single one may
+// examineConflicts finds Git's markers. In YAML none can be meant, and in properties only a row of equals signs. Elsewhere a single one may
 // underline a heading or decorate a comment, so only the three of a whole conflict are certain.
 func examineConflicts(f *findings, format string) {
 	const message = "a conflict marker of Git; finish the merge"
@@ -22,7 +22,7 @@ func examineConflicts(f *findings, format string) {
 			continue
 		}
 		switch {
-		case format == "yaml" || format == "properties":
+		case format == "yaml", format == "properties" && line[0] != '=':
 			f.fatal(offset, message)
 		case line[0] == '<':
 			start, divided = offset, false

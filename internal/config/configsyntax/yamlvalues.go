@@ -65,7 +65,7 @@ var (
 	// wordAsComment is a comment of one word in ASCII, perhaps before a real comment.
 	wordAsComment = pattern(`^#([!-~]+)(?:\s+#.*|\s*)$`)
 	// remark is such a word that may well be a comment: TODO, optional, a row of signs, or a disabled ${NAME}.
-	remark = pattern(`^(?:[(<\[]?(?:[A-Z]?[a-z]+|[A-Z]+)(?:[-_/](?:[A-Z]?[a-z]+|[A-Z]+))*[)>\].:!?]?|[-#=*.?]+|\$\{.*)$`)
+	remark = pattern(`^(?:[(<\[]?(?:[A-Z]?[a-z]+|[A-Z]+)(?:[-_/](?:[A-Z]?[a-z]+|[A-Z]+))*[)>\].:!?]?|(?:TODO|FIXME)\b.*|[-#=*.?]+|\$\{.*)$`)
 )
 
 // commentedOut checks what follows an empty value.

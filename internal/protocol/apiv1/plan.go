@@ -79,7 +79,7 @@ type ServiceVerdict struct {
 	MinInstances int    `json:"minInstances,omitempty"`
 	Source       string `json:"source,omitempty" doc:"Where the list comes from for this result. For a whole service's outage, that source has only addresses which the plan takes out."`
 	LosesLast    bool   `json:"losesLast,omitempty" doc:"A step takes the last available instance of the service's own."`
-	Repair       bool   `json:"repair,omitempty" doc:"With worse: the step only ends a drain or raises a minimum, so it is no stop."`
+	Repair       bool   `json:"repair,omitempty" doc:"With worse: the step only ends a drain, adds an instance or raises a minimum, so it is no stop."`
 	Unused       bool   `json:"unused,omitempty" doc:"The consumers were counted: none is live, and none can be missing on a member or behind a link."`
 	Consumers    int    `json:"consumers" doc:"The known ones, without those of services that fall back to this one."`
 }

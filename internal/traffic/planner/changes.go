@@ -15,12 +15,16 @@ type Change interface {
 }
 
 // repairs reports whether a change, which is yet to be made, takes no instance out of traffic by its nature. The end of a
-// drain can still leave consumers worse off, as when it ends a failover, but nothing may stand in its way.
+// drain or a new instance can still leave consumers worse off, as when it ends a failover, but nothing may stand in its way.
 func repairs(change Change, w *world) bool {
 	switch c := change.(type) {
 	case Override:
 		hides := c.Values.Drained() || c.Values != nil && c.Values.Weight != nil && *c.Values.Weight == 0
 		return w.override(c.Key).Drained() && !hides
+	case Register:
+		d := w.draft(c.Service)
+		_, replaces := d.search(c.Spec.Address)
+		return !replaces
 	case Drain:
 		return c.End
 	case Minimum:

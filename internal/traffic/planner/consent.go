@@ -57,11 +57,11 @@ func mayTakeOut(c apiv1.PlannedChange) bool {
 	case c.Instance != nil:
 		return c.Remove || hides(c.Instance.Enabled, c.Instance.Weight)
 	case c.Override != nil:
-		return !c.Remove && hides(c.Override.Enabled, c.Override.Weight)
+		return !c.Remove && (hides(c.Override.Enabled, c.Override.Weight) || len(c.Override.Metadata) > 0) // which a standing drain may match
 	case c.StandingDrain != nil:
 		return !c.Remove
 	}
-	return c.Fallback != nil && c.Remove
+	return c.Fallback != nil
 }
 
 var stopNames = map[string]string{

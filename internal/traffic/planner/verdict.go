@@ -110,7 +110,7 @@ func (c *course) add(m moment) {
 	case harm > c.harm:
 		c.harm = harm
 		c.worst = m
-	case harm < c.harm:
+	case harm < c.harm, m.repair && !c.worst.repair: // a repair must not hide the harm of an earlier step
 	case harm == BelowMinimum && o.shortfall() > c.worst.shortfall(), harm == Failover && o.source != c.worst.source:
 		c.worst = m
 	}
@@ -129,7 +129,7 @@ type Outcome struct {
 	// Verdict is the worst that such a step causes, and Step its index. Without Worse it is After.
 	Verdict Verdict
 	Step    int
-	// Repair says that this step only ends a drain or changes a minimum.
+	// Repair says that this step only ends a drain, adds an instance or changes a minimum.
 	Repair bool
 	// Serving, Minimum and Source are those of Verdict. An Outage has a Source if that has only addresses which the plan takes out.
 	Serving, Minimum int

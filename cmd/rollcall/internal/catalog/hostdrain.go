@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"net/http"
@@ -59,7 +60,7 @@ func (d hostDrain) run(ctx context.Context) error {
 	}
 	d.edit.noteEnd(d.Session)
 	plan.Undo = undoOf(items)
-	err = d.await(ctx, plan, items)
+	err = cmp.Or(d.await(ctx, plan, items), d.unlessEndsEarly(items))
 	// A pipeline stops the host next, so the wait also fails if the address gets calls that this drain cannot stop.
 	switch _, waits := d.Wait(); {
 	case err != nil || !waits:
@@ -80,10 +81,8 @@ func (d hostDrain) undo(ctx context.Context) error {
 		return err
 	case err != nil: // no repair waits for a plan
 		plan = plans.From(d.Session, apiv1.DrainPlan{}, true)
-	case d.edit.dryRun && len(plan.Services) == 0:
-		return d.nothingThere(ctx)
 	case d.edit.dryRun:
-		return printPlan(d.Session, plan)
+		return d.printUndo(ctx, plan)
 	}
 	if err := plan.Review(); err != nil {
 		return err
@@ -102,10 +101,38 @@ func (d hostDrain) undo(ctx context.Context) error {
 	return d.unlessDrainedElsewhere(ctx)
 }
 
+// printUndo also succeeds if only drains are left, whose instances are in no plan.
+func (d hostDrain) printUndo(ctx context.Context, plan *plans.Plan) error {
+	overrides, err := overridesAt(ctx, d.Session, d.scope)
+	switch {
+	case err != nil:
+		return err
+	case len(plan.Services) == 0 && !slices.ContainsFunc(overrides, drained):
+		return d.nothingThere(ctx)
+	}
+	return printPlan(d.Session, plan)
+}
+
+// unlessEndsEarly fails if an instance keeps a separate drain that ends before the host's. It would get calls during the work.
+func (d hostDrain) unlessEndsEarly(items []apiv1.HostDrainItem) error {
+	for _, item := range items {
+		if isSeparate(item.Override) && !item.Override.Until.IsZero() && !endsBefore(d.edit.limit, *item.Override) {
+			return cli.Exitf(cli.ExitDiffers, "%s in namespace %s has a drain of its own that ends earlier, so it would get calls again.\n"+
+				"Prolong that with rollcall drain, or end it and repeat this command", output.Escape(instanceName(item.InstanceKey)), item.Namespace)
+		}
+	}
+	return nil
+}
+
+func isSeparate(o *apiv1.Override) bool { return o != nil && o.Drain != nil && !o.Drain.Host }
+
 func (d hostDrain) plan(ctx context.Context) (*plans.Plan, error) {
 	query := api.InstanceQuery(d.scope)
 	if d.undoing {
 		maps.Copy(query, api.Query("enabled", "own", "host", "true"))
+	}
+	if plans.Guarded(d.Session) {
+		query.Set("consistency", "linearizable")
 	}
 	var response apiv1.DrainPlan
 	err := d.API.Do(ctx, api.Request{Path: api.Path("drain", "plan"), Query: query, Hold: api.CensusHold}, &response)
@@ -147,8 +174,7 @@ func (d hostDrain) change(ctx context.Context) ([]apiv1.HostDrainItem, error) {
 // undoOf ends the drains that are not somebody else's, as far as one plan has room.
 func undoOf(items []apiv1.HostDrainItem) (changes []apiv1.PlannedChange) {
 	for _, item := range items {
-		separate := item.Override != nil && item.Override.Drain != nil && !item.Override.Drain.Host
-		if !separate && len(changes) < apiv1.MaxPlanChanges {
+		if !isSeparate(item.Override) && len(changes) < apiv1.MaxPlanChanges {
 			changes = append(changes, plannedOverride(item.InstanceKey, apiv1.OverrideValues{}))
 		}
 	}

@@ -376,7 +376,7 @@ func TestBaselineNode_GivesTheSameStopsAndDrainsAHost(t *testing.T) {
 			s.says(line+older, cli.ExitFailure, "--allow below-minimum")
 		}
 		s.hasDisabled("-n prod", 0)
-		s.says("drain --ip 127.1.0.1 -A --yes --allow below-minimum --wait"+older, 0, "shop +127.1.0.1:80 +DEFAULT +drained")
+		s.says("drain --ip 127.1.0.1 -A --allow below-minimum,outage --wait"+older, 0, "shop +127.1.0.1:80 +DEFAULT +drained")
 		s.hasDisabled("-n prod", 1)
 		s.says("undrain --ip 127.1.0.1 -A --wait"+older, 0, "drain ended")
 		s.hasDisabled("-A", 0)

@@ -119,7 +119,7 @@ func TestStops_AreThoseOfTheNodesPlan(t *testing.T) {
 				if len(row.stops) > 0 {
 					passes = " --allow " + row.stops[0]
 				}
-				if out := s.Must("drain pay 127.1.0.1" + passes); strings.Contains(out, "no change") {
+				if out := s.Must("drain pay 127.1.0.1 --wait --ignore network=127.0.0.0/8" + passes); strings.Contains(out, "no change") {
 					s.T.Errorf("a command that stopped has drained it: %s", out)
 				}
 			})
@@ -147,6 +147,49 @@ func TestStops_BlockNoRepair(t *testing.T) {
 			s.Fails("undrain --require-serving "+target, cli.ExitFailure, "below its minimum") // the end of the failover leaves one instance
 			s.Must("undrain --wait " + target)
 		}
+	})
+}
+
+func TestStops_AManifestMayLowerAMinimumButNotHideBehindIt(t *testing.T) {
+	withPay(t, nil, func(s *clitest.Shell, _ *cluster.Cluster) {
+		s.Must("register pay 127.1.0.2:80" + withoutBeats)
+		s.Must("services set pay --min-instances 2")
+		const drain = "overrides: [{service: pay, ip: 127.1.0.1, port: 80, enabled: false}]\n"
+		s.Stdin = manifestHeader + drain + "services: [{service: pay, minInstances: 3}]"
+		s.Fails("apply -f - --yes", cli.ExitFailure, "--allow below-minimum")
+		s.Stdin = manifestHeader + drain + "services: [{service: pay, minInstances: 1}]"
+		s.Must("apply -f -")
+	})
+}
+
+func TestStops_ARegistrationCannotHideTheLastInstance(t *testing.T) {
+	withPay(t, nil, func(s *clitest.Shell, c *cluster.Cluster) {
+		subscribes(s, c)
+		s.Must("drain -m zone=a --yes")
+		s.Fails("register pay 127.1.0.1:80 -m zone=a", cli.ExitFailure, "--allow outage")
+		s.Must("register pay 127.1.0.2:80 -m zone=a")
+	})
+}
+
+func TestStops_CountTheBorrowersThatTheCallerMayNotRead(t *testing.T) {
+	t.Chdir(t.TempDir())
+	memnet.Test(t, func(t *testing.T) {
+		s := openSite(t, 1, nil)
+		s.Must("register pay 127.1.0.1:80 -n shared" + withoutBeats)
+		s.Must("namespaces set prod --fallback shared --yes")
+		s.call("shop", http.MethodGet, "/nacos/v1/ns/instance/list?namespaceId=prod&serviceName=pay", "")
+		token := strings.TrimSpace(s.Must("tokens create deploy shared rw"))
+		t.Setenv(cli.EnvName("user"), "")
+		t.Setenv(cli.EnvName("token"), token)
+		s.Fails("drain pay 127.1.0.1 -n shared --yes", cli.ExitFailure, "--allow outage")
+	})
+}
+
+func TestHostDrain_FailsIfASeparateDrainEndsFirst(t *testing.T) {
+	withPay(t, nil, func(s *clitest.Shell, _ *cluster.Cluster) {
+		s.Must("drain pay 127.1.0.1 --for 10m --yes")
+		s.Fails("drain --ip 127.1.0.1 --for 1h --wait", cli.ExitDiffers, "ends earlier")
+		s.Must("drain --ip 127.1.0.1 --for 5m --wait")
 	})
 }
 
@@ -238,6 +281,7 @@ func TestHostDrain_EndsForAnInstanceThatHasCrashed(t *testing.T) {
 				s.Must("register tax 127.1.0.1:81 -n prod")
 				s.Must("drain --ip 127.1.0.1 -A --yes --wait")
 				time.Sleep(time.Minute) // tax gets no heartbeat, and is evicted
+				s.Must("undrain --ip 127.1.0.1 -n prod --dry-run")
 				s.Must("undrain --ip 127.1.0.1 -A --wait")
 				s.Must("register tax 127.1.0.1:81 -n prod")
 				if listed := s.Must("instances -A"); strings.Contains(listed, "disabled") {

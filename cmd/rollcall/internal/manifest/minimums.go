@@ -2,6 +2,7 @@ package manifest
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
@@ -57,8 +58,9 @@ func (l *live) exportMinimums() {
 	}
 }
 
-// minimumChanges come after the file's instances, so that a new service is not below its minimum meanwhile.
-func minimumChanges(want manifest, l *live) (changes []change) {
+// withMinimums lowers minimums before some other changes, and raises them afterwards, so that no service is below its minimum meanwhile.
+func withMinimums(others []change, want manifest, l *live) []change {
+	var lowered, raised []change
 	present := map[apiv1.ServiceKey]any{}
 	for _, s := range l.services {
 		if s.MinInstances != nil {
@@ -74,9 +76,15 @@ func minimumChanges(want manifest, l *live) (changes []change) {
 		if n != nil {
 			f.New = *n
 		}
-		if f.Old != f.New {
-			changes = append(changes, change{update, "minimum", serviceName(s.ServiceKey), []field{f}, api.SetMinimum(s.ServiceKey, n)})
+		c := change{update, "minimum", serviceName(s.ServiceKey), []field{f}, api.SetMinimum(s.ServiceKey, n)}
+		old, _ := f.Old.(int)
+		switch {
+		case f.Old == f.New:
+		case old > 0 && (n == nil || *n < old):
+			lowered = append(lowered, c)
+		default:
+			raised = append(raised, c)
 		}
 	}
-	return changes
+	return slices.Concat(lowered, others, raised)
 }

@@ -67,7 +67,7 @@ func plan(want manifest, l *live, prune bool) []change {
 		}
 		slices.Reverse(changes[writes:])
 	}
-	return append(append(changes, restore...), minimumChanges(want, l)...)
+	return withMinimums(append(changes, restore...), want, l)
 }
 
 func compare(before, after map[string]any) (fields []field) {

@@ -23,7 +23,7 @@ const advice = "Start more instances first, or end a drain."
 
 // AddStops gives a command the flag --allow.
 func AddStops(cmd *cobra.Command) {
-	cli.AddAllow(cmd, apiv1.StopOutage, apiv1.StopStaleFailover, apiv1.StopBelowMinimum)
+	cli.AddAllow(cmd, apiv1.StopOutage, apiv1.StopStaleFailover, apiv1.StopBelowMinimum, apiv1.StopUnknownResult)
 }
 
 // AddGuard gives a command the flags --allow and --require-serving.
@@ -81,18 +81,19 @@ func unjudged(s *cli.Session, request apiv1.PlanRequest, repair bool, why string
 
 // From takes the response of any route for plans. repair says that the command only ends drains.
 func From(s *cli.Session, response apiv1.DrainPlan, repair bool) *Plan {
-	response.Judgement = withConsent(response.Judgement, repair)
+	response.Judgement = withConsent(response, repair)
 	return &Plan{DrainPlan: response, session: s, repair: repair}
 }
 
 // withConsent completes the judgement of a 1.4.0 node, by the rules that a later node applies.
-func withConsent(j apiv1.Judgement, repair bool) apiv1.Judgement {
+func withConsent(plan apiv1.DrainPlan, repair bool) apiv1.Judgement {
+	j := plan.Judgement
 	if j.Stops != nil {
 		return j
 	}
 	for i := range j.Verdicts {
 		j.Verdicts[i].Repair = repair
-		j.Verdicts[i].Unused = j.Verdicts[i].Consumers == 0
+		j.Verdicts[i].Unused = j.Verdicts[i].Consumers == 0 && len(plan.Incomplete) == 0
 	}
 	j.Consent = planner.Consent(j)
 	return j

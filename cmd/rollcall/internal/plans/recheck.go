@@ -82,7 +82,7 @@ func (p *Plan) judge(ctx context.Context, changes []apiv1.PlannedChange, service
 		if err != nil {
 			return all, err
 		}
-		for _, v := range withConsent(part.Judgement, false).Verdicts {
+		for _, v := range withConsent(part, false).Verdicts {
 			if !seen[subjectOf(v)] {
 				seen[subjectOf(v)] = true
 				all.Verdicts = append(all.Verdicts, v)

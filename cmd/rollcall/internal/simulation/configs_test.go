@@ -232,7 +232,7 @@ func (p *publisher) apply(r *rand.Rand, c *configuration, event string, node int
 			response = p.sdk.Publish(configGroup, c.dataID, next.formal)
 			done, doubt = response == nil, p.failures.Load() != failures
 		case event == grayPromoted:
-			result := rollcall("configs", "promote", c.dataID, "beta", "--yes", "-n", cmp.Or(c.namespace, "public"), addrFlag(node))
+			result := rollcall("configs", "promote", c.dataID, "beta", "--yes", anyStop, "-n", cmp.Or(c.namespace, "public"), addrFlag(node))
 			done, response = result.Code == cli.ExitOK || result.Code == cli.ExitNotFound && c.doubtful != nil, result
 			doubt = !done && result.Code != cli.ExitUnavailable && result.Code != cli.ExitNotFound
 		default:

@@ -34,26 +34,25 @@ var (
 const (
 	dayService = "orders"
 	// A drain begins about every drainEvery, and lasts for drainedFor. With so many providers, each is back in all lists before its next.
-	drainEvery, drainedFor, dayProviders = 20 * time.Second, 70 * time.Second, 8
+	drainEvery, drainedFor, dayProviders = 20 * time.Second, 70 * time.Second, 12
 )
 
 var dayNodes = []int{0, 1, 2}
 
 // TestOrdinaryDay drains instances of a healthy cluster while consumers come and go. Each drain is awaited twice at
-// the same time: with the recipe of docs/guide/deploy.md, and without leaving anybody out.
+// the same time: with no option, as in docs/guide/deploy.md, and by a hurried pipeline that leaves consumers out.
 func TestOrdinaryDay(t *testing.T) {
 	gin.SetMode(gin.ReleaseMode)
-	recipe := &pipeline{flags: []string{"--ignore", "silent", "--ignore", "agent=" + scriptAgent}}
-	strict := new(pipeline)
-	defer t.Logf("with the recipe: %v\nwithout: %v", recipe, strict)
-	memnet.Test(t, func(t *testing.T) { playDay(t, rand.New(rand.NewPCG(*firstSeed, 0)), recipe, strict) })
-	for _, failure := range recipe.failures {
-		t.Log(failure)
+	guide := new(pipeline)
+	hurried := &pipeline{flags: []string{"--wait-timeout", "60s", "--ignore", "silent", "--ignore", "agent=" + scriptAgent}}
+	defer t.Logf("as in the guide: %v\nhurried: %v", guide, hurried)
+	memnet.Test(t, func(t *testing.T) { playDay(t, rand.New(rand.NewPCG(*firstSeed, 0)), guide, hurried) })
+	for _, p := range []*pipeline{guide, hurried} {
+		if 100*len(p.took) < 99**dayWaits {
+			t.Errorf("fewer than 99%% of the waits with %q succeeded: %q", p.flags, p.failures)
+		}
 	}
-	if 100*len(recipe.took) < 99**dayWaits {
-		t.Error("fewer than 99% of the waits with the recipe succeeded")
-	}
-	if recipe.leftOut["silent"] == 0 || recipe.leftOut["agent"] == 0 || strict.leftOut["exited"] == 0 {
+	if hurried.leftOut["silent"] == 0 || hurried.leftOut["agent"] == 0 || guide.leftOut["exited"] == 0 {
 		t.Error("the waits did not meet all of a silent consumer, the script and a poller that has exited")
 	}
 }
@@ -146,7 +145,7 @@ type pipeline struct {
 
 func (p *pipeline) wait(t *testing.T, drain []string) success {
 	began := time.Now()
-	r := rollcall(slices.Concat(drain, []string{"--wait", "--wait-timeout", "60s", "-o", "json"}, p.flags)...)
+	r := rollcall(slices.Concat(drain, []string{"--wait", "-o", "json"}, p.flags)...)
 	var printed struct{ Wait apiv1.Rollout }
 	err := json.Unmarshal([]byte(r.Stdout), &printed)
 	result := printed.Wait

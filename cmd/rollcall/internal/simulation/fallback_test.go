@@ -136,7 +136,7 @@ func (f *failover) toggleDrain(l *lender, node int) {
 func (f *failover) command(node int, args []string) {
 	first := node
 	f.try(node, func(node int) error {
-		ran := rollcall(append(args, "--yes", f.through(node))...)
+		ran := rollcall(append(args, "--yes", anyStop, f.through(node))...)
 		if ran.Code == cli.ExitNotFound && node != first && slices.Contains(args, "--undo=true") { // an attempt of unknown outcome has ended it
 			return nil
 		}

@@ -164,8 +164,11 @@ type order struct {
 	flags  []string
 }
 
+// anyStop lets the operator do harm on purpose: the rules judge what clients get, whatever was ordered.
+const anyStop = "--allow=outage,stale-failover,below-minimum,unknown-result,lost-canary,untried,later-change"
+
 var (
-	drain   = order{judge.Change{Op: judge.Drain}, "drain", []string{"--yes"}}
+	drain   = order{judge.Change{Op: judge.Drain}, "drain", []string{"--yes", anyStop}}
 	undrain = order{judge.Change{Op: judge.Undrain}, "drain", []string{"--undo"}}
 )
 

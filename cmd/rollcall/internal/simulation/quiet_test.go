@@ -219,7 +219,7 @@ func (q *quiet) alter(r *rand.Rand, f *fixture, node int) {
 	case choice < 7:
 		q.story.count(timedDrain)
 		f.timedFrom, f.timedEnd = time.Now(), undrain.change
-		q.carryOut(f.offer, node, order{drain.change, drain.name, []string{"--yes", "--for", drainFor.String()}})
+		q.carryOut(f.offer, node, order{drain.change, drain.name, []string{"--yes", anyStop, "--for", drainFor.String()}})
 	case choice > 8 && q.holds:
 		q.hold(r, f, node)
 	default:

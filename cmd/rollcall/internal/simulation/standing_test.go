@@ -66,7 +66,7 @@ func (op *operator) setRule(r rule, what judge.Op, node int, matched []*offer, f
 	for _, o := range matched {
 		e[o] = change
 	}
-	flags = append(flags, "--yes", op.through(node))
+	flags = append(flags, "--yes", anyStop, op.through(node))
 	if what == judge.Release {
 		flags = append(flags, "--undo")
 	}

@@ -12,7 +12,12 @@ import (
 
 var conflictMarker = pattern(`^(?:(?:<{7}|>{7}|\|{7})(?: |$)|={7}$)`)
 
-// examineConflicts finds Git's markers. In YAML none can be meant, and in properties only a row of equals signs. Elsewhere a single one may
+// continuesValue reports whether the last line of some properties ends with a backslash.
+func continuesValue(before string) bool {
+	return strings.HasSuffix(strings.TrimSuffix(strings.TrimSuffix(before, "\n"), "\r"), `\`)
+}
+
+// examineConflicts finds Git's markers. In YAML none can be meant, and in properties only within a value. Elsewhere a single one may
 // underline a heading or decorate a comment, so only the three of a whole conflict are certain.
 func examineConflicts(f *findings, format string) {
 	const message = "a conflict marker of Git; finish the merge"
@@ -22,7 +27,7 @@ func examineConflicts(f *findings, format string) {
 			continue
 		}
 		switch {
-		case format == "yaml", format == "properties" && line[0] != '=':
+		case format == "yaml", format == "properties" && !continuesValue(f.content[:offset]):
 			f.fatal(offset, message)
 		case line[0] == '<':
 			start, divided = offset, false

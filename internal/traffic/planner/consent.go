@@ -57,11 +57,11 @@ func mayTakeOut(c apiv1.PlannedChange) bool {
 	case c.Instance != nil:
 		return c.Remove || hides(c.Instance.Enabled, c.Instance.Weight)
 	case c.Override != nil:
-		return !c.Remove && hides(c.Override.Enabled, c.Override.Weight)
+		return !c.Remove && (hides(c.Override.Enabled, c.Override.Weight) || len(c.Override.Metadata) > 0) // which a standing drain may match
 	case c.StandingDrain != nil:
 		return !c.Remove
 	}
-	return c.Fallback != nil && c.Remove
+	return c.Fallback != nil
 }
 
 var stopNames = map[string]string{
@@ -111,7 +111,7 @@ func harmText(v apiv1.ServiceVerdict) string {
 		return fmt.Sprintf("%s would have no available instance in cluster %s.", service, v.Clusters)
 	}
 	if v.Consumers == 0 && !v.Unused {
-		return service + " would have no available instance, and may have consumers that cannot be counted."
+		return service + " would have no available instance, and may have consumers in another site or on a node that does not respond."
 	}
 	return service + " would have no available instance."
 }

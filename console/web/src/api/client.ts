@@ -13,6 +13,8 @@ export class ApiError extends Error {
   constructor(
     message: string,
     readonly status: number,
+    /** The node's code for a refusal that its status does not tell apart. */
+    readonly cause?: string,
   ) {
     super(message);
   }
@@ -43,7 +45,7 @@ api.use({
     if (response.ok) return;
     const body: Partial<Schemas['ErrorResponse']> = await response.json().catch(() => ({})); // a proxy sends HTML
     const message = response.status === 412 ? changedMeanwhile() : body.error?.message;
-    throw new ApiError(message ?? `HTTP ${response.status}`, response.status);
+    throw new ApiError(message ?? `HTTP ${response.status}`, response.status, body.error?.cause);
   },
 });
 

@@ -2,6 +2,7 @@ package native
 
 import (
 	"strconv"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -14,13 +15,14 @@ const ownValue = "own"
 
 type planQuery struct {
 	Scope
-	Cluster string `query:"cluster"`
-	IP      string `query:"ip" required:"true" example:"10.0.0.1" doc:"An IP, or IP:PORT."`
-	Port    uint16 `query:"port" maximum:"65535"`
-	Enabled string `query:"enabled" enum:"false,true,own" doc:"own plans the end of a drain. Without this and weight, the plan is that of a drain."`
-	Weight  string `query:"weight" example:"0.1" doc:"A new weight, or own for the client's."`
-	Host    bool   `query:"host" doc:"With enabled=own, separate drains stay."`
-	Edit    bool   `query:"edit" doc:"Also undo the updates through the Nacos API."`
+	Cluster  string   `query:"cluster"`
+	IP       string   `query:"ip" required:"true" example:"10.0.0.1" doc:"An IP, or IP:PORT."`
+	Port     uint16   `query:"port" maximum:"65535"`
+	Enabled  string   `query:"enabled" enum:"false,true,own" doc:"own plans the end of a drain. Without this and weight, the plan is that of a drain."`
+	Weight   string   `query:"weight" example:"0.1" doc:"A new weight, or own for the client's."`
+	Metadata []string `query:"metadata,explode" maxItems:"256" doc:"All the override's metadata as KEY=VALUE, or own for none."`
+	Host     bool     `query:"host" doc:"With enabled=own, separate drains stay."`
+	Edit     bool     `query:"edit" doc:"Also undo the updates through the Nacos API."`
 }
 
 func (h drains) plan(c *rest.Call, q *planQuery) (apiv1.DrainPlan, error) {
@@ -55,11 +57,24 @@ func (q *planQuery) weight() (*float64, error) {
 	return &w, nil
 }
 
+func (q *planQuery) metadata() registry.Metadata {
+	var pairs []registry.Pair
+	for _, text := range q.Metadata {
+		if key, value, isPair := strings.Cut(text, "="); isPair {
+			pairs = append(pairs, registry.Pair{Key: key, Value: value})
+		}
+	}
+	return registry.NewMetadata(pairs)
+}
+
 // overrideOf is the override that the change leaves a selected instance with.
 func (q *planQuery) overrideOf(in *registry.Instance, weight *float64) *registry.Override {
 	o := valueOr(in.Override(), registry.Override{})
 	if q.Weight != "" {
 		o.Weight = weight
+	}
+	if len(q.Metadata) > 0 {
+		o.Metadata = q.metadata()
 	}
 	switch {
 	case q.Enabled == ownValue && q.Host && (o.DrainedSeparately() || !o.Drained()), q.Enabled == "" && q.Weight != "":

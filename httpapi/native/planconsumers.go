@@ -16,20 +16,21 @@ const maxAskedAcross, askAcrossMs = 16, 1000
 // unused reports whether some consumers of a service were counted in full, and none of them is live.
 func (r *planReport) unused(k registry.ServiceKey, audience []*consumers.Consumer) bool {
 	counted := r.needsConsumers(k) && !r.partialCensus && !r.usedAcross[k]
-	return counted && !slices.ContainsFunc(audience, r.isLive) && !r.strandsHiddenBorrower(k)
+	return counted && !slices.ContainsFunc(audience, r.isLive)
 }
 
-// strandsHiddenBorrower reports whether a live consumer loses a service's instances through a fallback that the caller
-// may not read. That borrower has no verdict of its own.
-func (r *planReport) strandsHiddenBorrower(k registry.ServiceKey) bool {
-	for borrower := range r.Rules().Borrowers(k) {
-		lender, _ := r.Before(borrower).Source()
-		hidden := lender == k && !r.call.MayRead(borrower)
-		if hidden && r.Outcome(borrower).Verdict == planner.Outage && slices.ContainsFunc(r.audience[borrower], r.isLive) {
-			return true
-		}
+// hiddenStops are those of a borrower that the caller may not read, without its name. A service that the request itself
+// names gets none, since anybody could then ask how it fares.
+func (r *planReport) hiddenStops(k registry.ServiceKey) []apiv1.Stop {
+	if r.named[k] || r.Selects(k) {
+		return nil
 	}
-	return false
+	verdicts := append([]apiv1.ServiceVerdict{r.verdictOf(k, r.Outcome(k), r.audience[k])}, r.filterVerdicts(k)...)
+	stops := planner.Consent(apiv1.Judgement{Verdicts: verdicts}).Stops
+	for i := range stops {
+		stops[i].Message = "The change would harm a service that falls back to these instances, and that you may not read."
+	}
+	return stops
 }
 
 // isLive is false for a person's one look at a list. It is also false for a provider of the service whose own instance is

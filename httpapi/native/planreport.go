@@ -96,11 +96,13 @@ func (r *planReport) findAudience(keys []registry.ServiceKey) (incomplete []stri
 // count as unknown, or no account of one namespace could drain anything that another namespace borrows.
 func (r *planReport) judgement(keys []registry.ServiceKey) apiv1.Judgement {
 	out := apiv1.Judgement{Verdicts: []apiv1.ServiceVerdict{}}
+	var hidden []apiv1.Stop
 	for _, k := range keys {
 		outcome := r.Outcome(k)
 		asked := r.Selects(k) || r.named[k]
 		switch {
 		case !r.call.MayRead(k):
+			hidden = append(hidden, r.hiddenStops(k)...)
 			if asked || outcome.Switches {
 				out.Unjudged = []string{unreadable}
 			}
@@ -110,6 +112,11 @@ func (r *planReport) judgement(keys []registry.ServiceKey) apiv1.Judgement {
 		}
 	}
 	out.Consent = planner.Consent(out)
+	for _, stop := range hidden {
+		if !slices.Contains(out.Stops, stop) { // their number stays hidden too
+			out.Stops = append(out.Stops, stop)
+		}
+	}
 	return out
 }
 

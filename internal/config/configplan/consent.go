@@ -109,10 +109,16 @@ func harms(step apiv1.ConfigStep, code string) bool {
 	return false
 }
 
-// ask adds the question of a deletion that may take a content from a client, or that erases a history.
+// ask adds the question of a deletion that may take a content from a client, or that erases a history, and that of
+// a rollback that undoes another. The command line takes a named revision as the answer to the last.
 func (d decision) ask(step apiv1.ConfigStep) {
 	if step.Action == apiv1.ConfigPurge {
 		d.add(&d.Questions, apiv1.QuestionPurge, fmt.Sprintf("the history of %s is erased too", step.ConfigKey))
+	}
+	for _, w := range step.Warnings {
+		if step.Action == apiv1.ConfigRollback && w.Code == apiv1.WarnNote && w.Revision != 0 {
+			d.add(&d.Questions, apiv1.QuestionUndoRollback, w.Message)
+		}
 	}
 	if step.Outcome != apiv1.StepDeleted {
 		return

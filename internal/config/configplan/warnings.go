@@ -37,7 +37,7 @@ func (p *Planner) review(s *Step, c Change) error {
 	}
 	if s.Action == apiv1.ConfigRollback && s.Replaces != nil && s.Changes() && !s.Hidden {
 		if undone := written(c.Stored, s.Replaces); undone.Cause.Kind == config.RolledBack {
-			p.warn(s, apiv1.ConfigWarning{Code: apiv1.WarnNote, Message: fmt.Sprintf(
+			p.warn(s, apiv1.ConfigWarning{Code: apiv1.WarnNote, Revision: undone.Revision, Message: fmt.Sprintf(
 				"this undoes revision %d, which was itself a rollback, to revision %d", undone.Revision, undone.Cause.From)})
 		}
 	}
@@ -105,7 +105,8 @@ func (p *Planner) examine(s *Step) error {
 	return nil
 }
 
-// hasNewText reports whether the step publishes a text that none of its key's contents has.
+// hasNewText reports whether the step publishes a text that neither its content, nor the formal one, nor the beta has.
+// A tag or labels do not count, since no check of canaries stands between them and everybody.
 func (s *Step) hasNewText() bool {
 	if s.Action != apiv1.ConfigPublish || !s.Changes() {
 		return false
@@ -113,6 +114,9 @@ func (s *Step) hasNewText() bool {
 	if s.before == nil || s.Hidden {
 		return true
 	}
-	same := func(v *config.Version) bool { return v != nil && v.MD5 == s.MD5 }
-	return !same(s.before.Formal) && !slices.ContainsFunc(s.before.Grays, same)
+	has := func(gray string) bool {
+		v := s.before.Content(gray)
+		return v != nil && v.MD5 == s.MD5
+	}
+	return !has("") && !has(config.BetaName) && !has(s.Gray.Name)
 }

@@ -30,8 +30,9 @@ const (
 
 // The names of the questions of a plan for configurations.
 const (
-	QuestionInUse = "in-use"
-	QuestionPurge = "purge"
+	QuestionInUse        = "in-use"
+	QuestionUndoRollback = "undo-rollback"
+	QuestionPurge        = "purge"
 )
 
 // AboutDelivery reports whether a stop is a doubt that a change reaches its clients, which says nothing against the change.
@@ -45,7 +46,7 @@ type ConfigWarning struct {
 	Message  string `json:"message"`
 	Line     int    `json:"line,omitempty"`
 	Column   int    `json:"column,omitempty"`
-	Revision uint64 `json:"revision,omitempty" doc:"For later-change, the revision that would be undone. For untried, that of the narrowest step."`
+	Revision uint64 `json:"revision,omitempty" doc:"For later-change, the revision that would be undone. For untried, that of the narrowest step. For the note on a rollback, the earlier rollback that it undoes."`
 	Stops    bool   `json:"stops,omitempty" doc:"The change is refused for it, as the request stands."`
 	Fatal    bool   `json:"fatal,omitempty" doc:"For syntax: the text is new, and certain to break an application."`
 	Draft    bool   `json:"draft,omitempty" doc:"For note: the caller may only draft this change."`

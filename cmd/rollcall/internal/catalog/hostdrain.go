@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"net/http"
@@ -59,8 +58,11 @@ func (d hostDrain) run(ctx context.Context) error {
 		return err
 	}
 	d.edit.noteEnd(d.Session)
+	if err := d.unlessEndsEarly(items); err != nil {
+		return err
+	}
 	plan.Undo = undoOf(items)
-	err = cmp.Or(d.await(ctx, plan, items), d.unlessEndsEarly(items))
+	err = d.await(ctx, plan, items)
 	// A pipeline stops the host next, so the wait also fails if the address gets calls that this drain cannot stop.
 	switch _, waits := d.Wait(); {
 	case err != nil || !waits:

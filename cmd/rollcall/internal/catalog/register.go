@@ -58,11 +58,9 @@ func (r *registration) run(ctx context.Context, s *cli.Session, key apiv1.Instan
 		return cli.Usagef("--keep does not go with --persistent: a persistent instance needs no heartbeats")
 	}
 	spec := apiv1.InstanceSpec{Ephemeral: new(!r.persistent), Enabled: new(!r.disabled), Weight: &r.weight, App: r.app, Metadata: metadata}
-	if r.disabled || r.weight == 0 || len(metadata) > 0 { // it may take an instance out, also through a standing drain
-		intended := instanceChange{change: apiv1.PlannedChange{Instance: &apiv1.PlannedInstance{InstanceKey: key, InstanceSpec: spec}}}
-		if _, err := intended.review(ctx, s); err != nil {
-			return err
-		}
+	intended := instanceChange{change: apiv1.PlannedChange{Instance: &apiv1.PlannedInstance{InstanceKey: key, InstanceSpec: spec}}}
+	if _, err := intended.review(ctx, s); err != nil { // it may replace an instance that gets calls by one that does not
+		return err
 	}
 	put := write(http.MethodPut, "instance", key, spec)
 	if err := s.Change(ctx, put, "Registered %s", instanceName(key)); err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/contexts"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/text/input"
 )
 
@@ -24,8 +25,8 @@ type Session struct {
 	Saved contexts.Context
 
 	answers input.Lines
-	// confirmed are the names of the stops that the user has passed at the terminal.
-	confirmed []string
+	// confirmed are the stops that the user has passed at the terminal.
+	confirmed []apiv1.Stop
 	// unmet fails a Remote command after it has printed its result, unless it is interrupted or fails anyway.
 	unmet error
 }

@@ -55,16 +55,17 @@ func AddAllow(cmd *cobra.Command, names ...string) {
 
 // Allows reports whether --allow names a stop, or the user has confirmed it at the terminal.
 func (s *Session) Allows(name string) bool {
-	if slices.Contains(s.confirmed, name) {
-		return true
-	}
+	return s.flagAllows(name) || slices.ContainsFunc(s.confirmed, func(stop apiv1.Stop) bool { return stop.Name == name })
+}
+
+func (s *Session) flagAllows(name string) bool {
 	flag := s.Cmd.Flags().Lookup("allow")
 	return flag != nil && slices.Contains(flag.Value.(*allowFlag).given, name)
 }
 
-// Unmet returns the stops that are not allowed.
+// Unmet returns the stops that are not allowed. A person confirms only what was shown, so a stop that has got worse since is unmet.
 func (s *Session) Unmet(stops []apiv1.Stop) []apiv1.Stop {
-	return slices.DeleteFunc(slices.Clone(stops), func(stop apiv1.Stop) bool { return s.Allows(stop.Name) })
+	return slices.DeleteFunc(slices.Clone(stops), func(stop apiv1.Stop) bool { return s.flagAllows(stop.Name) || slices.Contains(s.confirmed, stop) })
 }
 
 // Pass returns nil if --allow names every stop, or a person at a terminal confirms the others. Otherwise it is Refuse.
@@ -87,7 +88,7 @@ func (s *Session) Pass(exitCode int, stops []apiv1.Stop, advice ...string) error
 	if !isYes(answer) {
 		return Exitf(exitCode, "not confirmed, nothing was changed")
 	}
-	s.confirmed = append(s.confirmed, namesOf(stops)...)
+	s.confirmed = append(s.confirmed, stops...)
 	return nil
 }
 

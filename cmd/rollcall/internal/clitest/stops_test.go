@@ -167,7 +167,13 @@ func TestStops_ARegistrationCannotHideTheLastInstance(t *testing.T) {
 		subscribes(s, c)
 		s.Must("drain -m zone=a --yes")
 		s.Fails("register pay 127.1.0.1:80 -m zone=a", cli.ExitFailure, "--allow outage")
+		if plan := native(s, c, http.MethodGet, "/drain/plan?ip=127.1.0.1&weight=own&metadata=zone=a"); !strings.Contains(plan, `"stops":[{"name":"outage"`) {
+			s.T.Errorf("the console's plan of the same metadata: %s", plan)
+		}
 		s.Must("register pay 127.1.0.2:80 -m zone=a")
+		s.Must("register pay 127.1.0.1:80 -m lane=blue" + withoutBeats)
+		s.Must("drain -m lane!=blue --yes")
+		s.Fails("register pay 127.1.0.1:80", cli.ExitFailure, "--allow outage")
 	})
 }
 
@@ -181,7 +187,7 @@ func TestStops_CountTheBorrowersThatTheCallerMayNotRead(t *testing.T) {
 		token := strings.TrimSpace(s.Must("tokens create deploy shared rw"))
 		t.Setenv(cli.EnvName("user"), "")
 		t.Setenv(cli.EnvName("token"), token)
-		s.Fails("drain pay 127.1.0.1 -n shared --yes", cli.ExitFailure, "--allow outage")
+		s.Fails("drain pay 127.1.0.1 -n shared --yes", cli.ExitFailure, "Stop outage: The change would harm a service that falls back")
 	})
 }
 

@@ -28,6 +28,7 @@ const labels: Record<string, Message> = {
   selector: 'Drain despite these warnings',
   syntax: 'Publish although applications may fail to load it',
   'later-change': 'Undo the later change',
+  'undo-rollback': 'Undo the earlier rollback',
   'similar-namespace': 'Create a second namespace',
   'namespace-name': 'Use this ID although it is the name of another namespace',
   'lost-canary': 'Go on although the canaries do not show that the text works',

@@ -12,7 +12,7 @@ import { DataTable, type Column } from '../ui/DataTable';
 import { Loaded, Notice, Status } from '../ui/status';
 import { Ago, Hint, maxName, UserText } from '../ui/text';
 import { readReplaced, type Entry, type Plan } from './planner';
-import { undoneRollback, widens, type Step, type Warning } from './steps';
+import { widens, type Step, type Warning } from './steps';
 import { endOf, movesOf, outcomes, reachOf, stayOf, warningOf } from './words';
 
 interface Tick {
@@ -68,7 +68,7 @@ function repeatsStop(warning: Warning, step: Step, asked: Stop[]) {
   return !translated && asked.some(({ message }) => message.includes(warning.message));
 }
 
-const toneOf = (warning: Warning) => (warning.code === 'note' && !undoneRollback(warning) ? 'plain' : 'warn');
+const toneOf = (warning: Warning) => (warning.code === 'note' && !warning.revision ? 'plain' : 'warn');
 
 /** All that a plan says about one configuration. */
 function Details({ entry, asked }: { entry: Entry; asked: Stop[] }) {

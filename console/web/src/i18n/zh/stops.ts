@@ -8,6 +8,7 @@ export default {
   'Use sources that have no service and may be mistyped': '以下来源没有任何服务，可能拼写有误，仍然使用',
   'Drain despite these warnings': '已了解以下警告，仍然下线',
   'Publish although applications may fail to load it': '即使应用可能无法加载，仍然发布',
+  'Undo the earlier rollback': '确认撤销之前的回滚',
   'Undo the later change': '确认撤销之后的修改',
   'Create a second namespace': '确认新建另一个命名空间',
   'Use this ID although it is the name of another namespace': '即使该 ID 是另一个命名空间的名称，仍然使用',

@@ -8,7 +8,7 @@ type Instance = Schemas['Instance'];
 type Override = Schemas['Override'];
 type Spec = Schemas['OverrideSpec'];
 
-export type Planned = Pick<QueryOf<'/drain/plan'>, 'enabled' | 'weight'>;
+export type Planned = Pick<QueryOf<'/drain/plan'>, 'enabled' | 'weight' | 'metadata'>;
 
 /** What a change has done to an instance. */
 export interface Outcome {
@@ -68,8 +68,11 @@ async function expectRevision(instance: Instance, revision: number) {
 }
 
 /** The values of an override, as its plan takes them. */
-export function plannedOf({ weight, enabled }: Spec): Planned {
-  return { weight: String(weight ?? 'own'), enabled: `${enabled ?? 'own'}` };
+export function plannedOf({ weight, enabled, metadata = {} }: Spec): Planned {
+  const pairs = Object.entries(metadata)
+    .filter(([key]) => key)
+    .map(([key, value]) => `${key}=${value}`);
+  return { weight: String(weight ?? 'own'), enabled: `${enabled ?? 'own'}`, metadata: pairs.length ? pairs : ['own'] };
 }
 
 /** An undo has no dialog in which a stop could be ticked, so it fails at one. */

@@ -19,7 +19,7 @@ func TestWait_RefusedClientsAreNamed(t *testing.T) {
 			f.set("orders.yaml", "v: bad")
 			f.startSome(2, sdkmodel.Options{SDK: sdk})
 			f.Must("accounts rotate-key --now --yes")
-			// A node checks its listeners once a second, so a look after exactly that time would race with the check.
+			// The first refusal can take a whole second, so a look at that very instant would race with it.
 			for _, pause := range []time.Duration{1500 * time.Millisecond, 4 * time.Second, time.Minute, 20 * time.Minute} {
 				time.Sleep(pause)
 				if sdk.HTTP() && pause < time.Minute {

@@ -91,15 +91,17 @@ func (h hostDrains) commit(c *rest.Call, f *InstanceFilter, drain command.HostDr
 	if len(drain.Keys) == 0 {
 		return out, rest.Errorf(apiv1.CodeNotFound, "no instance at %s that you may read", f.IP)
 	}
+	readOnly := func(key registry.InstanceKey) bool { return !c.May(auth.Write, auth.Service(key.Service)) }
+	writable := slices.DeleteFunc(slices.Clone(drain.Keys), readOnly)
 	for _, key := range drain.Keys {
 		old := h.Inspector.Override(key)
 		next := drain.Step(key, old)
-		if next != old && !c.May(auth.Write, auth.Service(key.Service)) {
+		if len(writable) == 0 || next != old && readOnly(key) {
 			return out, rest.Errorf(apiv1.CodeForbidden, "%s may not change %s, so nothing was changed: select less, or ask an administrator", c.Request.Caller.Name, key.Service)
 		}
 		out.Items = append(out.Items, itemOf(key, old, next, drain.End))
 	}
-	drain.Keys = slices.DeleteFunc(drain.Keys, func(key registry.InstanceKey) bool { return !c.May(auth.Write, auth.Service(key.Service)) })
+	drain.Keys = writable
 	if h.hasLevel(command.LevelHostDrains) {
 		out.Result, err = c.Commit(drain)
 	} else {

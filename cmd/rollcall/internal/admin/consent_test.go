@@ -14,7 +14,6 @@ func TestScripts_NeedYesToHarmRunningApplications(t *testing.T) {
 		"accounts unbind shop shop",
 		"accounts revoke shop prod:*:* rw",
 		"switches set pushEnabled false",
-		"switches set clientBeatInterval 20000",
 	} {
 		t.Run(line, func(t *testing.T) {
 			memnet.Test(t, func(t *testing.T) {

@@ -68,6 +68,14 @@ func TestStops_AnOldTextOnlyWarns(t *testing.T) {
 	})
 }
 
+func TestStops_ATextForcedOntoATagIsStillNewForEverybody(t *testing.T) {
+	withFleet(t, 1, func(f *fleet) {
+		f.write("bad", "password: !Xy7kq\n")
+		f.Must("configs set orders.yaml -f $DIR/bad --gray-tag blue --force")
+		f.prints("configs set orders.yaml -f $DIR/bad", cli.ExitUsage, "--force")
+	})
+}
+
 func TestStops_AnEditKeepsARefusedText(t *testing.T) {
 	withFleet(t, 1, func(f *fleet) {
 		f.write("bad", "password: !Xy7kq\n")

@@ -40,6 +40,9 @@ func (h instances) disable(c *rest.Call, q *disableQuery) (out apiv1.Rollout, er
 		}
 		change.Found = true
 		_, err := c.Commit(command.Patch{Key: in.In(service), Enabled: new(false), Named: command.FieldAddress | command.FieldEnabled})
+		if err == nil {
+			err = h.endForcedEnable(c, in.In(service))
+		}
 		hasLeft := errors.Is(err, registry.ErrInstanceNotFound) || errors.Is(err, registry.ErrServiceNotFound)
 		if err != nil && !hasLeft {
 			return out, err
@@ -55,6 +58,24 @@ func (h instances) disable(c *rest.Call, q *disableQuery) (out apiv1.Rollout, er
 		return out, rest.Errorf(apiv1.CodeConflict, "consumers may still call the instance: %s", out.Failure)
 	}
 	return out, rest.Errorf(apiv1.CodeConflict, "the instance is disabled, but after %s consumers may still call it: %s", q.Timeout, awaited(out))
+}
+
+// endForcedEnable takes enabled=true out of an override, which would keep a stopping process in traffic.
+func (h instances) endForcedEnable(c *rest.Call, key registry.InstanceKey) error {
+	forces := func(o *registry.Override) bool { return o != nil && o.Enabled != nil && *o.Enabled }
+	if !forces(h.Inspector.Override(key)) {
+		return nil
+	}
+	_, err := drains(h).change(c, key, command.OverrideSet{KeepsValues: true}, func(old *registry.Override) (*registry.Override, string) {
+		if !forces(old) {
+			return old, ""
+		}
+		if rest, left := old.Undrained(); left {
+			return &rest, ""
+		}
+		return nil, ""
+	})
+	return err
 }
 
 // awaited says what a wait without a result lacks.

@@ -64,7 +64,7 @@ func (d hostDrain) otherNamespaces(ctx context.Context) (ids []string, err error
 
 // unlessDrainedElsewhere fails an undo that has left a part of the host drained, unless -n asks for that.
 func (d hostDrain) unlessDrainedElsewhere(ctx context.Context) error {
-	if d.scope.Namespace == "" || d.namesNamespace() {
+	if d.scope.Namespace == "" {
 		return nil
 	}
 	overrides, err := overridesAt(ctx, d.Session, d.everywhere())
@@ -80,7 +80,12 @@ func (d hostDrain) unlessDrainedElsewhere(ctx context.Context) error {
 	if len(others) == 0 {
 		return nil
 	}
-	return cli.Exitf(cli.ExitDiffers, "the host is still drained in %s: pass -A to end that too", namespaceList(slices.Compact(others)))
+	left := "the host is still drained in " + namespaceList(slices.Compact(others)) + ": pass -A to end that too"
+	if d.namesNamespace() {
+		d.Note("Warning: %s.", left)
+		return nil
+	}
+	return cli.Exitf(cli.ExitDiffers, "%s", left)
 }
 
 func namespaceList(ids []string) string {

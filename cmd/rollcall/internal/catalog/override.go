@@ -272,7 +272,7 @@ func disabledBy(in apiv1.Instance) string {
 	case !slices.Contains(in.Edited, "enabled"):
 		return "its client has registered it as disabled, or a stop hook has disabled it"
 	case in.Ephemeral:
-		return "a stop hook or an update through the Nacos API has disabled it; send enabled=true through the Nacos API to undo that"
+		return "a stop hook or an update through the Nacos API has disabled it; a restart, or PUT /nacos/v1/ns/instance with enabled=true, undoes that"
 	}
 	return "an update through the Nacos API has disabled it; rollcall set --clear undoes that"
 }

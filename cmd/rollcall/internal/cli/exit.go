@@ -56,6 +56,7 @@ func Execute(ctx context.Context, root *cobra.Command, args []string, stdout, st
 		parsed = false
 		return flagError(cmd, args, err)
 	})
+	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error { return checkSwallowed(cmd, args) }
 	root.SetArgs(args)
 	root.SetOut(stdout)
 	root.SetErr(stderr)

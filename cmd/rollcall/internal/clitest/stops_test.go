@@ -220,6 +220,16 @@ func TestStops_ADoubtfulNamespaceStopsEveryWrite(t *testing.T) {
 	})
 }
 
+func TestUnsetVariable_SwallowsNoFlag(t *testing.T) {
+	withPay(t, nil, func(s *clitest.Shell, _ *cluster.Cluster) {
+		for _, flags := range []string{"--reason --dry-run", "--reason -n public", "-n --wait", "--reason --for=1h"} {
+			s.Fails("drain pay 127.1.0.1 -y "+flags, cli.ExitUsage, "needs a value")
+		}
+		s.Must("drain pay 127.1.0.1 -y --reason=--dry-run")
+		s.Must("undrain pay 127.1.0.1 --reason --none-such")
+	})
+}
+
 func TestWait_OutlastsASilentConsumerAndSaysSoEarly(t *testing.T) {
 	withPay(t, nil, func(s *clitest.Shell, c *cluster.Cluster) {
 		s.Must("register pay 127.1.0.2:80" + withoutBeats)
@@ -244,6 +254,9 @@ func TestUndrain_FailsIfAHookKeepsTheInstanceOut(t *testing.T) {
 		dial(s, c).OK("InstanceRequest", grpcclient.InstanceBody("pay", "registerInstance", "127.1.0.2", 80))
 		for _, ip := range []string{"127.1.0.1", "127.1.0.2"} {
 			s.Must("drain pay -y " + ip)
+			native(s, c, http.MethodPost, "/instance/disable?service=pay&port=80&ip="+ip)
+			s.Fails("undrain pay "+ip, cli.ExitDiffers, "stop hook")
+			s.Must("set pay --enabled --weight 2 " + ip)
 			native(s, c, http.MethodPost, "/instance/disable?service=pay&port=80&ip="+ip)
 			s.Fails("undrain pay "+ip, cli.ExitDiffers, "stop hook")
 		}

@@ -17,7 +17,7 @@ func adviceFor(stops []apiv1.Stop, steps []apiv1.ConfigStep) (lines []string) {
 		}
 		seen[stop.Name] = true
 		i := slices.IndexFunc(steps, func(step apiv1.ConfigStep) bool { return warningOf(step, stop.Name) != "" })
-		if line := remedy(stop.Name, steps[max(i, 0)]); line != "" {
+		if line := remedy(stop.Name, steps[max(i, 0)]); line != "" && !slices.Contains(lines, line) {
 			lines = append(lines, line)
 		}
 	}
@@ -38,7 +38,7 @@ func remedy(stop string, step apiv1.ConfigStep) string {
 	case apiv1.WarnLeftoverBeta:
 		return "Finish the gray release first, or end it: " + endingOf(k, config.BetaName)
 	case apiv1.WarnUntried:
-		return "Begin with as many addresses as the warning says, and then run the pipeline again"
+		return "Begin with as many addresses as the first step had, and then run the pipeline again"
 	case apiv1.WarnLaterChange:
 		if promotes && step.Replaces != nil {
 			return fmt.Sprintf("Add the later change to the gray content first. To see what all clients would get: rollcall configs diff %s %d %d -n %s",

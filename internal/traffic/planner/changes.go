@@ -5,6 +5,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
+	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/registry"
 )
 
@@ -23,8 +24,8 @@ func repairs(change Change, w *world) bool {
 		return w.override(c.Key).Drained() && !hides
 	case Register:
 		d := w.draft(c.Service)
-		_, replaces := d.search(c.Spec.Address)
-		return !replaces
+		i, replaces := d.search(c.Spec.Address)
+		return !replaces || !outbox.Usable(d.instances[i])
 	case Drain:
 		return c.End
 	case Minimum:

@@ -12,7 +12,7 @@ import (
 type instanceChange struct {
 	change apiv1.PlannedChange
 	undo   []apiv1.PlannedChange
-	// repair says that it ends a drain.
+	// repair says that it only brings traffic back.
 	repair bool
 }
 

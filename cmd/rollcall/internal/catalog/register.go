@@ -58,8 +58,7 @@ func (r *registration) run(ctx context.Context, s *cli.Session, key apiv1.Instan
 		return cli.Usagef("--keep does not go with --persistent: a persistent instance needs no heartbeats")
 	}
 	spec := apiv1.InstanceSpec{Ephemeral: new(!r.persistent), Enabled: new(!r.disabled), Weight: &r.weight, App: r.app, Metadata: metadata}
-	intended := instanceChange{change: apiv1.PlannedChange{Instance: &apiv1.PlannedInstance{InstanceKey: key, InstanceSpec: spec}}}
-	if _, err := intended.review(ctx, s); err != nil { // it may replace an instance that gets calls by one that does not
+	if err := passRegistration(ctx, s, key, spec); err != nil {
 		return err
 	}
 	put := write(http.MethodPut, "instance", key, spec)
@@ -73,6 +72,19 @@ func (r *registration) run(ctx context.Context, s *cli.Session, key apiv1.Instan
 		s.Note("The instance is evicted unless something sends its heartbeats: see --keep and --persistent.")
 	}
 	return nil
+}
+
+// passRegistration meets the stops of a registration, which may replace an instance that gets calls by one that does not.
+func passRegistration(ctx context.Context, s *cli.Session, key apiv1.InstanceKey, spec apiv1.InstanceSpec) error {
+	intended := instanceChange{
+		change: apiv1.PlannedChange{Instance: &apiv1.PlannedInstance{InstanceKey: key, InstanceSpec: spec}},
+		repair: *spec.Enabled && *spec.Weight > 0 && len(spec.Metadata) == 0,
+	}
+	plan, err := intended.plan(ctx, s, false)
+	if err != nil {
+		return err
+	}
+	return plan.Pass()
 }
 
 // keep sends beats until ctx ends, and then deregisters.

@@ -147,6 +147,8 @@ func TestStops_BlockNoRepair(t *testing.T) {
 			s.Fails("undrain --require-serving "+target, cli.ExitFailure, "below its minimum") // the end of the failover leaves one instance
 			s.Must("undrain --wait " + target)
 		}
+		s.Must("register pay 127.1.0.1:80 --disabled" + withoutBeats)
+		s.Must("register pay 127.1.0.1:80" + withoutBeats)
 	})
 }
 
@@ -222,7 +224,7 @@ func TestStops_ADoubtfulNamespaceStopsEveryWrite(t *testing.T) {
 
 func TestUnsetVariable_SwallowsNoFlag(t *testing.T) {
 	withPay(t, nil, func(s *clitest.Shell, _ *cluster.Cluster) {
-		for _, flags := range []string{"--reason --dry-run", "--reason -n public", "-n --wait", "--reason --for=1h"} {
+		for _, flags := range []string{"--reason --dry-run", "--reason -y", "-n --wait", "--reason --for=1h"} {
 			s.Fails("drain pay 127.1.0.1 -y "+flags, cli.ExitUsage, "needs a value")
 		}
 		s.Must("drain pay 127.1.0.1 -y --reason=--dry-run")

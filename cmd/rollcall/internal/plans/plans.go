@@ -79,7 +79,7 @@ func unjudged(s *cli.Session, request apiv1.PlanRequest, repair bool, why string
 	return From(s, apiv1.DrainPlan{Judgement: planner.Unjudged(request.Changes, why)}, repair)
 }
 
-// From takes the response of any route for plans. repair says that the command only ends drains.
+// From takes the response of any route for plans. repair says that the command only brings traffic back.
 func From(s *cli.Session, response apiv1.DrainPlan, repair bool) *Plan {
 	response.Judgement = withConsent(response, repair)
 	return &Plan{DrainPlan: response, session: s, repair: repair}
@@ -108,7 +108,12 @@ func (p *Plan) Pass() error {
 }
 
 // Asks reports whether the plan has a question that --allow does not answer.
-func (p *Plan) Asks() bool { return len(p.session.Unmet(p.Questions)) > 0 }
+func (p *Plan) Asks() bool { return p.lacks(p.Questions) }
+
+// lacks reports whether the name of one of some stops is neither allowed nor confirmed.
+func (p *Plan) lacks(stops []apiv1.Stop) bool {
+	return slices.ContainsFunc(stops, func(stop apiv1.Stop) bool { return !p.session.Allows(stop.Name) })
+}
 
 // Review notes the Lines if there is a warning among them, and then is Pass. Call it before any question or write.
 func (p *Plan) Review() error {

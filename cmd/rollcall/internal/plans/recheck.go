@@ -70,7 +70,7 @@ func (p *Plan) wouldStop(v apiv1.ServiceVerdict) bool {
 	if Guarded(p.session) {
 		needed.Stops = append(needed.Stops, needed.StrictStops...)
 	}
-	return slices.ContainsFunc(needed.Stops, func(stop apiv1.Stop) bool { return !p.session.Allows(stop.Name) })
+	return p.lacks(needed.Stops)
 }
 
 // judge gets the verdicts of some changes and of some services, in as many requests as those need.

@@ -146,7 +146,7 @@ function EditDialog({ instance }: Props) {
       action={t('Override')}
       invalid={!inRange(form.weight, maxWeight) || hasDuplicateKeys(form.pairs)}
       target={instance}
-      planned={plannedOf(fields)}
+      planned={plannedOf(fields, specOf(instance.override))}
       apply={(reason) => setOverride(instance, fields, reason).then(reportOf)}
     >
       <Group justify="space-between">

@@ -67,12 +67,18 @@ async function expectRevision(instance: Instance, revision: number) {
   if ((await presentRevision(instance)) !== revision) throw new Error(changedMeanwhile());
 }
 
-/** The values of an override, as its plan takes them. */
-export function plannedOf({ weight, enabled, metadata = {} }: Spec): Planned {
-  const pairs = Object.entries(metadata)
+const pairsOf = ({ metadata = {} }: Spec) =>
+  Object.entries(metadata)
     .filter(([key]) => key)
-    .map(([key, value]) => `${key}=${value}`);
-  return { weight: String(weight ?? 'own'), enabled: `${enabled ?? 'own'}`, metadata: pairs.length ? pairs : ['own'] };
+    .map(([key, value]) => `${key}=${value}`)
+    .sort();
+
+/** The values of an override, as its plan takes them. The plan keeps the present metadata unless it gets other. */
+export function plannedOf(spec: Spec, present: Spec): Planned {
+  const planned: Planned = { weight: String(spec.weight ?? 'own'), enabled: `${spec.enabled ?? 'own'}` };
+  const pairs = pairsOf(spec);
+  if (JSON.stringify(pairs) === JSON.stringify(pairsOf(present))) return planned;
+  return { ...planned, metadata: pairs.length > 0 ? pairs : ['own'] };
 }
 
 /** An undo has no dialog in which a stop could be ticked, so it fails at one. */
@@ -105,7 +111,7 @@ export async function setOverride(instance: Instance, fields: Spec, reason: stri
   const revision = await write(instance, after, revisionOf(override), reason);
   const undo = async () => {
     // Any other undo is a repair, which must not depend on a plan.
-    if (!instance.enabled || instance.weight === 0) await expectNoStop(instance, plannedOf(before));
+    if (!instance.enabled || instance.weight === 0) await expectNoStop(instance, plannedOf(before, after));
     const endedDrain = override?.drain && after.enabled !== false;
     await write(instance, before, endedDrain ? await drainAgain(instance, revision) : revision, t('Undo'));
     return { instance, withdrawn: !instance.enabled };

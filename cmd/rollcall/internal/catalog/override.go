@@ -193,8 +193,6 @@ func (e *edit) limitWarning(old apiv1.OverrideValues) string {
 	return ""
 }
 
-func serves(in apiv1.Instance) bool { return in.Healthy && in.Enabled && in.Weight > 0 }
-
 // confirm asks before the edit changes the end of other values, or leaves a service without a serving instance.
 func (e *edit) confirm(s *cli.Session, plan *plans.Plan, in apiv1.Instance, old apiv1.Override) error {
 	if drained(old) && old.Drain != nil && old.Drain.Host && endsBefore(e.limit, old) {

@@ -1,6 +1,7 @@
 package waiting
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -25,8 +26,10 @@ func (s *Services) unknown(w *Wait) string {
 	if len(unknown) == 0 {
 		return ""
 	}
-	text := "No such instance is known at " + targetsText(unknown) + ": check its address, cluster, service, group and namespace."
-	return strings.Join(append([]string{text}, w.aboutNamespace(s.Keys[0].Namespace)...), " ")
+	first := s.Keys[0]
+	text := fmt.Sprintf("No such instance is known at %s: check its address and cluster, the service %s, its group %s and the namespace %s.",
+		targetsText(unknown), first.Name(), first.Group(), first.Namespace)
+	return strings.Join(append([]string{text}, w.aboutNamespace(first.Namespace)...), " ")
 }
 
 // remembers finds the providers that no recent list shows: one that is drained, and one that has left long ago.

@@ -85,7 +85,7 @@ func TestWebhooks_ReportEachKindAndShowTheirState(t *testing.T) {
 		c.Members()[2].Stop()
 		s.Must("configs set db.txt -f " + file("db.txt", "hunter2") + ` -n prod --reason "for <!channel>"`)
 		c.Members()[0].MustRegister("orders", "10.0.0.1", 80, cluster.Lasting)
-		s.Must("drain orders 10.0.0.1:80 --yes")
+		s.Must("drain orders 10.0.0.1:80 --allow outage")
 		s.Must("drain orders 10.0.0.1:80 --undo")
 		await("member.lost")
 		c.Members()[2].Start()

@@ -35,7 +35,7 @@ func (w *Wait) bridgedCopy(key registry.ServiceKey) (registry.Address, bool) {
 			return in.Address, true
 		}
 	}
-	if len(w.Request.Instances) == 0 {
+	if len(w.Request.Instances) == 0 || !slices.ContainsFunc(w.history(key).Changes, changesCopy) {
 		return registry.Address{}, false
 	}
 	// Somebody may have removed or disabled the copy's registration itself. The bridge will undo that.
@@ -56,6 +56,10 @@ func (w *Wait) bridgedCopy(key registry.ServiceKey) (registry.Address, bool) {
 		}
 	}
 	return registry.Address{}, false
+}
+
+func changesCopy(c consumers.Change) bool {
+	return slices.ContainsFunc(c.Changes, func(e notify.InstanceEvent) bool { return e.Before != nil && isCopy(e.Before) })
 }
 
 // leftByHook reports whether an instance looks like what a PUT with enabled=false registers.

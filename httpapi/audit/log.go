@@ -118,39 +118,48 @@ func readTail(path string) ([]byte, error) {
 	return tail, err
 }
 
-// write stamps and appends a record. The change has happened by now, so a record that the file does
-// not take goes to the node's log instead.
-func (l *Log) write(r apiv1.AuditRecord) {
-	if line, err := l.append(r); err != nil {
-		l.logger.Error("cannot write the audit log", "err", err, "record", string(line))
+// write stamps the records of one request, and appends them with one write. The change has happened by now, so records
+// that the file does not take go to the node's log instead.
+func (l *Log) write(records ...apiv1.AuditRecord) {
+	if lines, err := l.append(records); err != nil {
+		l.logger.Error("cannot write the audit log", "err", err, "record", strings.TrimSuffix(string(lines), "\n"))
 	}
 }
 
-func (l *Log) append(r apiv1.AuditRecord) (line []byte, err error) {
-	r.Node, r.Time = l.node, l.now().UTC()
+func (l *Log) append(records []apiv1.AuditRecord) (lines []byte, err error) {
+	now := l.now().UTC()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	j := &l.changes
-	if strings.HasPrefix(r.Action, accessPrefix) {
-		if j = &l.access; !l.limiter.admit(&r) {
-			return nil, nil
+	for _, r := range records {
+		r.Node, r.Time = l.node, now
+		if strings.HasPrefix(r.Action, accessPrefix) {
+			j = &l.access
 		}
+		if j == &l.access && !l.limiter.admit(&r) {
+			continue
+		}
+		// The time is the cursor, so it must rise; but a clock that was really set back is followed.
+		if !r.Time.After(l.last) && l.last.Sub(r.Time) < time.Second {
+			r.Time = l.last.Add(time.Nanosecond)
+		}
+		l.last = r.Time
+		line, err := json.Marshal(r)
+		if err != nil {
+			return lines, err
+		}
+		line = printable.JSON(line) // people read the file with tail and grep
+		j.remember(r, len(line))
+		lines = append(append(lines, line...), '\n')
 	}
-	// The time is the cursor, so it must rise; but a clock that was really set back is followed.
-	if !r.Time.After(l.last) && l.last.Sub(r.Time) < time.Second {
-		r.Time = l.last.Add(time.Nanosecond)
+	if len(lines) == 0 {
+		return nil, nil
 	}
-	l.last = r.Time
-	if line, err = json.Marshal(r); err != nil {
-		return nil, err
-	}
-	line = printable.JSON(line) // people read the file with tail and grep
-	j.remember(r, len(line))
 	if j.file == nil {
-		return line, fs.ErrClosed
+		return lines, fs.ErrClosed
 	}
-	_, err = j.file.Write(append(line, '\n'))
-	return line, err
+	_, err = j.file.Write(lines)
+	return lines, err
 }
 
 func (j *journal) remember(r apiv1.AuditRecord, size int) {

@@ -141,8 +141,9 @@ func (w *Recorder) commitEach(ctx context.Context, req Request, c command.Comman
 		if err == nil {
 			records[i].New, records[i].Index = s.value(), result.Index
 		}
-		w.finish(req, records[i], err)
+		records[i] = completed(req, records[i], err)
 	}
+	w.Log.write(records...)
 	return result, err
 }
 
@@ -153,6 +154,11 @@ func (w *Recorder) Record(ctx context.Context, action, target string, before, af
 }
 
 func (w *Recorder) finish(req Request, r apiv1.AuditRecord, err error) {
+	w.Log.write(completed(req, r, err))
+}
+
+// completed adds the origin and the outcome to a record.
+func completed(req Request, r apiv1.AuditRecord, err error) apiv1.AuditRecord {
 	r.Origin = *view.Origin(new(req.Origin.Clean()))
 	r.Request, r.Outcome = strings.TrimSpace(req.Method+" "+req.Path), "ok"
 	r.User, r.Agent, r.Target, r.Reason = clip(r.User), clip(r.Agent), clip(r.Target), clip(req.Reason)
@@ -167,7 +173,7 @@ func (w *Recorder) finish(req Request, r apiv1.AuditRecord, err error) {
 			r.Outcome = "unknown"
 		}
 	}
-	w.Log.write(r)
+	return r
 }
 
 // clip bounds a text and copies it, so that a record does not keep a request's body in memory.

@@ -157,7 +157,7 @@ page_deploy() {
   omit "$spring" 'wait $old' 'calls.log'
   provider orders 10.0.1.5:8080 prod -m zone=a
   provider orders 10.0.1.6:8080 prod -m zone=b
-  through '--for 15m'
+  through 'drain orders 10.0.1.5:8080'
   inline 'rollcall undrain orders 10.0.1.5:8080 -n prod'
   omit 'needs Kubernetes' 'kubectl '
 }

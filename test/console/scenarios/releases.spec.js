@@ -31,7 +31,7 @@ const en = {
   promote: 'Promote',
   rollBack: 'Roll back',
   republish: 'Republish as gray',
-  undoes: (n, to) => `Revision ${n} was itself a rollback, to revision ${to}.`,
+  undoes: (n, to) => `revision ${n}, which was itself a rollback, to revision ${to}`,
   lacks: 'which this gray content lacks',
   lacksRepeated: 'the gray content does not have that change',
   silent: 'These nodes do not respond, so their listeners are missing: n2.',
@@ -353,24 +353,25 @@ for (const [words, details] of [
     await ann.page.close();
   });
 
-  test(`a second rollback warns first in ${locale}`, details, async ({ browser, watch, cluster }) => {
+  test(`a second rollback asks first in ${locale}`, details, async ({ browser, watch, cluster }) => {
     const key = { namespace: `twice-${locale}`, dataId: 'orders.yaml' };
     const good = await cluster.publish({ ...key, content: 'size: 1\n' });
     const bad = await cluster.publish({ ...key, content: 'size: 2\n' });
     const back = await cluster.publish({ ...key, action: 'rollback', revision: good });
     await propose(cluster, { action: 'rollback', ...key, revision: bad });
     const ann = await visit({ browser, watch, cluster }, key, 'rw', words);
-    const expectWarning = async () => {
-      await expect(ann.dialog.locator('.notice[data-tone=warn]')).toContainText(words.undoes(back, good));
+    const expectQuestion = async () => {
+      await expect(ann.dialog).toContainText(words.undoes(back, good));
       await expect(ann.diff).toHaveText(['size: 1', 'size: 2']);
+      await ann.pass('undo-rollback');
       await expect(ann.submitButton).toBeEnabled();
     };
     await ann.button(words.rollBack).first().click();
-    await expectWarning();
+    await expectQuestion();
     await ann.shoot(`second-rollback-${locale}`);
     await ann.page.keyboard.press('Escape');
     await ann.openDialog(words.review);
-    await expectWarning();
+    await expectQuestion();
     await submit(ann, words, 'it was good after all');
     await ann.page.close();
   });

@@ -164,7 +164,8 @@ test('a stop has a Chinese label', async ({ browser, watch, cluster, connect, li
 
 test('the plan of a 1.4.0 node needs only a plain confirmation', async ({ ui, page, cluster, connect, listen }) => {
   await page.route(/\/(drain|configs)\/plan/, async (route) => {
-    const { stops, strictStops, questions, errors, ...json } = await (await route.fetch()).json();
+    const json = await (await route.fetch()).json();
+    for (const list of ['stops', 'strictStops', 'questions', 'errors']) delete json[list];
     await route.fulfill({ json });
   });
   await page.route('**/config/rollout?*', (route) =>

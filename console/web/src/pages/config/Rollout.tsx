@@ -57,7 +57,7 @@ export function Unanswered({ members }: { members?: string[] }) {
 /** The listeners with the node's verdict on them. A 1.4.0 node has only the listeners. */
 function readRollout(name: ConfigKey) {
   const options = { ...withQuery({ ...name, limit: maxRows }), signal: requestDeadline() };
-  return bodyOf(api.POST('/config/rollout', { ...options, body: {} })).catch((error) =>
+  return bodyOf(api.POST('/config/rollout', { ...options, body: {} })).catch((error: Error) =>
     hasStatus(error, 405) ? bodyOf(api.GET('/config/rollout', options)) : Promise.reject(error),
   );
 }

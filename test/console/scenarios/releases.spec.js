@@ -32,6 +32,7 @@ const en = {
   rollBack: 'Roll back',
   republish: 'Republish as gray',
   undoes: (n, to) => `revision ${n}, which was itself a rollback, to revision ${to}`,
+  undo: 'Undo the earlier rollback',
   lacks: 'which this gray content lacks',
   lacksRepeated: 'the gray content does not have that change',
   silent: 'These nodes do not respond, so their listeners are missing: n2.',
@@ -64,6 +65,7 @@ const zh = {
   rollBack: '回滚',
   republish: '重新灰度发布',
   undoes: (n, to) => `版本 ${n} 本身就是一次回滚（回滚到版本 ${to}）。`,
+  undo: '确认撤销之前的回滚',
   lacks: '此灰度内容不包含该修改',
   lacksRepeated: '此灰度内容缺少正式内容之后的修改。',
   silent: '以下节点无响应，缺少其监听者：n2。',
@@ -363,7 +365,7 @@ for (const [words, details] of [
     const expectQuestion = async () => {
       await expect(ann.dialog).toContainText(words.undoes(back, good));
       await expect(ann.diff).toHaveText(['size: 1', 'size: 2']);
-      await ann.pass('undo-rollback');
+      await ann.consent(words.undo);
       await expect(ann.submitButton).toBeEnabled();
     };
     await ann.button(words.rollBack).first().click();

@@ -31,11 +31,12 @@ type history struct {
 	// story is all that has happened, for the report of a failure.
 	story []string
 
-	// formals are the formal texts so far, and beta is the gray one, or empty. betaIsOlder says that a formal change has followed it.
-	formals     []string
-	beta        string
-	betaIsOlder bool
-	canaries    []string
+	// formals are the formal texts so far, and beta is the gray one, or empty.
+	formals []string
+	beta    string
+	// betaBase is the formal text when the beta got its own. A later change that was rolled back leaves the trial valid.
+	betaBase string
+	canaries []string
 
 	started map[string]time.Time
 	refused map[string]bool
@@ -234,7 +235,7 @@ func (h *history) isFor(a action, ip string) bool {
 	if a.gray {
 		return canary
 	}
-	onTrial := a.kind == "republish" && canary && !h.betaIsOlder
+	onTrial := a.kind == "republish" && canary && h.betaBase == h.formal()
 	return !onTrial
 }
 
@@ -246,7 +247,9 @@ func (h *history) follow(a action) {
 	}
 	switch {
 	case a.gray:
-		h.betaIsOlder = h.betaIsOlder && a.text == h.beta
+		if a.text != h.beta {
+			h.betaBase = h.formal()
+		}
 		h.beta = a.text
 		h.canaries = nil
 		rule := strings.Split(h.versions()[0].Gray.Rule, ",")
@@ -255,7 +258,6 @@ func (h *history) follow(a action) {
 		}
 	case a.text != h.formal():
 		h.formals = append(h.formals, a.text)
-		h.betaIsOlder = true
 	}
 }
 

@@ -208,6 +208,18 @@ const LevelAuthMode = 25
 // LevelHostDrains is the feature level from which one command drains all instances of a host.
 const LevelHostDrains = 26
 
+// LevelLateEviction is the feature level from which a long heartbeat timeout postpones an eviction whose timeout is not set.
+const LevelLateEviction = 27
+
+// LevelHeldReads is the feature level from which empty-cluster protection covers reads as well as listeners.
+const LevelHeldReads = 27
+
+// LevelKeptDrafts is the feature level from which a restore can keep the present drafts.
+const LevelKeptDrafts = 27
+
+// LevelNamespaceAccess is the feature level from which the access that names only one namespace ends with it.
+const LevelNamespaceAccess = 27
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {

@@ -21,21 +21,22 @@ func healthOfHosts(t *testing.T, body []byte) string {
 	return fmt.Sprint(list.Hosts)
 }
 
-func TestV1Compat_OnlyAConfiguredServiceIsProtectedWith2(t *testing.T) {
+func TestV1Compat_OnlyAThresholdAbove0ProtectsWith2(t *testing.T) {
 	for _, c := range []struct {
 		name             string
 		change           func(*Options)
-		configured       bool
+		threshold        string
 		all, healthyOnly string
 	}{
-		{"1.4", nil, false, "[{true}]", "[{true}]"},
-		{"2", compat2, false, "[{false}]", "[]"},
-		{"2, configured", compat2, true, "[{true}]", "[]"},
+		{"1.4", nil, "", "[{true}]", "[{true}]"},
+		{"2", compat2, "", "[{false}]", "[]"},
+		{"2, with other settings", compat2, "0", "[{false}]", "[]"},
+		{"2, with a threshold", compat2, "0.5", "[{true}]", "[]"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s, f := newTestServer(t, c.change)
-			if c.configured {
-				do(s, http.MethodPost, "/nacos/v1/ns/service?serviceName=s&protectThreshold=0.5")
+			if c.threshold != "" {
+				do(s, http.MethodPost, "/nacos/v1/ns/service?serviceName=s&metadata=owner=a&protectThreshold="+c.threshold)
 			}
 			do(s, http.MethodPost, "/nacos/v1/ns/instance?serviceName=s&ip=127.0.0.1&port=80&healthy=false")
 			// The second list comes from the cache; one with env is never cached.
@@ -69,9 +70,6 @@ func TestV1Compat_AnUnknownInstanceIs404With2(t *testing.T) {
 
 func TestV1Compat_CreationTakesEveryValidNameWith2(t *testing.T) {
 	for _, c := range v1Creations {
-		if c == v1Creations[1] {
-			continue // PUT /instance only edits in Nacos 2
-		}
 		s, f := newTestServer(t, compat2)
 		if w := do(s, c[0], c[1]); w.Code != http.StatusOK || f.Service(registry.NewServiceKey("public", "", "a/b")) == nil {
 			t.Errorf("%s %s: %d %s", c[0], c[1], w.Code, w.Body)

@@ -29,6 +29,9 @@ const (
 	MaxTimeout           = 24 * 24 * 3600 * 1000
 )
 
+// unhealthyFor is how long a silent instance is unhealthy before its eviction at least, unless it sets a delete timeout.
+const unhealthyFor = DefaultDeleteTimeout - DefaultBeatTimeout
+
 // Timeouts are an ephemeral instance's beat interval, beat timeout and delete
 // timeout in milliseconds. Strictly more than Beat without a beat makes it
 // unhealthy, strictly more than Delete removes it.
@@ -46,7 +49,8 @@ func DefaultTimeouts() Timeouts {
 // ParseTimeouts reads the timeouts out of an instance's metadata. A value that is no
 // number of milliseconds means the default, as in Nacos; its key is returned in bad
 // so that the caller can log it. An interval of 0 means the default too, since a
-// client must be told to wait. The error, an ErrInvalid that names the key, says that
+// client must be told to wait. An unset delete timeout follows a long heartbeat timeout.
+// The error, an ErrInvalid that names the key, says that
 // a timeout lies below the interval (refused by Nacos since 2.0).
 func ParseTimeouts(m Metadata) (t Timeouts, bad []string, err error) {
 	t = DefaultTimeouts()
@@ -65,14 +69,28 @@ func ParseTimeouts(m Metadata) (t Timeouts, bad []string, err error) {
 		}
 		return ms
 	}
-	t = Timeouts{Interval: read(KeyBeatInterval, t.Interval), Beat: read(KeyBeatTimeout, t.Beat), Delete: read(KeyDeleteTimeout, t.Delete)}
+	t.Interval = read(KeyBeatInterval, t.Interval)
+	t.Beat = read(KeyBeatTimeout, t.Beat)
+	t.Delete = read(KeyDeleteTimeout, max(t.Delete, t.Beat+unhealthyFor))
+	return t, bad, t.Validate()
+}
+
+// Validate refuses a timeout below the interval.
+func (t Timeouts) Validate() error {
 	if t.Beat < t.Interval {
-		return t, bad, invalidTimeout(KeyBeatTimeout, t.Beat, t.Interval)
+		return invalidTimeout(KeyBeatTimeout, t.Beat, t.Interval)
 	}
 	if t.Delete < t.Interval {
-		return t, bad, invalidTimeout(KeyDeleteTimeout, t.Delete, t.Interval)
+		return invalidTimeout(KeyDeleteTimeout, t.Delete, t.Interval)
 	}
-	return t, bad, nil
+	return nil
+}
+
+// SetsDeleteTimeout reports whether metadata has a usable value for KeyDeleteTimeout.
+func SetsDeleteTimeout(m Metadata) bool {
+	text, _ := m.Get(KeyDeleteTimeout)
+	_, usable := parseMillis(text)
+	return usable
 }
 
 func invalidTimeout(key string, ms, interval uint32) error {

@@ -81,7 +81,7 @@ func (q Query) Wants(in *Instance) bool {
 
 // SelectV2 applies the rules of Nacos 2.x (2.5.1, ServiceUtil): disabled instances are
 // left out and healthyOnly drops the unhealthy ones before the share of healthy ones is
-// taken, and only a service that was made or changed by hand has a protect threshold.
+// taken. Unlike there, a threshold of 0 protects nothing.
 func SelectV2(s *Service, q Query) Selection {
 	var sel Selection
 	healthy := 0
@@ -99,13 +99,19 @@ func SelectV2(s *Service, q Query) Selection {
 		sel.Hosts = append(sel.Hosts, Selected{in, in.Healthy})
 	}
 	n := len(sel.Hosts)
-	if s.Manual && healthy < n && float32(healthy)/float32(n) <= float32(s.ProtectThreshold) {
+	if healthy < n && s.Protects(healthy, n) {
 		sel.Protected = true
 		for i := range sel.Hosts {
 			sel.Hosts[i].Healthy = true
 		}
 	}
 	return sel
+}
+
+// Protects reports whether the protect threshold is reached when so many of all instances are healthy.
+// A threshold of 0 never is. The ratio is taken in 32-bit floats, as in Nacos.
+func (s *ServiceSpec) Protects(healthy, all int) bool {
+	return s.ProtectThreshold > 0 && all > 0 && float32(healthy)/float32(all) <= float32(s.ProtectThreshold)
 }
 
 // SplitClusters are the clusters that a client lists, nil for all. The list is split at

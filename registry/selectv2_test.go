@@ -28,8 +28,10 @@ func TestSelectV2(t *testing.T) {
 	check("healthy only", Query{HealthyOnly: true}, 1, 1, false)
 	check("another cluster", Query{Clusters: []string{"x"}}, 0, 0, false)
 	d.SetSpec(ServiceSpec{ProtectThreshold: 0.5})
-	check("threshold of a service that a registration made", Query{}, 2, 1, false)
-	d.SetManual()
 	check("threshold", Query{}, 2, 2, true)
 	check("threshold after healthyOnly", Query{HealthyOnly: true}, 1, 1, false)
+	put("1", false, true)
+	d.SetSpec(ServiceSpec{Metadata: Metadata{{"owner", "team-a"}}})
+	d.SetManual()
+	check("other settings, and none healthy", Query{}, 2, 0, false)
 }

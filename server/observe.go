@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"strings"
@@ -57,7 +58,7 @@ func (o Options) effective() []any {
 	}
 	return []any{
 		"version", o.Version, "node_id", o.NodeID, "data_dir", o.DataDir,
-		"http_addr", o.HTTPAddr, "http_fast_path", o.HTTPFastPath, "plain_sockets", o.PlainSockets, "v1_compat", o.V1Compat,
+		"http_addr", o.HTTPAddr, "http_fast_path", o.HTTPFastPath, "plain_sockets", o.PlainSockets, "v1_compat", cmp.Or(o.V1Compat, "2"),
 		"grpc_addr", o.grpcSettings().Address(), "max_connections", o.MaxConnections, "peer_addr", o.PeerAddr, "push_addr", o.PushAddr, "advertise", o.Advertise,
 		"bootstrap_expect", o.BootstrapExpect, "join", strings.Join(o.Join, ","),
 		"http_tls_cert_file", o.HTTPS.Cert, "http_tls_client_ca_file", o.HTTPS.ClientCA, "http_tls_required", o.HTTPS.Required,

@@ -48,7 +48,7 @@ type Options struct {
 	// ContextPath is the URL path of Nacos' routes. Empty means "/nacos", and "/" none.
 	ContextPath string
 	// V1Compat is the Nacos release whose v1 API the node follows where releases differ: "1.4"
-	// or "2". Empty means "1.4".
+	// or "2". Empty means "2".
 	V1Compat string
 	// PushAddr is the UDP address that pushes leave from and their acknowledgements come
 	// to; an empty host is all addresses, port 0 any port. Empty means ":0".
@@ -207,7 +207,7 @@ const MinSecret = peerauth.MinSecret
 // DefaultOptions is one node, alone, with its data in ./rollcall-data.
 func DefaultOptions() Options {
 	return Options{
-		Audit: audit.Options{MaxMiB: 16, Keep: 7}, HTTPFastPath: true, ContextPath: contextpath.Default, V1Compat: "1.4", StateBudget: "auto",
+		Audit: audit.Options{MaxMiB: 16, Keep: 7}, HTTPFastPath: true, ContextPath: contextpath.Default, V1Compat: "2", StateBudget: "auto",
 		RequestMemory: "auto", SubscriptionMemory: "auto",
 
 		DataDir: "./rollcall-data", HTTPAddr: ":8848", PeerAddr: ":7848", MaxConnections: 20_000, BootstrapExpect: 1,
@@ -253,7 +253,7 @@ func (o Options) clientAddress() string {
 	return o.HTTPAddr
 }
 
-func (o Options) v1Compat2() bool { return o.V1Compat == "2" }
+func (o Options) v1Compat2() bool { return o.V1Compat != "1.4" }
 
 func (o Options) wallClock() time.Time {
 	if o.WallClock != nil {

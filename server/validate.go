@@ -52,7 +52,7 @@ func (o Options) Validate() error {
 	if _, err := contextpath.Parse(o.ContextPath); err != nil {
 		add("--context-path %q: %w", o.ContextPath, err)
 	}
-	if o.V1Compat != "" && o.V1Compat != "1.4" && !o.v1Compat2() {
+	if o.V1Compat != "" && o.V1Compat != "1.4" && o.V1Compat != "2" {
 		add("--v1-compat %q: must be 1.4 or 2", o.V1Compat)
 	}
 	if o.LogFormat != "text" && o.LogFormat != "json" {

@@ -47,7 +47,7 @@ func serviceUpdate(t *txn.Tx, c command.ServiceUpdate) command.Result {
 	if !visible && svc.Manual {
 		return t.Done(false)
 	}
-	visible = visible || startsProtection(t)
+	visible = visible || announcesManual(t)
 	e := t.Services.Edit(c.Key)
 	e.Draft.SetManual()
 	if visible {
@@ -58,9 +58,9 @@ func serviceUpdate(t *txn.Tx, c command.ServiceUpdate) command.Result {
 	return t.Done(visible)
 }
 
-// startsProtection reports whether it counts as a visible change that a service becomes one made
-// by hand. It is one: the lists of Nacos 2 apply the protect threshold only to such a service.
-func startsProtection(t *txn.Tx) bool { return t.State.Globals.Level >= command.LevelClaims }
+// announcesManual reports whether it counts as a visible change that a service becomes one made
+// by hand. No list depends on that, but the rule is part of the log's results.
+func announcesManual(t *txn.Tx) bool { return t.State.Globals.Level >= command.LevelClaims }
 
 // normalService checks a service's settings and copies their texts.
 func normalService(t *txn.Tx, s registry.ServiceSpec) (registry.ServiceSpec, error) {
@@ -125,7 +125,7 @@ func clusterUpdate(t *txn.Tx, c command.ClusterUpdate) command.Result {
 	if !visible && svc.Manual {
 		return t.Done(false)
 	}
-	visible = visible || startsProtection(t)
+	visible = visible || announcesManual(t)
 	e := t.Services.Edit(c.Key)
 	e.Draft.SetManual()
 	if visible {

@@ -1,6 +1,8 @@
 package form
 
 import (
+	"errors"
+
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -26,14 +28,33 @@ func Named(r *request.Context) command.Fields {
 	return named
 }
 
-// Nacos2Update is a PUT as Nacos 2 understands it: weight and enabled are set, to their defaults
-// when they are left out, and metadata is merged into what is there.
-func Nacos2Update(r *request.Context, key registry.ServiceKey, spec registry.Spec) command.Patch {
-	p := command.Patch{Key: spec.In(key), Weight: &spec.Weight, Enabled: &spec.Enabled, Merge: true, Named: Named(r)}
-	if p.Named&command.FieldMetadata != 0 {
+// Update is the command for a PUT on v1 or v2. It has only the fields that the request names, with the values of spec.
+func Update(r *request.Context, key registry.ServiceKey, spec registry.Spec) command.Patch {
+	p := command.Patch{Key: spec.In(key), Merge: r.V2 || r.V1Compat2, Named: Named(r)}
+	if p.Named&command.FieldWeight != 0 {
+		p.Weight = &spec.Weight
+	}
+	if p.Named&command.FieldEnabled != 0 {
+		p.Enabled = &spec.Enabled
+	}
+	if len(spec.Metadata) > 0 { // SDKs cannot omit metadata, and send {} instead
 		p.Metadata = &spec.Metadata
 	}
+	if r.V2 { // which sets neither health nor application
+		return p
+	}
+	if p.Named&command.FieldHealthy != 0 {
+		p.Healthy = &spec.Healthy
+	}
+	if p.Named&command.FieldApp != 0 {
+		p.App = &spec.App
+	}
 	return p
+}
+
+// IsAbsent reports whether an update has failed because its instance, or the whole service, does not exist.
+func IsAbsent(err error) bool {
+	return errors.Is(err, registry.ErrServiceNotFound) || errors.Is(err, registry.ErrInstanceNotFound)
 }
 
 // Deregistration is the command for a DELETE. A client withdraws only its own claim on the

@@ -116,6 +116,13 @@ func parseVersion(s string) (v [3]int, ok bool) {
 // other languages expect the bare name: the Java client since 1.0.0.
 func (a Agent) Grouped() bool { return a.Kind == AgentJava && a.version[0] >= 1 }
 
+// RegistersByPut reports whether the request is from a Java SDK before 1.0.0, most of which register by PUT.
+func (r *Context) RegistersByPut() bool {
+	a := r.Agent()
+	first := strings.HasPrefix(r.Gin.GetHeader("Client-Version"), "Nacos-Client-0.") // up to 0.2.0
+	return first || a.Kind == AgentJava && a.version[0] == 0
+}
+
 // pushFrom are the kinds that understand UDP pushes, from a version on (Nacos 1.4.7).
 var pushFrom = map[AgentKind][3]int{
 	AgentJava: {0, 1, 0}, AgentGo: {0, 1, 0}, AgentC: {1, 0, 12}, AgentCSharp: {0, 9, 0}, AgentDNS: {0, 4, 3},

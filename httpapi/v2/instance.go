@@ -89,7 +89,7 @@ func (h *Instances) register(r *request.Context) error {
 	return envelope.Commit(r, h.Writer, command.Register{Service: key, Spec: spec})
 }
 
-// update is PUT; see form.Nacos2Update. An instance that is not there is `ok`.
+// update is PUT: it changes the fields that the request names.
 func (h *Instances) update(r *request.Context) error {
 	key, spec, err := h.instanceForm(r)
 	if err != nil {
@@ -102,18 +102,18 @@ func (h *Instances) update(r *request.Context) error {
 	if err := form.UnlessBorrowed(r, spec.In(key)); err != nil {
 		return err
 	}
-	err = envelope.Commit(r, h.Writer, form.Nacos2Update(r, key, spec))
-	switch {
-	case errors.Is(err, registry.ErrInstanceNotFound) && h.Reader.Service(key) != nil:
-		return envelope.OK(r)
-	case errors.Is(err, registry.ErrServiceNotFound), errors.Is(err, registry.ErrInstanceNotFound):
-		return NoServiceToUpdate(key, true)
+	err = envelope.Commit(r, h.Writer, form.Update(r, key, spec))
+	if form.IsAbsent(err) {
+		return h.NothingToUpdate(key, spec.Cluster, true)
 	}
 	return err
 }
 
-// NoServiceToUpdate refuses the update of an instance whose service does not exist.
-func NoServiceToUpdate(key registry.ServiceKey, ephemeral bool) error {
+// NothingToUpdate refuses the PUT of an instance that does not exist. Without the service it has Nacos' error.
+func (h *Instances) NothingToUpdate(key registry.ServiceKey, cluster string, ephemeral bool) error {
+	if h.Reader.Service(key) != nil {
+		return h.NoInstance(key, cluster)
+	}
 	return envelope.Failure(http.StatusBadRequest, envelope.CodeInstance, fmt.Sprintf(
 		"service not found, namespace: %s, service: Service{namespace='%s', group='%s', name='%s', ephemeral=%t, revision=0}",
 		key.Namespace, key.Namespace, key.Group(), key.Name(), ephemeral))
@@ -172,7 +172,7 @@ func (h *Instances) patch(r *request.Context) error {
 		return err
 	}
 	p.Healthy = nil // not settable here
-	if err := r.Commit(h.Writer, p); !errors.Is(err, registry.ErrServiceNotFound) && !errors.Is(err, registry.ErrInstanceNotFound) {
+	if err := r.Commit(h.Writer, p); !form.IsAbsent(err) {
 		return err
 	}
 	return h.NoInstance(key, address.Cluster)

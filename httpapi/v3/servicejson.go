@@ -59,7 +59,7 @@ func summaryOf(s *registry.Service) serviceSummary {
 			row.Healthy++
 		}
 	}
-	row.Protected = s.Len() > 0 && float64(row.Healthy)/float64(s.Len()) <= s.ProtectThreshold
+	row.Protected = s.Protects(row.Healthy, s.Len())
 	return row
 }
 

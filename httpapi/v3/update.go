@@ -24,28 +24,21 @@ func (h *Instances) makesEdits() bool {
 	return has && state.FeatureLevel() >= command.LevelLastingEdits
 }
 
-// update is PUT: it sets weight, enabled and metadata, omitted ones to their defaults. An
-// unknown instance of a known service is answered ok, as in Nacos.
+// update is PUT. Nacos resets the fields that it omits; here they stay.
 func (h *Instances) update(r *request.Context, key registry.ServiceKey) error {
-	spec, err := h.setFields(r, key, command.FieldWeight|command.FieldEnabled|command.FieldMetadata)
-	switch missing := errors.Is(err, registry.ErrInstanceNotFound); {
-	case missing && h.V2.Reader.Service(key) == nil:
-		return v2.NoServiceToUpdate(key, spec.Ephemeral)
-	case err != nil && !missing:
+	spec, err := h.setNamed(r, key)
+	switch {
+	case errors.Is(err, registry.ErrInstanceNotFound):
+		return h.V2.NothingToUpdate(key, spec.Cluster, spec.Ephemeral)
+	case err != nil:
 		return err
 	}
 	return envelope.OK(r)
 }
 
-// updatePartly is PUT /partial: it leaves omitted fields alone, which Nacos 3.0.3 resets.
+// updatePartly is PUT /partial, which differs from update only in its error for a missing service.
 func (h *Instances) updatePartly(r *request.Context, key registry.ServiceKey) error {
-	var fields command.Fields
-	for name, field := range map[string]command.Fields{"weight": command.FieldWeight, "enabled": command.FieldEnabled, "metadata": command.FieldMetadata} {
-		if given(r, name) {
-			fields |= field
-		}
-	}
-	spec, err := h.setFields(r, key, fields)
+	spec, err := h.setNamed(r, key)
 	switch {
 	case errors.Is(err, registry.ErrInstanceNotFound):
 		return h.V2.NoInstance(key, spec.Cluster)
@@ -55,9 +48,15 @@ func (h *Instances) updatePartly(r *request.Context, key registry.ServiceKey) er
 	return envelope.OK(r)
 }
 
-// setFields reads an instance form and sets some fields to its values. It returns ErrInstanceNotFound when the
-// instance is not there.
-func (h *Instances) setFields(r *request.Context, service registry.ServiceKey, fields command.Fields) (registry.Spec, error) {
+// setNamed reads an instance form, and sets the weight, enabled flag and metadata that it names. It returns
+// ErrInstanceNotFound when the instance is not there.
+func (h *Instances) setNamed(r *request.Context, service registry.ServiceKey) (registry.Spec, error) {
+	var fields command.Fields
+	for name, field := range map[string]command.Fields{"weight": command.FieldWeight, "enabled": command.FieldEnabled, "metadata": command.FieldMetadata} {
+		if given(r, name) {
+			fields |= field
+		}
+	}
 	spec, err := h.readSpec(r, service)
 	if err == nil {
 		err = h.CatchUp(r.Context())

@@ -344,10 +344,10 @@ page_migrate() {
   installed
   mkdir /etc/rollcall /var/lib/rollcall
   block production ROLLCALL_JOIN | add_settings
-  printf '%s\n' ROLLCALL_AUTH=false ROLLCALL_V1_COMPAT=2 | add_settings
+  echo ROLLCALL_AUTH=false | add_settings
   next
   replace 'rollcall serve' 'ROLLCALL_HTTP_ADDR=10.0.0.1:8848 ROLLCALL_PEER_ADDR=10.0.0.1:7848 rollcall serve'
-  replace '--v1-compat 2' '--v1-compat 2 &'
+  replace '/secret --auth=false' '/secret --auth=false &'
   start_node 10.0.0.2
   start_node 10.0.0.3
   next

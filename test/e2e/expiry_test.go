@@ -76,8 +76,7 @@ type expiring struct {
 	down, gone map[string]sight
 }
 
-// fallSilent registers one instance that never beats, and a healthy companion, without
-// which the protect threshold would show it as healthy.
+// fallSilent registers one instance that never beats, and a healthy companion.
 func fallSilent(t *testing.T, c *nodes.Cluster, via *nodes.Node, name string, in nodes.Instance) *expiring {
 	t.Helper()
 	in.Service, in.IP, in.Port = name, "10.0.0.1", 80

@@ -212,19 +212,3 @@ func TestRegistration_KeepsItsIDAndLogsWhatABatchLoses(t *testing.T) {
 		t.Errorf("no warning in\n%s", log)
 	}
 }
-
-func TestV1Update_OfAHeartbeatInstanceKeepsMetadataAsNacos2Does(t *testing.T) {
-	t.Parallel()
-	for compat, want := range map[string]string{"1.4": ownedIP + " w2 map[]", "2": ownedIP + " w2 map[v:1]"} {
-		n := startWithGRPC(t, 1, "--v1-compat", compat).Leader()
-		watcher := subscribe(t, n, "orders")
-		call(t, n, java14, http.MethodPost, instanceRoute("v1", "orders")+"&metadata="+url.QueryEscape(`{"v":"1"}`))
-		call(t, n, curl, http.MethodPut, instanceRoute("v1", "orders")+"&weight=2")
-		watcher.await("orders", want)
-		call(t, n, curl, http.MethodPut, instanceRoute("v1", "orders")+"&clusterName=other")
-		if registered := strings.Contains(call(t, n, curl, http.MethodGet,
-			"/nacos/v1/ns/instance/list?serviceName=orders"), "other"); registered != (compat == "1.4") {
-			t.Errorf("--v1-compat %s: a PUT registers a missing instance: %t", compat, registered)
-		}
-	}
-}

@@ -21,7 +21,6 @@ func TestFollowerCutOff_ClientsThatMoveStayAndTheOthersDie(t *testing.T) {
 	t.Parallel()
 	s := newSplit(t, "follower's process cut off", unhurried...)
 	cut := s.Followers()[0]
-	// One service: without the healthy ones its protect threshold would show all as healthy.
 	movers, bound := block("both", "10.9.0.2", 2000, 20, moving), block("both", "10.9.0.3", 2000, 20, moving)
 	cut.MustRegister(append(slices.Clone(movers), bound...)...)
 	moversLive := s.KeepAlive(func(int) []*nodes.Node { return s.from(s.number(cut)) }, movers...)

@@ -39,7 +39,7 @@ func MetadataBatch(t *txn.Tx, c command.MetadataBatch) command.Result {
 		} else {
 			next.Metadata = old.Metadata.Merge(c.Metadata)
 		}
-		timeouts, err := normal(&next.Spec)
+		timeouts, err := normal(t, &next.Spec)
 		if err != nil {
 			return t.Refuse(err)
 		}
@@ -47,7 +47,8 @@ func MetadataBatch(t *txn.Tx, c command.MetadataBatch) command.Result {
 			continue
 		}
 		// The leader counts by the timeouts that came with the grant.
-		if timeouts != old.Timeouts && next.Lease != 0 {
+		changed := atLevel(t, timeouts, next.Metadata) != atLevel(t, old.Timeouts, old.Metadata)
+		if changed && next.Lease != 0 {
 			next.Grant = t.Position()
 		}
 		next.Timeouts = timeouts

@@ -75,7 +75,7 @@ func inAnyCluster(svc *registry.Service, spec *registry.Spec) bool {
 
 // put registers an instance, new or in place of the one with its address.
 func put(t *txn.Tx, k registry.ServiceKey, spec *registry.Spec, fromBeat, overGRPC bool) command.Result {
-	timeouts, err := normal(spec)
+	timeouts, err := normal(t, spec)
 	if err != nil {
 		return t.Refuse(err)
 	}
@@ -197,7 +197,7 @@ func Patch(t *txn.Tx, c command.Patch) command.Result {
 	}
 	in := *old
 	patched(&in.Spec, &c)
-	timeouts, err := normal(&in.Spec)
+	timeouts, err := normal(t, &in.Spec)
 	if err != nil {
 		return t.Refuse(err)
 	}

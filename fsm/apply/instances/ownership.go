@@ -56,7 +56,7 @@ func takeOver(t *txn.Tx, k registry.ServiceKey, old *registry.Instance, c claim,
 	}
 	waiting := table.Claim{Session: old.Session, Spec: old.Spec, Timeouts: old.Timeouts}
 	if old.Session == "" && t.State.Globals.Level >= command.LevelClaims {
-		waiting.Until = t.Now + int64(old.Timeouts.Delete)
+		waiting.Until = claimEnd(t, &waiting)
 	}
 	list, dropped, lost := t.State.Covered.With(key, waiting, c.owner, registry.MaxCovered)
 	setCovered(t, key, list)
@@ -66,6 +66,11 @@ func takeOver(t *txn.Tx, k registry.ServiceKey, old *registry.Instance, c claim,
 		settleWithdrawal(t, key, dropped)
 	}
 	return visible
+}
+
+// claimEnd is when a waiting claim of heartbeats ends, unless it is renewed.
+func claimEnd(t *txn.Tx, c *table.Claim) int64 {
+	return t.Now + int64(atLevel(t, c.Timeouts, c.Spec.Metadata).Delete)
 }
 
 // isMirror reports whether an instance only stands in for a client of another registry. It
@@ -131,7 +136,7 @@ func succeed(t *txn.Tx, k registry.ServiceKey, old *registry.Instance) (visible 
 func HeartbeatRenew(t *txn.Tx, c command.HeartbeatRenew) command.Result {
 	if i := t.State.Covered.Heartbeats(c.Key); i >= 0 {
 		list := slices.Clone(t.State.Covered[c.Key])
-		list[i].Until = t.Now + int64(list[i].Timeouts.Delete)
+		list[i].Until = claimEnd(t, &list[i])
 		setCovered(t, ownKey(t, c.Key.Service, t.Instances.Get(c.Key)), list)
 	}
 	return t.Done(false)

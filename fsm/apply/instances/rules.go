@@ -3,12 +3,14 @@ package instances
 import (
 	"strconv"
 
+	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // normal checks a spec and gives it the form in which it is stored. Weights that the
 // edge should have refused for their size are clamped, what is no weight at all is not.
-func normal(s *registry.Spec) (registry.Timeouts, error) {
+func normal(t *txn.Tx, s *registry.Spec) (registry.Timeouts, error) {
 	if s.Weight > 0 {
 		s.Weight = registry.ClampWeight(s.Weight)
 	}
@@ -16,7 +18,19 @@ func normal(s *registry.Spec) (registry.Timeouts, error) {
 		return registry.Timeouts{}, err
 	}
 	timeouts, _, err := registry.ParseTimeouts(s.Metadata)
-	return timeouts, err
+	if err != nil {
+		return timeouts, err
+	}
+	return timeouts, atLevel(t, timeouts, s.Metadata).Validate()
+}
+
+// atLevel is an instance's timeouts as Apply counts them. Below command.LevelLateEviction an unset delete timeout
+// is the default, however long the heartbeat timeout is.
+func atLevel(t *txn.Tx, timeouts registry.Timeouts, m registry.Metadata) registry.Timeouts {
+	if t.State.Globals.Level < command.LevelLateEviction && !registry.SetsDeleteTimeout(m) {
+		timeouts.Delete = registry.DefaultDeleteTimeout
+	}
+	return timeouts
 }
 
 func mismatch(in *registry.Instance) *registry.Error {

@@ -135,7 +135,7 @@ func claimsOf(t *txn.Tx, c *command.SessionPublish) ([]claim, error) {
 	claims := make([]claim, 0, len(c.Specs))
 	for i := range c.Specs {
 		spec := &c.Specs[i]
-		timeouts, err := normal(spec)
+		timeouts, err := normal(t, spec)
 		if err != nil {
 			return nil, err
 		}

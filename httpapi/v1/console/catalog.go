@@ -94,7 +94,7 @@ func (h *Catalog) catalogServices(r *request.Context) error {
 	if len(services) == 0 && !r.V1Compat2 {
 		total = 0
 	}
-	return request.Answer(r, servicePage{rowsOf(services), total})
+	return request.Answer(r, servicePage{rowsOf(services, r.V1Compat2), total})
 }
 
 // catalogMatches are the services of the namespace that pass all filters of the request.

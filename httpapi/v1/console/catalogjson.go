@@ -75,7 +75,7 @@ type serviceRow struct {
 	Protected string `json:"triggerFlag"` // a boolean as a text
 }
 
-func rowsOf(services []*registry.Service) []serviceRow {
+func rowsOf(services []*registry.Service, asNacos2 bool) []serviceRow {
 	rows := make([]serviceRow, 0, len(services))
 	for _, s := range services {
 		healthy := 0
@@ -84,7 +84,8 @@ func rowsOf(services []*registry.Service) []serviceRow {
 				healthy++
 			}
 		}
-		protected := s.Len() > 0 && float32(healthy)/float32(s.Len()) <= float32(s.ProtectThreshold)
+		allDown := s.Len() > 0 && healthy == 0
+		protected := s.Protects(healthy, s.Len()) || allDown && !asNacos2
 		rows = append(rows, serviceRow{
 			Name: s.Key.Name(), Group: s.Key.Group(), Clusters: len(s.Clusters), Instances: s.Len(),
 			Healthy: healthy, Protected: strconv.FormatBool(protected),

@@ -3,8 +3,6 @@ package naming
 import (
 	"context"
 	"errors"
-	"net/http"
-	"strconv"
 
 	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
@@ -97,93 +95,6 @@ func (h *Instances) register(r *request.Context) error {
 		return err
 	}
 	return r.Commit(h.Writer, command.Register{Service: key, Spec: spec})
-}
-
-// update is PUT /instance: for the Java client since 1.0.0 the instance must be there,
-// all others register with it (the oldest know no other verb for that). Of an instance that a
-// gRPC client has registered it edits the fields that it names.
-func (h *Instances) update(r *request.Context) error {
-	key, spec, err := form.Instance(r, h.Reader.Switches().DefaultInstanceEphemeral, h.Timeouts)
-	if err != nil {
-		return err
-	}
-	if err := form.AwaitSpelling(r, spec.Address); err != nil {
-		return err
-	}
-	spec.Address = form.AsRegistered(r, key, spec.Address)
-	if err := form.UnlessBorrowed(r, spec.In(key)); err != nil {
-		return err
-	}
-	named := form.Named(r)
-	if !spec.Ephemeral && r.Optional("ephemeral", "") != "" && !holdsPersistent(h.Reader.Service(key), spec.Address) {
-		named = 0 // it must not edit an ephemeral instance
-	}
-	switch {
-	case r.V1Compat2:
-		return h.updateAsNacos2(r, key, spec)
-	case !r.Agent().Grouped():
-		return r.Commit(h.Writer, command.Register{Service: key, Spec: spec, Named: named})
-	}
-	err = r.Commit(h.Writer, command.Update{Service: key, Spec: spec, Named: named})
-	switch {
-	case errors.Is(err, registry.ErrServiceNotFound):
-		return request.Failed(noService(key))
-	case errors.Is(err, registry.ErrInstanceNotFound):
-		return request.Failed("instance not exist: " + describe(spec))
-	}
-	return err
-}
-
-func holdsPersistent(service *registry.Service, a registry.Address) bool {
-	return service != nil && service.Instance(a) != nil && !service.Instance(a).Ephemeral
-}
-
-// updateAsNacos2 never registers: an instance that is not there is `ok`, a missing service is not.
-func (h *Instances) updateAsNacos2(r *request.Context, key registry.ServiceKey, spec registry.Spec) error {
-	err := r.Commit(h.Writer, form.Nacos2Update(r, key, spec))
-	switch {
-	case errors.Is(err, registry.ErrServiceNotFound):
-		return request.Illegal(noService(key))
-	case errors.Is(err, registry.ErrInstanceNotFound):
-		return r.OK()
-	}
-	return err
-}
-
-func noService(key registry.ServiceKey) string {
-	return "service not found, namespace: " + key.Namespace + ", service: " + key.Grouped
-}
-
-// describe is an instance as Nacos prints it: key_weight_healthy_marked_cluster.
-func describe(spec registry.Spec) string {
-	b := append([]byte(spec.DatumKey()), '_')
-	b = append(encode.AppendDouble(b, spec.Weight), '_')
-	b = append(strconv.AppendBool(b, spec.Healthy), "_false_"...)
-	return string(append(b, spec.Cluster...))
-}
-
-// patch is PATCH /instance: it changes the fields that are given.
-func (h *Instances) patch(r *request.Context) error {
-	key, err := form.RequiredService(r)
-	if err != nil {
-		return err
-	}
-	address, err := form.Address(r, form.Cluster(r))
-	if err != nil {
-		return err
-	}
-	if err := form.AwaitSpelling(r, address); err != nil {
-		return err
-	}
-	p := command.Patch{Key: form.AsRegistered(r, key, address).In(key), Merge: r.V1Compat2}
-	if err := form.PatchFields(r, &p); err != nil {
-		return err
-	}
-	err = r.Commit(h.Writer, p)
-	if errors.Is(err, registry.ErrServiceNotFound) || errors.Is(err, registry.ErrInstanceNotFound) {
-		return request.InNacos2(request.Illegal("instance not found"), http.StatusNotFound, noInstance(h.Reader.Service(key), key, address.Cluster))
-	}
-	return err
 }
 
 // deregister is DELETE /instance. It is `ok` for what is not there; one that names the

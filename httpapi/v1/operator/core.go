@@ -11,7 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 )
 
-// nacosVersion is the edition whose answers the v1 routes give by default. They report it instead of rollcall's
+// nacosVersion is the release whose answers the v1 routes give with --v1-compat 1.4. They report it instead of rollcall's
 // own version, because clients and tools choose their requests by it.
 const nacosVersion = "1.4.7"
 

@@ -70,8 +70,7 @@ func hold(s *suite) {
 	time.Sleep(time.Minute)
 }
 
-// killedClientLeaves has a second instance that lives on: as in Nacos, a service without
-// any healthy instance lists all as healthy, since 0 of them reach a threshold of 0.
+// killedClientLeaves has a second instance that lives on, because the SDK ignores an empty list.
 func (s lifecycleChecks) killedClientLeaves() error {
 	c, err := s.client("")
 	if err != nil {

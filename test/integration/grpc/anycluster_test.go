@@ -16,7 +16,7 @@ const v1Instance = "/nacos/v1/ns/instance"
 
 func asNacos2(t *testing.T, test func(*testing.T, *cluster.Member)) {
 	memnet.Test(t, func(t *testing.T) {
-		c := cluster.Start(t, 3, func(o *server.Options) { o.V1Compat = "2" })
+		c := cluster.Start(t, 3, nil)
 		levelled(c)
 		test(t, c.Followers()[0])
 	})
@@ -70,10 +70,11 @@ func TestDeregistration_LeavesAnotherClusterInDoubt(t *testing.T) {
 }
 
 func TestDeregistration_AsNacos1MeansItsCluster(t *testing.T) {
-	inShop(t, 1, func(t *testing.T, s *shop) {
-		s.via.MustRegister("pay", "127.0.0.9", 80, "clusterName=BJ")
-		deleteAt(t, s.via, v1Instance, "pay", "", 1)
-		deleteAt(t, s.via, "/nacos/v2/ns/instance", "pay", "", 0)
+	memnet.Test(t, func(t *testing.T) {
+		m := newest(t, 1, func(o *server.Options) { o.V1Compat = "1.4" }).Leader()
+		m.MustRegister("pay", "127.0.0.9", 80, "clusterName=BJ")
+		deleteAt(t, m, v1Instance, "pay", "", 1)
+		deleteAt(t, m, "/nacos/v2/ns/instance", "pay", "", 0)
 	})
 }
 

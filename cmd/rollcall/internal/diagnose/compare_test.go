@@ -45,8 +45,8 @@ func TestDoctor_NamesTheMemberThatLacksASetting(t *testing.T) {
 			}
 		}, cli.ExitFailure, "settings n1 FAIL --context-path is /nacos, but /registry on n2,n3"},
 		"v1 API": {func(o *server.Options, lacks bool) {
-			if !lacks {
-				o.V1Compat = "2"
+			if lacks {
+				o.V1Compat = "1.4"
 			}
 		}, cli.ExitOK, "settings n1 warn --v1-compat is 1.4, but 2 on n2,n3"},
 		"backups": {func(o *server.Options, lacks bool) {

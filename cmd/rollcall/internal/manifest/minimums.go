@@ -35,7 +35,7 @@ func (m *minimum) MarshalJSON() ([]byte, error) {
 	return []byte(strconv.Itoa(*n)), nil
 }
 
-// onlyMinimum marks an entry for which apply creates no settings, since even the default ones turn protection on.
+// onlyMinimum marks an entry for which apply creates no settings, so that the service is cleaned up once its minimum is unset.
 func (s service) onlyMinimum() bool {
 	return s.MinInstances != nil && s.ProtectThreshold == nil && len(s.Metadata) == 0 && s.Selector == "" && len(s.Clusters) == 0
 }

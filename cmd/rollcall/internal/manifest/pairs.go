@@ -87,7 +87,7 @@ func (m *merger) pairs(from Inventory) (all []Pair) {
 }
 
 // withoutSettings marks what an import must not create. A service that is written, even with the
-// defaults, gets a protect threshold, which shows its instances as healthy when all are dead.
+// defaults, stays after its last instance has left.
 func withoutSettings(r resource) bool {
 	s, isService := r.spec.(apiv1.ServiceSpec)
 	return r.implicit || isService && s.ProtectThreshold == 0 && s.Selector == "" && len(s.Metadata) == 0

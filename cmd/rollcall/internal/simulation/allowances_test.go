@@ -27,7 +27,6 @@ var (
 	olderList       = allowance{"an SDK takes an older list", 15, 120, false}
 	pollsBackOff    = allowance{"Java 1.4 pauses its polls", 6, 20, false}
 	noRoom          = allowance{"other clients have filled a node's memory", 6, 20, false}
-	allShownHealthy = allowance{"a v1 list shows dead instances as healthy", 3, 5, false}
 	emptyIgnored    = allowance{"an SDK ignores an empty list", 30, 650, false}
 	namedAsLeftOut  = allowance{"a wait names a consumer that is cut off", 15, 40, false}
 	responseLost    = allowance{"a wait counts a list that was lost", 6, 10, false}
@@ -50,7 +49,7 @@ var (
 	movedAhead     = allowance{"a consumer brings a list that is dated ahead", 24, 150, true}
 	movedUnready   = allowance{"a consumer moves to a site that cannot commit", 15, 100, true}
 
-	allowances = []allowance{providerCutOff, lateRedo, olderList, pollsBackOff, noRoom, allShownHealthy, emptyIgnored, namedAsLeftOut,
+	allowances = []allowance{providerCutOff, lateRedo, olderList, pollsBackOff, noRoom, emptyIgnored, namedAsLeftOut,
 		responseLost, oldConnection, earlyHeartbeat, hiddenHang, siteRebuilt, siteLeftOut, emptyMirror,
 		slowMember, eventLost, keptConnection, crashDoubted, ownClientLate, strangerServed, unknownList, unnamedCluster,
 		mirrorEarly, movedAhead, movedUnready}
@@ -303,39 +302,4 @@ func (w *world) crowdedOut(a *app) (spans []judge.Span) {
 		}
 	}
 	return spans
-}
-
-// undoProtection takes a v1 list without a healthy instance for one that shows its dead instances as unhealthy.
-func (w *world) undoProtection() {
-	var v1 []*lists
-	for _, r := range w.readers.all {
-		v1 = append(v1, r.lists)
-	}
-	for _, a := range w.fleet.apps {
-		if a.sdk.HTTP() || a.sdk == ownSDK {
-			v1 = append(v1, a.lists)
-		}
-	}
-	for _, a := range w.fleet.apps {
-		for _, o := range a.offers {
-			shown := false
-			for _, ls := range v1 {
-				shown = a.sdk.HTTP() && !a.died.IsZero() && ls.markUnhealthy(o, a.died) || shown
-			}
-			if shown {
-				w.story.allow(allShownHealthy)
-			}
-		}
-	}
-}
-
-// markUnhealthy corrects the lists that showed a dead instance as healthy for want of another, and reports whether there was one.
-func (ls *lists) markUnhealthy(o *offer, died time.Time) (found bool) {
-	for _, d := range ls.of[o.service] {
-		if d.protected && d.held[0].After(died) && d.usable[o.addr.String()].Metadata[judge.VersionKey] == o.described().Metadata[judge.VersionKey] {
-			d.usable, d.unhealthy, found = maps.Clone(d.usable), append(slices.Clone(d.unhealthy), o.addr.String()), true
-			delete(d.usable, o.addr.String())
-		}
-	}
-	return found
 }

@@ -82,8 +82,6 @@ type delivery struct {
 	origin
 	// held has the time of its arrival, and then those at which a cache still had it.
 	held []time.Time
-	// protected is set if the service had no healthy instance, and the list shows all as healthy.
-	protected bool
 }
 
 func (d *delivery) String() string {
@@ -116,11 +114,10 @@ func (ls *lists) take(s service, l list, from origin) {
 	if strings.HasPrefix(s.name, "backend-") {
 		return
 	}
-	protected := len(l.usable) > 0 && len(l.unhealthy) == 0 && ls.readers.noneHealthy(s, l)
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
 	if !ls.closed {
-		ls.of[s] = append(ls.of[s], &delivery{list: l, origin: from, held: []time.Time{time.Now()}, protected: protected})
+		ls.of[s] = append(ls.of[s], &delivery{list: l, origin: from, held: []time.Time{time.Now()}})
 	}
 }
 

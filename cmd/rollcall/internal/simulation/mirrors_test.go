@@ -33,10 +33,6 @@ func judgeSites(east, west *site) {
 	var report judge.Report
 	instances := map[*site][]judge.Instance{east: east.instances(), west: west.instances()}
 	for _, s := range []*site{east, west} {
-		s.undoProtection()
-		s.undoProtectionInMirror()
-	}
-	for _, s := range []*site{east, west} {
 		own, borrowed := s.split(&report, s.consumers(&report), instances[s.other])
 		s.judgeLists(&report, withExcuses(instances[s], dataLost, extended(s.rebuilt, comeBackTime)), own)
 		s.judgeExpiry(&report, borrowed)
@@ -86,16 +82,6 @@ func (w *world) ignoredEmpty(of service) allowance {
 		return emptyMirror
 	}
 	return emptyIgnored
-}
-
-func (s *site) undoProtectionInMirror() {
-	for _, a := range s.other.theDead() {
-		for _, r := range s.readers.all {
-			if a.sdk.HTTP() {
-				r.lists.markUnhealthy(s.mirrored(a.offers[0]), a.died)
-			}
-		}
-	}
 }
 
 // split parts what consumers held by the site of the instances. A list with an own instance must have no other, and one without

@@ -2,7 +2,6 @@ package simulation
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"net/http"
 	"strings"
@@ -11,7 +10,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
-	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/server"
 )
 
@@ -37,19 +35,16 @@ type readers struct {
 
 	mu     sync.Mutex
 	probes []judge.Probe
-	nodes  map[*reader]*server.Node // those that run
 }
 
 func (rs *readers) start(index int, node *server.Node) *reader {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	r := &reader{node: index, began: time.Now(), lists: newLists(rs)}
-	rs.follow(r, node)
 	r.stop = func() {
 		cancel()
 		running.Wait()
 		r.left = true
-		rs.follow(r, nil)
 	}
 	rs.all = append(rs.all, r)
 	running.Go(func() {
@@ -67,47 +62,6 @@ func (rs *readers) start(index int, node *server.Node) *reader {
 		}
 	})
 	return r
-}
-
-func (rs *readers) follow(r *reader, node *server.Node) {
-	rs.mu.Lock()
-	defer rs.mu.Unlock()
-	if rs.nodes[r] = node; node == nil {
-		delete(rs.nodes, r)
-	}
-}
-
-// noneHealthy reports whether none of the instances in a list is really healthy. A node that holds
-// this list decides, since one that is cut off serves an older list than its peers have. If the list arrives
-// when every node has another, any counts that knows one of its instances. Any goroutine may call it.
-func (rs *readers) noneHealthy(service service, l list) (anywhere bool) {
-	rs.mu.Lock()
-	defer rs.mu.Unlock()
-	for _, node := range rs.nodes {
-		lastTime := node.State().LastTime()
-		s := node.State().Service(registry.NewServiceKey(service.namespace, "", service.name))
-		if s == nil {
-			continue
-		}
-		none := l.allUnhealthyIn(s.Instances())
-		if s.Stamp == l.stamp || s.Stamp < l.stamp && l.stamp < lastTime { // gRPC dates a list up to the last entry
-			return none
-		}
-		anywhere = anywhere || none
-	}
-	return anywhere
-}
-
-// allUnhealthyIn reports whether a node has some of the usable instances, and none of them as healthy.
-func (l list) allUnhealthyIn(instances []*registry.Instance) (known bool) {
-	for _, in := range instances {
-		_, shown := l.usable[fmt.Sprint(in.IP, ":", in.Port)]
-		if shown && in.Healthy {
-			return false
-		}
-		known = known || shown
-	}
-	return known
 }
 
 func (r *reader) name() string { return nodeID(r.node) + " since " + judge.Clock(r.began) }

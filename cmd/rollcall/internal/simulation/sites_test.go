@@ -117,7 +117,7 @@ func startSites(t *testing.T, r *rand.Rand, p plot, story *story) (east, west *s
 	for i, s := range []*site{east, west} {
 		own := p.setupOf(i)
 		s.ttl = p.ttls[i]
-		rs := &readers{story: story, nodes: map[*reader]*server.Node{}, inTurn: true,
+		rs := &readers{story: story, inTurn: true,
 			services: append(servicesIn("", s.services()...), service{s.other.name, sharedService})}
 		// Configurations do not cross, so the writers and the publisher have nothing to write.
 		s.world = &world{t: t, site: s, setup: own, story: story, network: network, readers: rs, nodes: newNodes(own, story, network, rs),

@@ -9,7 +9,6 @@ import (
 // judge applies the rules to a run whose clients have ended.
 func (w *world) judge() {
 	var report judge.Report
-	w.undoProtection()
 	instances := w.instances()
 	w.judgeLists(&report, instances, w.consumers(&report))
 	w.countLateOwnClients(instances)

@@ -42,7 +42,7 @@ type world struct {
 // play runs a seed inside memnet.Test, and leaves the verdict in the story.
 func play(t *testing.T, seed uint64, story *story) {
 	r := rand.New(rand.NewPCG(seed, 0))
-	w := &world{t: t, setup: newSetup(r), story: story, readers: &readers{story: story, nodes: map[*reader]*server.Node{}}}
+	w := &world{t: t, setup: newSetup(r), story: story, readers: &readers{story: story}}
 	w.readers.services = servicesIn(w.setup.namespace, busyServices...)
 	if seed%2 == 0 && cmp.Or(w.setup.heldLevel, command.LevelFallbacks) >= command.LevelFallbacks {
 		w.setup.traffic, w.readers.services = append(w.setup.traffic, withFallback), append(w.readers.services, service{w.setup.namespace, switchingService})

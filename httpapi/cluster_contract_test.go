@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -76,7 +77,7 @@ func TestContract_OnRealNodes(t *testing.T) {
 
 // playScript plays a script on a new cluster, at a follower where there is one.
 func playScript(t *testing.T, size int, script []httpapi.Step) {
-	c := cluster.Start(t, size, nil)
+	c := cluster.Start(t, size, func(o *server.Options) { o.V1Compat = "1.4" })
 	client := &http.Client{Transport: &http.Transport{DialContext: sockets.Dial, DisableCompression: true}}
 	defer client.CloseIdleConnections()
 	leader := c.Leader()

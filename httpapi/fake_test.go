@@ -218,6 +218,10 @@ func (f *fake) apply(c command.Command, r *command.Result) *registry.Error {
 			f.edit(c.Key.Service, func(d *registry.Draft) { d.Remove(in.Address, fakeTime) })
 		}
 	case command.Envelope:
+		key, ofInstance := command.KeyOf(c)
+		if ofInstance && c.IfRevision != nil && *c.IfRevision == 0 && f.state.Instance(key) != nil {
+			return registry.ErrGuardFailed
+		}
 		return f.apply(c.Command, r)
 	case command.OverrideSet:
 		f.override(c.Override.Key, &c.Override)

@@ -124,7 +124,7 @@ func (p *provider) update(t *testing.T, r *rand.Rand, m *cluster.Member, compat 
 // disturb lets something else happen to the instance, and says what.
 func (p *provider) disturb(t *testing.T, r *rand.Rand, m *cluster.Member) string {
 	switch choice := r.IntN(3); {
-	case choice == 0:
+	case choice == 0 && p.zone != drainedZone:
 		method := http.MethodPut
 		if p.drained {
 			method = http.MethodDelete

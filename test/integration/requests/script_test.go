@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -48,7 +49,7 @@ type step struct {
 //	* none                               a list without hosts
 //
 // {svc} is a name of the script's own, {n*c} is c repeated n times. Targets and bodies are
-// sent byte for byte. Lines with # are comments.
+// sent byte for byte. Lines with # are comments. A first line "# --v1-compat 1.4" gives the nodes that setting.
 func parseScript(t *testing.T, file, service string) []step {
 	t.Helper()
 	text, err := os.ReadFile(file)
@@ -192,6 +193,18 @@ func judgeHost(host map[string]any, fields string) string {
 	return ""
 }
 
+// settingsOf returns what a script changes in the nodes' default options.
+func settingsOf(t *testing.T, file string) func(*server.Options) {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !strings.HasPrefix(string(text), "# --v1-compat 1.4\n") {
+		return nil
+	}
+	return func(o *server.Options) { o.V1Compat = "1.4" }
+}
+
 // TestScripts plays every script of testdata through the leader and through a follower.
 func TestScripts(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.txt")
@@ -203,7 +216,7 @@ func TestScripts(t *testing.T) {
 		name := strings.TrimSuffix(filepath.Base(file), ".txt")
 		t.Run(name, func(t *testing.T) {
 			memnet.Test(t, func(t *testing.T) {
-				c := cluster.Start(t, 3, nil)
+				c := cluster.Start(t, 3, settingsOf(t, file))
 				for through, node := range throughBoth(c) {
 					t.Log("through the", through)
 					for _, s := range parseScript(t, file, name[:min(len(name), 40)]+"."+through) {

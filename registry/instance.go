@@ -166,10 +166,14 @@ func (m Metadata) Get(key string) (string, bool) {
 
 // Merge is m with the pairs of o added or replaced.
 func (m Metadata) Merge(o Metadata) Metadata {
-	if len(o) == 0 {
+	changes := func(p Pair) bool {
+		value, found := m.Get(p.Key)
+		return !found || value != p.Value
+	}
+	if !slices.ContainsFunc(o, changes) { // hooks send back what they have read
 		return m
 	}
-	return NewMetadata(append(slices.Clone([]Pair(m)), o...))
+	return NewMetadata(slices.Concat(m, o))
 }
 
 // Without is m less the keys of o; the values of o do not count.

@@ -47,7 +47,7 @@ func TestRemoval_FailsForAnInstanceThatNeverServed(t *testing.T) {
 	inShop(t, 1, func(t *testing.T, s *shop) {
 		s.subscribe(java2, 0, "")
 		hook := func(ip, port, more, want string) apiv1.Rollout {
-			s.via.Must(t, http.MethodPut, "/nacos/v1/ns/instance", "serviceName=shop&enabled=false&ip="+ip+"&port="+port)
+			s.via.Must(t, http.MethodPost, "/nacos/v1/ns/instance", "serviceName=shop&enabled=false&ip="+ip+"&port="+port)
 			return s.wait("2s", "&instance="+ip+":"+port+more, want)
 		}
 		for range 2 {

@@ -65,7 +65,7 @@ func withoutLogins(o *server.Options) { o.AuthOff = true }
 
 // startPair applies the tweaks to ours.
 func startPair(t *testing.T, tweaks ...func(*server.Options)) (theirs, ours side) {
-	theirs, first := startNode(t)
+	theirs, first := startNode(t, func(o *server.Options) { o.V1Compat = "1.4" })
 	ours, _ = startNode(t, tweaks...)
 	t.Cleanup(func() { // before the leak check of the second cluster
 		theirs.client.CloseIdleConnections()

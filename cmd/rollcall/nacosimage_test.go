@@ -110,11 +110,10 @@ func TestNacosImage_DoctorFailsUntilASettingDecides(t *testing.T) {
 			t.Errorf("%v: %d warnings in the log, and exit code %d after\n%s", env, asked, got, &out)
 		}
 	}
-	ours, older := failFirstStart(t, open...), t.TempDir()
-	doctor(ours, 1, "FAIL", open...)
-	doctor(ours, 0, "", "MODE=standalone")
+	older := t.TempDir()
 	doctor(older, 0, "")
 	doctor(older, 1, "FAIL", open...)
+	doctor(older, 0, "", "MODE=standalone")
 	if err := os.Remove(filepath.Join(older, nacosenv.MarkName)); err != nil { // as 1.0.0 leaves it
 		t.Fatal(err)
 	}
@@ -132,9 +131,10 @@ func TestNacosImage_AnEmbeddedDatabaseWaitsOnlyIfAsked(t *testing.T) {
 	wantResponses(t, dir, 200, "not been imported", "MODE=standalone", "ROLLCALL_AWAIT_IMPORT=true")
 }
 
-func TestNacosImage_CheckAsksTheSame(t *testing.T) {
-	checkCase{env: map[string]string{"NACOS_AUTH_TOKEN": "x", "MODE": "cluster", "EMBEDDED_STORAGE": "embedded"},
-		says: []string{"set --join", "--await-import"}}.run(t)
+func TestNacosImage_AnEmptyNodeOfAClusterNeedsJoin(t *testing.T) {
+	cluster := map[string]string{"NACOS_AUTH_TOKEN": "x", "MODE": "cluster", "EMBEDDED_STORAGE": "embedded"}
+	checkCase{env: cluster, code: 2, says: []string{"--join is not set", "MODE=standalone"}}.run(t)
+	checkCase{env: cluster, args: []string{"--check=false"}, code: 2, says: []string{"--join is not set"}}.run(t)
 }
 
 func TestServe_LetsOtherMachinesInOnlyByADecision(t *testing.T) {

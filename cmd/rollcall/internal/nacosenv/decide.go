@@ -61,12 +61,12 @@ func Decide(env Env, n Node) (d Decision, err error) {
 		d.decideDatabase(env, n)
 	}
 	d.Warnings = append(d.Warnings, env.ignored()...)
-	d.Save, d.Mark = d.Save || n.Empty && d.Questions != nil, n.Empty && !n.Marked
+	d.Mark = n.Empty && !n.Marked
 	if n.Kept != nil {
 		d.Save = d.Record != *n.Kept
 	}
 	for i := range d.Questions {
-		d.Questions[i].Strict = n.Empty || n.Marked
+		d.Questions[i].Strict = n.Marked
 	}
 	return d, err
 }
@@ -120,28 +120,39 @@ func (d *Decision) decideCluster(env Env, n Node) error {
 	const decide = "for one node alone, set MODE=standalone; for several, set --join (ROLLCALL_JOIN) and --bootstrap-expect on all"
 	// A founder needs no --join, and only the running node knows whether others have joined it.
 	const ifAlone = "if `rollcall members` shows only this node, it is a cluster of its own with a part of the instances, since "
-	switch c := env.cluster(); {
+	c, hint := env.cluster(), env.clusterHint()
+	// One name in a list may stand for several servers, so only a number says that there is one.
+	maybeSeveral := hint != "" && c.size < 2 && env.value("NACOS_REPLICAS") != "1"
+	switch {
 	case n.Joins:
-	case c.size == 0 && env.clusterHint() != "" && !n.Empty:
-		d.ask(apiv1.AboutCluster, ifAlone+env.clusterHint()+" may mean several servers and --join is not set", decide)
-	case c.size == 0 && env.clusterHint() != "":
-		d.ask(apiv1.AboutCluster, env.clusterHint()+" may mean several servers, but --join is not set, so each is a cluster of its own "+
-			"with a part of the instances", decide)
+	case maybeSeveral && n.Empty:
+		return errWouldSplit(hint+" may mean several servers", cluster{})
+	case maybeSeveral && c.size == 0:
+		d.ask(apiv1.AboutCluster, ifAlone+hint+" may mean several servers and --join is not set", decide)
 	case c.size < 2:
 	case strings.EqualFold(env.value("MODE"), "standalone"):
 		d.warn("%s is ignored with MODE=standalone, as in Nacos: this node does not look for the others", c.by)
 	case !n.Empty:
 		d.ask(apiv1.AboutCluster, ifAlone+fmt.Sprintf("%s, which names %d servers, is ignored without --join", c.by, c.size), decide)
 	default:
-		join := cmp.Or(strings.Join(peerAddresses(c.servers), ","), fmt.Sprintf("HOST:%d of every node, separated by commas", peerPort))
-		return fmt.Errorf(`%[1]s names %[2]d servers, but --join is not set, so each would start a cluster of its own. Set on every node:
-  ROLLCALL_JOIN=%[3]s (--join)
-  ROLLCALL_BOOTSTRAP_EXPECT=%[2]d (--bootstrap-expect)
-  ROLLCALL_ADVERTISE=the node's own address in that list (--advertise)
-  ROLLCALL_CLUSTER_SECRET_FILE=a file from "rollcall secret", the same on all (--cluster-secret-file)
-For one node alone, remove %[1]s or set MODE=standalone`, c.by, c.size, join)
+		return errWouldSplit(fmt.Sprintf("%s names %d servers", c.by, c.size), c)
 	}
 	return nil
+}
+
+// errWouldSplit refuses a start. c is zero if no variable names the servers or their number.
+func errWouldSplit(cause string, c cluster) error {
+	join := cmp.Or(strings.Join(peerAddresses(c.servers), ","), fmt.Sprintf("HOST:%d of every node, separated by commas", peerPort))
+	size, alone := "the number of nodes", "set MODE=standalone"
+	if c.size > 0 {
+		size, alone = fmt.Sprint(c.size), "remove "+c.by+" or "+alone
+	}
+	return fmt.Errorf(`%s, but --join is not set, so each would start a cluster of its own. Set on every node:
+  ROLLCALL_JOIN=%s (--join)
+  ROLLCALL_BOOTSTRAP_EXPECT=%s (--bootstrap-expect)
+  ROLLCALL_ADVERTISE=the node's own address in that list (--advertise)
+  ROLLCALL_CLUSTER_SECRET_FILE=a file from "rollcall secret", the same on all (--cluster-secret-file)
+For one node alone, %s`, cause, join, size, alone)
 }
 
 // peerPort is rollcall's default.

@@ -29,6 +29,9 @@ func TestDecide_ReadsBooleansAsSpringDoes(t *testing.T) {
 	}
 }
 
+// chart has the variables of Nacos' Helm chart.
+const chart = "SERVICE_NAME=nacos-hs;DOMAIN_NAME=cluster.local;POD_NAMESPACE=default;PREFER_HOST_MODE=hostname;"
+
 func TestDecide(t *testing.T) {
 	const auth, servers, database = "NACOS_AUTH_ENABLE=true;", "NACOS_SERVERS=a:8848 b:8848,b:8849;", "MYSQL_SERVICE_PASSWORD=hunter2;"
 	empty := Node{Empty: true}
@@ -65,6 +68,12 @@ func TestDecide(t *testing.T) {
 		"replicas and --join":     {"NACOS_REPLICAS=3", Node{Empty: true, Joins: true}, "", ""},
 		"replicas, old node":      {"NACOS_REPLICAS=3", Node{}, "", "NACOS_REPLICAS"},
 		"one replica":             {"NACOS_REPLICAS=1", empty, "", ""},
+		"the mode":                {"MODE=cluster", empty, "refuse", "MODE=standalone"},
+		"the mode, quoted":        {`MODE="Cluster"`, Node{Empty: true, Marked: true}, "refuse", "ROLLCALL_JOIN="},
+		"the mode and --join":     {"MODE=cluster", Node{Empty: true, Joins: true}, "", ""},
+		"the mode and one name":   {"MODE=cluster;NACOS_SERVERS=nacos-hs:8848", empty, "refuse", "MODE=cluster"},
+		"the chart":               {chart, empty, "refuse", "Helm chart"},
+		"the chart, one replica":  {chart + "NACOS_REPLICAS=1", empty, "", ""},
 		"in lower case":           {"nacos_core_auth_enabled=true", empty, "auth save", "nacos_core_auth_enabled"},
 		"one server":              {"NACOS_SERVERS= a:8848  a:8848", empty, "", ""},
 		"standalone":              {servers + "MODE=standalone", empty, "", "NACOS_SERVERS is ignored"},
@@ -104,7 +113,6 @@ func TestDecide(t *testing.T) {
 
 func TestDecide_AsksWhatTheVariablesLeaveOpen(t *testing.T) {
 	const token = "NACOS_AUTH_TOKEN=hunter2;NACOS_AUTH_IDENTITY_KEY=hunter2;NACOS_AUTH_IDENTITY_VALUE=hunter2;"
-	const chart = "SERVICE_NAME=nacos-hs;DOMAIN_NAME=cluster.local;POD_NAMESPACE=default;PREFER_HOST_MODE=hostname;"
 	empty, ours := Node{Empty: true}, Node{Kept: &Record{}, Marked: true}
 	for name, c := range map[string]struct {
 		env          string
@@ -118,11 +126,11 @@ func TestDecide_AsksWhatTheVariablesLeaveOpen(t *testing.T) {
 		"decided for":             {token + "NACOS_AUTH_ENABLE=true", ours, "", ""},
 		"own setting":             {token, Node{Empty: true, Auth: new(false)}, "", ""},
 		"on since earlier":        {token, Node{Kept: &Record{Auth: true}}, "", ""},
-		"the chart":               {chart, empty, "cluster strict", "--join"},
+		"the chart":               {chart, ours, "cluster strict", "--join"},
 		"the chart, older":        {chart, Node{}, "cluster", "--join"},
 		"the chart, standalone":   {chart + "MODE=standalone", ours, "", ""},
 		"the chart and --join":    {chart, Node{Empty: true, Joins: true}, "", ""},
-		"the mode":                {"MODE=cluster", empty, "cluster strict", "MODE=standalone"},
+		"the mode":                {"MODE=cluster", ours, "cluster strict", "MODE=standalone"},
 		"the mode, one replica":   {"MODE=cluster;NACOS_REPLICAS=1", empty, "", ""},
 		"members, older":          {"MEMBER_LIST=a,b,c", Node{}, "cluster", "--join"},
 		"development":             {token + chart, Node{Empty: true, Dev: true}, "", ""},
@@ -133,7 +141,7 @@ func TestDecide_AsksWhatTheVariablesLeaveOpen(t *testing.T) {
 			if asks += q.Topic; q.Strict {
 				asks += " strict"
 			}
-			if !strings.Contains(q.Advice, c.advice) || !strings.Contains(logged, q.Problem+": "+q.Advice) || d.AuthBy != "" || d.Save != c.node.Empty {
+			if !strings.Contains(q.Advice, c.advice) || !strings.Contains(logged, q.Problem+": "+q.Advice) || d.AuthBy != "" || d.Save {
 				t.Errorf("%s: %+v", name, d)
 			}
 		}

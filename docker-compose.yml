@@ -51,6 +51,7 @@ services:
     healthcheck:
       disable: true
     volumes: ["${ROLLCALL_SECRET:-secret}:/secret"]
+    tmpfs: /data # or each `down` leaves an empty volume behind, since the image declares one
 
   n1:
     <<: *node

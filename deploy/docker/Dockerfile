@@ -30,6 +30,7 @@ LABEL org.opencontainers.image.title="rollcall" \
       org.opencontainers.image.revision="${REVISION}"
 USER 65532:65532
 ENV ROLLCALL_DATA_DIR=/data
+VOLUME /data
 EXPOSE 8848 9848 7848
 HEALTHCHECK --interval=5s --timeout=4s --start-period=60s CMD ["/rollcall", "health"]
 ENTRYPOINT ["/rollcall"]

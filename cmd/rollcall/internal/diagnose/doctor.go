@@ -99,13 +99,13 @@ func readDiagnostics(ctx context.Context, c *api.Client) (d apiv1.Diagnostics, a
 
 // checkAsAdmin has the checks whose requests are administration.
 func checkAsAdmin(ctx context.Context, s *cli.Session, st status, nodes []apiv1.NodeDiagnostics) []finding {
-	return slices.Concat(checkTokens(nodes, time.Now()), checkSigningKey(ctx, s), compareSettings(nodes),
+	return slices.Concat(checkTokens(nodes, time.Now()), checkSigningKey(ctx, s), compareSettings(nodes), checkBackups(nodes),
 		checkSignIn(ctx, s.API, nodes, st.FeatureLevel), checkPermissions(ctx, s.API, st, nodes))
 }
 
 // withoutAdmin stands in for checkAsAdmin.
 var withoutAdmin = finding{"login", "", warned, "not checked without an administrator's login (rollcall login --user admin): " +
-	"settings, signing key, tokens, sign-in, permissions, and what each client lacks for --auth", ""}
+	"settings, backups, signing key, tokens, sign-in, permissions, and what each client lacks for --auth", ""}
 
 func renderFindings(t *output.Text, findings []finding) {
 	t.Row("CHECK", "NODE", "RESULT", "DETAIL")

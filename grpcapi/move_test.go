@@ -113,18 +113,20 @@ func TestMove_AsksNoClientThatCannotMove(t *testing.T) {
 		"Move":     func(w *world, id string) bool { return w.server.Move(context.Background(), id, report.Destination{}) },
 		"Redirect": func(w *world, id string) bool { return w.server.Redirect(id, "", "") },
 	} {
-		memnet.Test(t, func(t *testing.T) {
-			w := startVirtual(t, nil)
-			client := w.dialAs(pythonSetup)
-			client.Register("orders", "10.0.0.1")
-			time.Sleep(2 * time.Second)
-			asked := move(w, w.server.Roster().Connections("")[0].ID)
-			if asked || len(resets(client)) > 0 || client.Gone() {
-				t.Errorf("%s has asked or disconnected the client", name)
-			}
-			client.Close()
-			time.Sleep(time.Second)
-			same(t, "what a dead client publishes after "+name, w.instances("orders"))
-		})
+		for _, setup := range []string{pythonSetup, `{"clientVersion":"Nacos-Rust-Client:0.9.1"}`} {
+			memnet.Test(t, func(t *testing.T) {
+				w := startVirtual(t, nil)
+				client := w.dialAs(setup)
+				client.Register("orders", "10.0.0.1")
+				time.Sleep(2 * time.Second)
+				asked := move(w, w.server.Roster().Connections("")[0].ID)
+				if asked || len(resets(client)) > 0 || client.Gone() {
+					t.Errorf("%s has asked or disconnected the client %s", name, setup)
+				}
+				client.Close()
+				time.Sleep(time.Second)
+				same(t, "what a dead client publishes after "+name, w.instances("orders"))
+			})
+		}
 	}
 }

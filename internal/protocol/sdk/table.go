@@ -16,6 +16,8 @@ var (
 		HasWorkers: true, ConnectsTwice: true, ReplacesWithin: 20 * time.Second} // its other attempt takes about 8 s
 	// A library whose source was not read gets the longest redo of the others.
 	unread = GRPC{Redo: python.Redo}
+	// Of Rust 0.9.1, only the handlers of a server's requests were read.
+	rust = GRPC{Redo: unread.Redo, IgnoresMoves: true}
 )
 
 // table is searched from the top, so a release that differs stands before the row of its library.
@@ -33,7 +35,7 @@ var table = []*Traits{
 	{agent: "Nacos-Node-Client", language: "node", GRPC: unread, Reconnect: time.Second},
 	{agent: "Nacos-NodeJS-Client", language: "node", GRPC: unread, Reconnect: time.Second},
 	{agent: "Nacos-CSharp-Client", language: "csharp", GRPC: unread, Reconnect: time.Second},
-	{agent: "Nacos-Rust-Client", language: "rust", GRPC: unread, KeepsOldList: true, NeedsServing: true, Reconnect: time.Second},
+	{agent: "Nacos-Rust-Client", language: "rust", GRPC: rust, KeepsOldList: true, NeedsServing: true, Reconnect: time.Second},
 	{agent: "Nacos-CPP-Client", language: "cpp", GRPC: unread, Reconnect: time.Second},
 	{agent: "Nacos-C-Client", language: "cpp", GRPC: unread, Reconnect: time.Second},
 }

@@ -33,8 +33,8 @@ func newRebalance() *cobra.Command {
 for example after a restart. Their instances stay listed meanwhile. Ctrl-C stops it. The
 exit code is 1 if the shares stop improving before they are equal.
 
-Python SDKs cannot be asked. --force closes their connections, and those of clients that
-ignore the request; a Python client then gets no pushes for up to 40 s.`,
+Python and Rust SDKs cannot be asked. --force closes their connections, and those of clients
+that ignore the request; a Python client then gets no pushes for up to 40 s.`,
 		Example: "  rollcall clients rebalance\n  rollcall clients rebalance --nodes n4,n5,n6 --rate 200",
 	}
 	var plan apiv1.RebalancePlan

@@ -1,6 +1,7 @@
 package rest
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"maps"
@@ -84,13 +85,18 @@ func (d *decoder) decode(r *request.Context) (input any, err error) {
 }
 
 // checkQuery refuses unknown parameters: a misspelled one would select the wrong thing silently.
+// It also refuses invalid UTF-8, which the audit log and the responses would replace.
 func (d *decoder) checkQuery(raw string) error {
 	query, err := url.ParseQuery(raw)
 	if err != nil {
 		return Errorf(apiv1.CodeInvalid, "malformed query: %v", err)
 	}
 	for _, name := range slices.Sorted(maps.Keys(query)) {
-		if !d.otherParams && !slices.Contains(d.params, name) {
+		known := slices.Contains(d.params, name)
+		if known && !utf8.ValidString(query.Get(name)) {
+			return &apiv1.Error{Code: apiv1.CodeInvalid, Field: name, Message: name + ": invalid UTF-8"}
+		}
+		if !known && !d.otherParams {
 			name = request.Shorten(name)
 			return &apiv1.Error{Code: apiv1.CodeInvalid, Field: name,
 				Message: "unknown parameter " + name + "; this route takes " + strings.Join(d.params, ", ")}
@@ -113,11 +119,7 @@ func jsonBody(r *request.Context, limit int64) (string, error) {
 	if limit == 0 {
 		return r.ReadBody()
 	}
-	body, err := r.ReadBodyUpTo(limit)
-	if err == nil && !utf8.ValidString(body) { // the decoder would replace such bytes without a word
-		return "", Errorf(apiv1.CodeInvalid, "the body is not UTF-8")
-	}
-	return body, err
+	return r.ReadBodyUpTo(limit)
 }
 
 // decoding receives what huma made of one request.
@@ -141,7 +143,9 @@ func keepFailure(ctx huma.Context, _ string, v any) (any, error) {
 		if !found {
 			field = place
 		}
-		err = &apiv1.Error{Code: apiv1.CodeInvalid, Field: field, Message: field + ": " + request.Shorten(first.Message)}
+		problem, key, _ := strings.Cut(first.Message, beforeKey)
+		field = cmp.Or(key, field)
+		err = &apiv1.Error{Code: apiv1.CodeInvalid, Field: field, Message: field + ": " + request.Shorten(problem)}
 		if value := ctx.Query(field); place == "query" && value != "" {
 			err = registry.Invalid(field, value, first.Message)
 		}

@@ -2,7 +2,6 @@ package rest
 
 import (
 	"fmt"
-	"unicode/utf8"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -26,8 +25,6 @@ const (
 	perValue = 1024
 	// perStringByte is for the copy in the maps, and perEscapedByte for the buffers in which escapes are resolved.
 	perStringByte, perEscapedByte = 1, 2
-	// perInvalidByte is for bytes that are not UTF-8, each of which becomes three.
-	perInvalidByte = 20
 )
 
 // perKeptValue is the memory of a value in the decoded input.
@@ -50,9 +47,6 @@ func decodeWithin(r *request.Context, body string, decode func()) error {
 	}
 	bytes := len(body) + perValue*shape.Values + perStringByte*shape.StringBytes + perEscapedByte*shape.EscapedBytes
 	bytes += shape.ErrorBytes()
-	if !utf8.ValidString(body) {
-		bytes += perInvalidByte * shape.StringBytes
-	}
 	if err := r.HoldMore(int64(shape.StringBytes + perKeptValue*shape.Values)); err != nil {
 		return err
 	}

@@ -163,3 +163,18 @@ func TestBaseURL(t *testing.T) {
 		}
 	}
 }
+
+func TestDo_SendsNoTextThatIsNotUTF8(t *testing.T) {
+	addr, calls := node(t, ok)
+	c := connect(t, Config{Addrs: []string{addr}})
+	for says, body := range map[string]any{
+		"password is not UTF-8":      apiv1.Credentials{User: "ann", Password: "Gr\xfc\xdfe-7731"},
+		"metadata.zone is not UTF-8": &apiv1.InstanceSpec{Metadata: map[string]string{"a": "b", "zone": "\xbb\xaa"}},
+		"metadata is not UTF-8":      apiv1.ServiceSpec{Metadata: map[string]string{"a": "b", "\xbb\xaa": "c"}},
+	} {
+		err := c.Do(t.Context(), Request{Method: http.MethodPut, Path: put.Path, Body: body}, nil)
+		if Status(err) != http.StatusBadRequest || !strings.HasPrefix(err.Error(), says) || calls.Load() != 0 {
+			t.Errorf("%v after %d requests, want %q", err, calls.Load(), says)
+		}
+	}
+}

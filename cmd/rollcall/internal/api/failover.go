@@ -3,7 +3,6 @@ package api
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -28,8 +27,8 @@ func (c *Client) failover(ctx context.Context, r Request, take func(*http.Respon
 	if repeatable {
 		timeout = c.share(timeout)
 	}
-	if _, err := json.Marshal(r.Body); err != nil { // such as a weight of NaN: no node is at fault
-		return nil, fmt.Errorf("encode the request: %w", err)
+	if _, err := encode(r.Body); err != nil { // no node is at fault
+		return nil, err
 	}
 	failures := make([]error, len(c.bases))
 	for {

@@ -128,7 +128,7 @@ func (r Request) content() (body io.Reader, contentType string, err error) {
 		body, err = r.Upload()
 		return body, "application/octet-stream", err
 	case r.Body != nil:
-		raw, err := json.Marshal(r.Body)
+		raw, err := encode(r.Body)
 		return bytes.NewReader(raw), "application/json", err
 	}
 	return nil, "", nil

@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -73,10 +74,10 @@ func (m *migration) accountsForCopy(ctx context.Context, admins []string) (*acco
 
 // unwanted has the IDs of the users whose absence, or missing password, --keep has accepted.
 func (a *accounts) unwanted() map[string]bool {
-	if !a.record.Exists() {
-		return nil
-	}
 	ids := map[string]bool{}
+	if !a.record.Exists() {
+		return ids
+	}
 	for _, f := range a.compare() {
 		if a.kept(f) && f.Remedy == accountsync.RemedyImport {
 			ids[accountsync.ID(f.Kind, f.Name)] = true
@@ -91,12 +92,17 @@ func (a *accounts) recordCopied() {
 	}
 }
 
-func (a *accounts) recordUser(name string) { a.record.Entries[userEntry(name)] = "copied" }
+func (a *accounts) recordUser(name string) {
+	a.record.Entries[userEntry(name)] = cmp.Or(a.record.Entries[userEntry(name)], userCopied)
+}
 
 func (m *migration) copyAccounts(ctx context.Context, a *accounts, admins []string, r *copied) error {
-	choices := accountsync.Choices{Admins: admins, Skip: a.unwanted()}
+	choices := accountsync.Choices{Admins: admins, Skip: a.skip}
 	if err := m.writeAccounts(ctx, a, choices, r); err != nil {
 		return fmt.Errorf("%w\nImported %s so far: run the import again to continue", err, output.Count(len(r.Changes), "item"))
+	}
+	for _, name := range accountsync.Copied(a.theirs, a.ours) {
+		a.record.Entries[userEntry(name)] = userComplete
 	}
 	r.Accounts = a.findings()
 	for _, name := range admins {
@@ -113,13 +119,13 @@ func (m *migration) copyAccounts(ctx context.Context, a *accounts, admins []stri
 
 // writeAccounts stops at the first refusal, so that no user gets a password before its rights are complete.
 func (m *migration) writeAccounts(ctx context.Context, a *accounts, choices accountsync.Choices, r *copied) error {
+	a.recordCopied() // before the plan adds users whom a failure may leave out
 	steps := accountsync.Plan(a.theirs, a.ours, choices)
 	if len(choices.Take) > 0 && slices.ContainsFunc(steps, accountsync.Step.Withdraws) { // without --take, no account in use is changed
 		if err := m.confirmWithdrawal(r.DryRun); err != nil {
 			return err
 		}
 	}
-	a.recordCopied()
 	bar := m.progress("accounts", len(steps), "item")
 	defer bar.end()
 	for _, s := range steps {
@@ -129,8 +135,12 @@ func (m *migration) writeAccounts(ctx context.Context, a *accounts, choices acco
 			}
 			bar.step()
 		}
+		if s.Kind == accountsync.KindUser && a.theirs.Has(s.Name) {
+			a.recordUser(s.Name)
+		}
 		r.Changes = append(r.Changes, manifest.NewStep(s.Kind, s.Name, s.Request))
 	}
+	a.recordCopied()
 	return nil
 }
 
@@ -162,18 +172,18 @@ func (m *migration) copyNames(ctx context.Context, a *accounts, r *copied) error
 	}
 	if r.namesOnly = len(users); a != nil {
 		a.recordCopied()
-		unwanted := a.unwanted()
-		steps = slices.DeleteFunc(steps, func(s accountsync.Step) bool { return unwanted[accountsync.ID(s.Kind, s.Name)] })
-		for _, s := range steps {
-			a.recordUser(s.Name)
-		}
+		steps = slices.DeleteFunc(steps, func(s accountsync.Step) bool { return a.skip[accountsync.ID(s.Kind, s.Name)] })
 	}
 	for _, f := range refused {
 		r.Failed = append(r.Failed, manifest.Failed(f.Kind, f.Name, errors.New(f.Detail)))
 	}
 	for _, s := range steps {
+		before := len(r.Changes)
 		if err := m.write(ctx, manifest.NewStep(s.Kind, s.Name, s.Request), r); err != nil {
 			return fmt.Errorf("user %s: %w\nImported %s so far: run the import again to continue", s.Name, err, output.Count(len(r.Changes), "item"))
+		}
+		if a != nil && len(r.Changes) > before {
+			a.recordUser(s.Name)
 		}
 	}
 	return nil

@@ -20,7 +20,12 @@ type accounts struct {
 	ours   *accountsync.Target
 	// record has an entry for each user who came from Nacos, and for each finding that --keep has accepted.
 	record *configsync.Record
+	// skip has the IDs of the users that a copy leaves alone.
+	skip map[string]bool
 }
+
+// The values of a user's entry: rollcall has had the user, or also all that --accounts gives it.
+const userCopied, userComplete = "copied", "complete"
 
 func userEntry(name string) string { return plan.ShortHash(accountsync.ID(accountsync.KindUser, name)) }
 
@@ -56,8 +61,11 @@ func (m *migration) pairAccounts(ctx context.Context, theirs *accountsync.Source
 		return nil, err
 	}
 	theirs.LeaveOutUnusable(a.ours, namespaces, coming)
-	a.record, err = m.readRecord(ctx, "accounts")
-	return a, err
+	if a.record, err = m.readRecord(ctx, "accounts"); err != nil {
+		return nil, err
+	}
+	a.skip = a.unwanted()
+	return a, nil
 }
 
 func (a *accounts) compare() []accountsync.Finding {

@@ -88,6 +88,11 @@ func (m *migration) copy(ctx context.Context, f importFlags) (*copied, error) {
 	if users != nil {
 		records = append(records, users.record)
 	}
+	if f.follow { // a bridge restarts unattended
+		if err := m.respectDeletions(ctx, s, users); err != nil {
+			return nil, err
+		}
+	}
 	err = m.writeCopy(ctx, s, users, f, r)
 	return r, cmp.Or(err, m.saveRecords(ctx, r, records...))
 }
@@ -157,7 +162,7 @@ func (m *migration) writeAll(ctx context.Context, s *survey, f importFlags, r *c
 		switch s.remember(it); {
 		case it.Action == "" || it.Removes() || it.kept && it.Error != "":
 		case it.Defaults && !it.recorded: // settings that were made in rollcall
-		case (it.Overwrites() || it.kept) && !f.overwrite:
+		case (it.Overwrites() || it.kept || it.deleted) && !f.overwrite:
 			r.Kept = append(r.Kept, it.Step)
 		default:
 			due = append(due, it)

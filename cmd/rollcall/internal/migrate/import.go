@@ -41,8 +41,9 @@ out. A user or role that has other rights in rollcall stays as it is, also with 
 accounts alone, SOURCE can be a SQL dump of Nacos' database, or - for standard input.
 
 --follow then mirrors the ephemeral instances of each registry into the other until it is
-stopped, so that clients can move one by one, and move back. Only with --configs does it copy
-configurations, follow their changes and deletions in Nacos, and report those edited on both sides.
+stopped, so that clients can move one by one, and move back. Its copy leaves out what was deleted
+in rollcall since an earlier one. Only with --configs does it copy configurations, follow their
+changes and deletions in Nacos, and report those edited on both sides.
 The keys by which Dubbo's consumers find providers cross in both directions.
 
 --take and --keep settle differences that compare has named, and change nothing else. Both can

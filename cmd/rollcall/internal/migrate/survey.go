@@ -27,6 +27,8 @@ type survey struct {
 type item struct {
 	manifest.Pair
 	recorded, kept bool
+	// deleted says that a bridge must not bring the item back.
+	deleted bool
 	// tracked says that the record would have the item if an import had copied it.
 	tracked     bool
 	fingerprint string

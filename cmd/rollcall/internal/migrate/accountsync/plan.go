@@ -46,7 +46,8 @@ func Plan(from *Source, to *Target, choices Choices) []Step {
 		p.setPassword(from.users[name])
 	}
 	for _, name := range p.Admins {
-		if from.IsAdmin(name) && (slices.Contains(copied, name) || p.samePassword(name)) && !to.users[name].admin {
+		samePerson := slices.Contains(copied, name) || from.Has(name) && p.samePassword(name)
+		if from.IsAdmin(name) && samePerson && !p.Skip[ID(KindUser, name)] && !to.users[name].admin {
 			p.add(bindingStep(http.MethodPut, account.RoleAdmin, name))
 			to.users[name].admin = true
 		}

@@ -154,6 +154,9 @@ func without(all, others []string) []string {
 // IsAdmin reports whether a user is an administrator in rollcall.
 func (t *Target) IsAdmin(name string) bool { return t.users[name] != nil && t.users[name].admin }
 
+// Has reports whether rollcall has a user.
+func (t *Target) Has(name string) bool { return t.users[name] != nil }
+
 func (t *Target) unbind(role, user string) {
 	u, r := t.users[user], t.roles[role]
 	u.roles, r.users = without(u.roles, []string{role}), without(r.users, []string{user})

@@ -13,7 +13,10 @@ import (
 func TestDoctor_WarnsWhileConfigurationsHaveNoScheduledBackup(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		var backups string
-		s, c := clitest.Live(t, Commands, func(o *server.Options) { o.Backup.Dir = backups })
+		s, c := clitest.Live(t, Commands, func(o *server.Options) {
+			o.HTTPAddr = "127.0.0." + strings.TrimPrefix(o.NodeID, "n") + ":8848" // which a restart keeps
+			o.Backup.Dir = backups
+		})
 		wantNoWarning := func(when string) {
 			if report := s.Until("doctor", clitest.Succeeds).Stdout; strings.Contains(report, "no scheduled backup") {
 				t.Errorf("a warning %s:\n%s", when, report)

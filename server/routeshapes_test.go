@@ -133,6 +133,8 @@ func nativeShapes() []shape {
 		body("wrong metadata", upTo(150_000, fill(`{"metadata":{`, `"%d":0,`, `"":0}}`))),
 		body("nesting", fill(``, `[`, ``)),
 		body("invalid UTF-8", fill(`{"description":"`, "\xff", `"}`)),
+		body("invalid UTF-8 after a long text", fill(`{"description":"`, `a`, "\",\"name\":\"\xff\"}")),
+		body("invalid UTF-8 after long contents", fill(`{"changes":[`, `{"content":"`+strings.Repeat("a", 10_000)+`"},`, "{\"content\":\"\xff\"}]}")),
 		body("long name", fill(`{"`, `\u0001`, `":0}`)),
 		body("error below a long name", fill(`{"`, `~`, `":x}`)),
 		body("text", publish("a.txt", ``, `%d `, ``)),

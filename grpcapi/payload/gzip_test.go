@@ -3,21 +3,22 @@ package payload
 import (
 	"bytes"
 	"compress/gzip"
-	"fmt"
 	"io"
 	"math/rand/v2"
 	"testing"
+
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 )
 
 func TestGzipped_IsOneMemberThatUnpacksToTheWireForm(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	text := func() (b []byte) {
 		for size := []int{0, 1, 100, 65_535, 65_536, 200_000}[random.IntN(6)]; len(b) < size; {
-			b = fmt.Appendf(b, "%d", random.IntN(10))
+			b = append(b, '0'+byte(random.IntN(10)))
 		}
 		return b
 	}
-	for range 50 {
+	for range longform.Either(15, 50) {
 		p := &Payload{Type: "NotifySubscriberRequest", Body: text(), More: [][]byte{text(), text()}}
 		for _, deflated := range [][]byte{nil, Deflate(p.More[0])} {
 			wire, err := Codec{}.Marshal(p.Gzipped(deflated))

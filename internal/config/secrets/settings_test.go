@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 )
 
 var markedSecret = regexp.MustCompile("«.*?»")
@@ -63,7 +65,7 @@ func TestMaskLines_MasksARandomCredentialUnderAnySuspectKey(t *testing.T) {
 		all := strings.Split(words, "|")
 		return all[r.IntN(len(all))]
 	}
-	for range 3000 {
+	for range longform.Either(600, 3000) {
 		credential := randomCredential(r)
 		text := strings.NewReplacer(
 			"K", pick("bypass|passthrough|tokenizer|passport|token|max-tokens|password|TOKEN_SERVICE"),

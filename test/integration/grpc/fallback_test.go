@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // atDev makes a wait one for the only instance of dev.
@@ -85,7 +87,8 @@ func TestFallback_AStandingDrainNamesBorrowedInstances(t *testing.T) {
 }
 
 func TestFallback_ItsRemovalDoesNotReachAnSDKThatIgnoresEmptyLists(t *testing.T) {
-	inShop(t, 3, func(t *testing.T, s *shop) {
+	memnet.Test(t, func(t *testing.T) {
+		s := openShop(t, 3, cluster.Idle)
 		s.fallBack()
 		s.change("DELETE /instance?service=shop&ip=10.0.0.1&port=80", "")
 		python := s.subscribe(python3, 1, "")

@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/server"
+	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // site is one of two linked clusters, 60 ms apart. Its public falls back to the mirror "other". The instances of a shop run in east.
@@ -62,6 +63,7 @@ func (s *site) options(o *server.Options) {
 	o.Links = link.Settings{Links: []link.Link{l}, Dial: func(ctx context.Context, _, address string) (net.Conn, error) {
 		return memnet.Current().DialFrom(ctx, siteHost(s.number, 0), address)
 	}}
+	cluster.Idle(o)
 	if s.tweak != nil {
 		s.tweak(o)
 	}

@@ -260,7 +260,8 @@ func TestVanished_AWatchThatEndsItsStreamIsNamedOnlyAsClosed(t *testing.T) {
 }
 
 func TestVanished_AWatchWhoseStreamIsResetIsNamedUntilItReturns(t *testing.T) {
-	for _, query := range []string{"service=shop", "services=sh*"} {
+	queries := []string{"services=sh*", "service=shop"}
+	for _, query := range longform.Either(queries[:1], queries) {
 		t.Run(query, func(t *testing.T) {
 			inShopWithHosts(t, func(t *testing.T, s *shop) {
 				host := clientHost(1)

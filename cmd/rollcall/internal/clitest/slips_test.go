@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
 
@@ -173,17 +174,34 @@ func linesIn(text, other string) string {
 	return strings.Join(slices.DeleteFunc(slices.Collect(strings.Lines(text)), absent), "")
 }
 
+// turns counts how often each kind of slip has come up.
+type turns map[string]int
+
+// choose keeps the first of each kind of slip, and then every fourth. The long form keeps all.
+func (n turns) choose(slips []slip) (chosen []slip) {
+	for _, s := range slips {
+		mistake, _, _ := strings.Cut(s.name, " ")
+		kind := mistake + " " + s.kind
+		if n[kind]%longform.Either(4, 1) == 0 {
+			chosen = append(chosen, s)
+		}
+		n[kind]++
+	}
+	return chosen
+}
+
 // TestSlips checks that after one slip either the intent has taken effect as the consumers see it, or the command has failed or
 // warned, and named the cause. If clients have lost something, it must have done so before it acted.
 // A slip that is itself a valid request needs only an output that says what was changed.
 func TestSlips(t *testing.T) {
-	outcomes := map[string]int{}
+	outcomes, turns := map[string]int{}, turns{}
 	for i, step := range steps {
+		slips := turns.choose(slipsOf(step))
 		t.Run(fmt.Sprint(i, " ", shape(plain(step.text))), func(t *testing.T) {
 			if outcome := play(t, step, slip{text: plain(step.text), cause: regexp.MustCompile(`$.`)}); outcome != "took effect" {
 				t.Fatal("it does not work without a slip")
 			}
-			for _, slip := range slipsOf(step) {
+			for _, slip := range slips {
 				t.Run(slip.name, func(t *testing.T) { outcomes[play(t, step, slip)]++ })
 			}
 		})

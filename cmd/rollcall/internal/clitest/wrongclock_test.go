@@ -21,6 +21,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/members"
+	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
 	"github.com/rollcall-io/rollcall/server"
@@ -210,9 +211,15 @@ func describeOffset(offset time.Duration) string {
 	return "8h0m0s behind"
 }
 
+// offsetsFor lets the variants of a test take turns in the two directions. The long form gives each variant both.
+func offsetsFor(variant int) []time.Duration {
+	both := []time.Duration{timeZone, -timeZone}
+	return longform.Either([]time.Duration{both[variant%2]}, both)
+}
+
 func TestWrongClock_NodeStepsBackAndReturns(t *testing.T) {
-	for _, offset := range []time.Duration{timeZone, -timeZone} {
-		for _, how := range []string{"the leader's jumps", "a follower's jumps", "a follower restarts"} {
+	for i, how := range []string{"the leader's jumps", "a follower's jumps", "a follower restarts"} {
+		for _, offset := range offsetsFor(i) {
 			t.Run(fmt.Sprint(how, " by ", offset), func(t *testing.T) {
 				atClockSite(t, func(s *clockSite) {
 					m := s.Followers()[0]
@@ -249,8 +256,8 @@ func TestWrongClock_NodeStepsBackAndReturns(t *testing.T) {
 }
 
 func TestWrongClock_WritesGoOnWhenASecondNodeIsLost(t *testing.T) {
-	for _, offset := range []time.Duration{timeZone, -timeZone} {
-		for _, longest := range []bool{false, true} {
+	for i, longest := range []bool{false, true} {
+		for _, offset := range offsetsFor(i) {
 			t.Run(fmt.Sprint(offset, ", the longest log: ", longest), func(t *testing.T) {
 				atClockSite(t, func(s *clockSite) {
 					lost, wrong, right := s.Agreed(), s.Followers()[0], s.Followers()[1]

@@ -99,7 +99,8 @@ done
 
 echo "Listing the packages."
 # The longest come first, so that the others are compiled while those wait.
-packages=$(go list ./test/e2e ./cmd/rollcall/internal/simulation ./raftnode ./httpapi ./server ./cmd/rollcall ./client ./test/integration/... ./...)
+packages=$(go list ./test/e2e ./cmd/rollcall/internal/clitest ./test/integration/grpc ./cmd/rollcall/internal/simulation \
+  ./raftnode ./httpapi ./server ./cmd/rollcall ./client ./test/integration/... ./...)
 [ "$selection" = --all ] || packages=$(grep -v '/test/e2e$' <<<"$packages")
 case $selection in
   --quick)

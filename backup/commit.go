@@ -68,7 +68,9 @@ func (s *Service) restoreThroughLog(ctx context.Context, from io.Reader, o Resto
 	if err := s.stage(ctx, id, snapshot); err != nil {
 		return Result{}, err
 	}
-	result.DroppedDrafts = s.drafts()
+	if !archive.KeepsDrafts(file.Manifest.BackupContents, result.Replaced) {
+		result.DroppedDrafts = s.drafts()
+	}
 	logReplacement(log, "restore: switching", result)
 	switched, err := s.commit(ctx, confirmTimeout, command.RestoreSwitch{
 		ID: id, Size: uint64(stateBytes), KeepAccounts: result.KeptAccounts, KeepLive: result.KeptLive,
@@ -83,7 +85,7 @@ func (s *Service) restoreThroughLog(ctx context.Context, from io.Reader, o Resto
 	return result, nil
 }
 
-// drafts counts the drafts of configurations, all of which a restore drops.
+// drafts counts the drafts of configurations.
 func (s *Service) drafts() int {
 	if state, ok := s.opts.State.(interface{ Configs() *config.View }); ok && state.Configs() != nil {
 		return len(state.Configs().Drafts)

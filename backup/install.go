@@ -39,7 +39,8 @@ func (s *Service) restoreByInstall(ctx context.Context, from io.Reader, o Restor
 	if err != nil {
 		return Result{}, err
 	}
-	if o.KeepAccounts && !result.KeptAccounts {
+	mustKeep := o.KeepAccounts != nil && *o.KeepAccounts
+	if mustKeep && !result.KeptAccounts {
 		return Result{}, registry.ErrUnsupported.Because("the leader cannot keep the accounts, and nothing was restored: upgrade it first")
 	}
 	// Installing a large state can cost the leader its term although the restore succeeds.

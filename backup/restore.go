@@ -22,11 +22,6 @@ type (
 
 var errTooLarge = registry.ErrInvalid.Because(fmt.Sprintf("the backup is larger than %d bytes", int64(archive.MaxSize)))
 
-// Restore is RestoreWith for a restore that replaces the accounts too.
-func (s *Service) Restore(ctx context.Context, from io.Reader, allowForeign bool) (Result, error) {
-	return s.RestoreWith(ctx, from, RestoreOptions{AllowForeign: allowForeign})
-}
-
 // RestoreWith replaces the state of the cluster by the backup in from, apart from what running clients
 // have registered; see RestoreOptions.Exact. It blocks until a majority and this node hold it.
 //
@@ -51,14 +46,13 @@ func (o Options) plan(ctx context.Context, file *archive.File, want RestoreOptio
 	if err := o.catchUp(ctx); err != nil {
 		return nil, Result{}, err
 	}
-	plan, err := file.Plan(o.State.Capture(), o.Now())
+	plan, err := file.Plan(o.State.Capture(), o.Now(), want)
 	if err != nil {
 		return nil, Result{}, err
 	}
 	if err := archive.CheckOrigin(file.Manifest.BackupContents, plan.Replaces); err != nil && !want.AllowForeign {
 		return nil, Result{}, err
 	}
-	plan.KeepsAccounts = plan.KeepsAccounts || want.KeepAccounts
 	result := Result{
 		Restored: file.Manifest, Replaced: plan.Replaces, KeptAccounts: plan.KeepsAccounts, Revived: plan.Revived(o.Now()),
 		KeptLive: !want.Exact && plan.Replaces.Level >= command.LevelLiveClients,

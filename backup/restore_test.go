@@ -77,7 +77,7 @@ func TestRestore_TheLogDecidesAnUnknownOutcome(t *testing.T) {
 	} {
 		w := newWorld(t)
 		w.installErr, w.lost = row.install, row.lost
-		if _, err := w.Restore(t.Context(), w.file(t), false); !errors.Is(err, row.want) {
+		if _, err := w.RestoreWith(t.Context(), w.file(t), RestoreOptions{}); !errors.Is(err, row.want) {
 			t.Errorf("%s: %v, want %v", name, err, row.want)
 		}
 	}
@@ -89,7 +89,7 @@ func TestRestore_CarriesABackupOfSeveralChunks(t *testing.T) {
 	rand.Read(noise)
 	want := registry.Namespace{ID: "big", Description: hex.EncodeToString(noise)}
 	source.state.Namespaces["big"] = want
-	if _, err := w.Restore(t.Context(), source.file(t), false); err != nil || w.state.Namespaces["big"] != want {
+	if _, err := w.RestoreWith(t.Context(), source.file(t), RestoreOptions{}); err != nil || w.state.Namespaces["big"] != want {
 		t.Errorf("not restored: %v", err)
 	}
 }
@@ -97,7 +97,7 @@ func TestRestore_CarriesABackupOfSeveralChunks(t *testing.T) {
 func TestRestore_InconsistentStateNeverReachesRaft(t *testing.T) {
 	source := newWorld(t)
 	source.state.Accounts = &account.Accounts{Bindings: []account.RoleBinding{{Role: "dev", User: "nobody"}}}
-	if _, err := newWorld(t).Restore(t.Context(), source.file(t), false); !errors.Is(err, registry.ErrInvalid) {
+	if _, err := newWorld(t).RestoreWith(t.Context(), source.file(t), RestoreOptions{}); !errors.Is(err, registry.ErrInvalid) {
 		t.Errorf("got %v", err)
 	}
 }
@@ -108,11 +108,11 @@ func TestRestore_OneAtATimeUnlessAbandoned(t *testing.T) {
 		if err := w.upload(t.Context(), "first", w.file(t)); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := w.Restore(t.Context(), w.file(t), false); !errors.Is(err, registry.ErrOverloaded) {
+		if _, err := w.RestoreWith(t.Context(), w.file(t), RestoreOptions{}); !errors.Is(err, registry.ErrOverloaded) {
 			t.Errorf("beside another: %v", err)
 		}
 		time.Sleep(abandonAfter)
-		if _, err := w.Restore(t.Context(), w.file(t), false); err != nil {
+		if _, err := w.RestoreWith(t.Context(), w.file(t), RestoreOptions{}); err != nil {
 			t.Errorf("after the other fell silent: %v", err)
 		}
 		if _, err := w.ask(t.Context(), request{ID: "first", Step: stepPrepare}); err == nil {

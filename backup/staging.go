@@ -44,7 +44,7 @@ type answer struct {
 	Failure string
 }
 
-// Answer carries out one step of a restore on the leader, for the node that runs Restore.
+// Answer carries out one step of a restore on the leader, for the node that runs RestoreWith.
 func (s *Service) Answer(ctx context.Context, payload []byte) ([]byte, error) {
 	return gather.Answer(payload, "decode a step of a restore", func(q request) answer {
 		result, err := s.staging.step(ctx, q)

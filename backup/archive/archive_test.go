@@ -116,7 +116,7 @@ func TestPlan_KeepsTheContentsAndTheClustersOwn(t *testing.T) {
 		live.SetMembers(roster.Roster{{ID: "here", Address: "here:1", Incarnation: "2", State: roster.Voter}})
 		file := must(open(bytesOf(backupOf(source).Write)))
 
-		got := must(stateOf(bytesOf(must(file.Plan(live.Capture(), noon)).Write)))
+		got := must(stateOf(bytesOf(must(file.Plan(live.Capture(), noon, exact)).Write)))
 		if m := backupOf(got).Manifest; m.Digest != file.Manifest.Digest || m.ClusterID != "own" || m.Level != codec.Level {
 			t.Errorf("restored %+v from %+v", m, file.Manifest)
 		}
@@ -136,7 +136,7 @@ func TestPlan_KeepsTheContentsAndTheClustersOwn(t *testing.T) {
 
 func TestPlan_RefusesAClusterOfALowerLevel(t *testing.T) {
 	file := must(open(bytesOf(backupOf(newest()).Write)))
-	if _, err := file.Plan(released()[0].Capture(), noon); !errors.Is(err, registry.ErrUnsupported) {
+	if _, err := file.Plan(released()[0].Capture(), noon, exact); !errors.Is(err, registry.ErrUnsupported) {
 		t.Errorf("got %v", err)
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 func countKinds(snapshot []byte) map[codec.RecordKind]int {
@@ -24,7 +25,7 @@ func TestEveryRecordKind_PassesThroughSnapshotBackupAndRestore(t *testing.T) {
 	written := countKinds(bytesOf(source.Capture().Write))
 	live := state.New()
 	live.Globals = codec.Globals{ClusterID: "own", Level: codec.Level}
-	plan := must(must(open(bytesOf(backupOf(source).Write))).Plan(live.Capture(), noon))
+	plan := must(must(open(bytesOf(backupOf(source).Write))).Plan(live.Capture(), noon, exact))
 	restored := countKinds(bytesOf(must(stateOf(bytesOf(plan.Write))).Capture().Write))
 
 	for _, kind := range codec.RecordKinds() {
@@ -37,3 +38,5 @@ func TestEveryRecordKind_PassesThroughSnapshotBackupAndRestore(t *testing.T) {
 		}
 	}
 }
+
+var exact = apiv1.RestoreOptions{Exact: true}

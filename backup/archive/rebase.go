@@ -10,6 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 )
@@ -35,7 +36,7 @@ type Plan struct {
 	Index uint64
 	// Replaces is what the cluster holds now.
 	Replaces Contents
-	// KeepsAccounts starts as the function of that name says. A caller may set it too.
+	// KeepsAccounts is what the function of that name says.
 	KeepsAccounts bool
 
 	file    *File
@@ -48,7 +49,7 @@ type Plan struct {
 // Plan rebases the backup onto the live state of a cluster, which keeps its id, members and
 // feature level. It returns registry.ErrUnsupported when the cluster's level is too low,
 // and registry.ErrNotReady before it has an id.
-func (f *File) Plan(live *state.Capture, now time.Time) (*Plan, error) {
+func (f *File) Plan(live *state.Capture, now time.Time, want apiv1.RestoreOptions) (*Plan, error) {
 	if live.Header.ClusterID == "" {
 		return nil, registry.ErrNotReady.Because("the cluster is still forming")
 	}
@@ -75,7 +76,7 @@ func (f *File) Plan(live *state.Capture, now time.Time) (*Plan, error) {
 		return nil, fmt.Errorf("read the present state: %w", err)
 	}
 	found.finish(live.Header)
-	p.KeepsAccounts = KeepsAccounts(f.found.side(), found.side())
+	p.KeepsAccounts = KeepsAccounts(f.found.side(), found.side(), want)
 	p.live = &found.accounts.Accounts
 	p.Replaces, p.globals = found.Contents, found.globals
 	p.globals.IndexOffset = 0 // Raft's own index jumps

@@ -92,7 +92,7 @@ func Switch(t *txn.Tx, e *command.Entry, results []command.Result) (*state.State
 	if err != nil {
 		next = nil
 	} else {
-		next.SucceedBy(t.State, accepted.RestoreSwitch)
+		next.Succeed(t.State, accepted.RestoreSwitch, e.Time)
 	}
 	for i, c := range e.Commands {
 		switch c, is := c.(command.RestoreSwitch); {

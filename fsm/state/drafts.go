@@ -32,6 +32,13 @@ func (s *State) DropDrafts(selects func(*config.Draft) bool) bool {
 	return true
 }
 
+// keepDrafts gives s, the state of a backup without drafts, those of live.
+func (s *State) keepDrafts(live *State) {
+	for _, d := range live.Configs.Drafts {
+		s.AddDraft(draft.Restored(d, &live.Configs.View, &s.Configs.View))
+	}
+}
+
 // setDrafts also gives the settled view the drafts, since no key need have changed.
 func (s *State) setDrafts(all config.Drafts) {
 	s.Configs.Drafts = all

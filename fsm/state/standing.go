@@ -7,6 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // ReplaceStandingDrain swaps the rule of one selector, with the digest and the ledger; either rule may be nil.
@@ -54,10 +55,13 @@ func (s *State) applyStandingDrains(namespaces []string) {
 	}
 }
 
-// restoreStandingDrains gives a backup's state the rules that follow its restore.
-func (s *State) restoreStandingDrains(live *State, keepLive bool) {
+// restoreStandingDrains gives a backup's state the rules that follow its restore. The leader ends rules by its clock, so that decides here too.
+func (s *State) restoreStandingDrains(live *State, keepLive bool, clockMs int64) {
 	saved := s.StandingDrains
-	restore := standing.Restore{Live: live.StandingDrains, Saved: saved, Exact: !keepLive, SameOrigin: sameOrigin(s, live), Now: live.Globals.LastTime}
+	restore := standing.Restore{Live: live.StandingDrains, Saved: saved, Exact: !keepLive, SameOrigin: sameOrigin(s, live), Now: clockMs}
+	if live.Globals.Level < command.LevelKeptDrafts {
+		restore.Now = live.Globals.LastTime
+	}
 	for _, r := range saved {
 		s.ReplaceStandingDrain(r, nil)
 	}

@@ -29,16 +29,12 @@ const (
 func (s *State) LogIndex() uint64 { return s.Index - s.Globals.IndexOffset }
 
 // Succeed turns the state of a backup into the successor of live, at the same entry of the log. It
-// takes over the cluster's id, members, webhooks, mirrors, feature level and time, and with keepAccounts its accounts.
+// takes over the cluster's id, members, webhooks, mirrors, feature level and time, and what the switch asks for.
 // A backup from before configurations or fallbacks says nothing about them, so the cluster keeps its own.
-func (s *State) Succeed(live *State, restoreID string, keepAccounts bool) {
-	s.SucceedBy(live, command.RestoreSwitch{ID: restoreID, KeepAccounts: keepAccounts})
-}
-
-// SucceedBy is Succeed with all that a switch can ask for. It does not change live, and shares its
-// immutable values.
-func (s *State) SucceedBy(live *State, c command.RestoreSwitch) {
+// clockMs is the entry's own time, which the log's may be ahead of. Succeed does not change live, and shares its immutable values.
+func (s *State) Succeed(live *State, c command.RestoreSwitch, clockMs int64) {
 	foreign, hasConfigs := s.Globals.ClusterID != live.Globals.ClusterID, s.Globals.Level >= command.LevelConfigs
+	keepsDrafts := live.Globals.Level >= command.LevelKeptDrafts && sameOrigin(s, live)
 	s.Unstage()
 	s.DropDrafts(func(*config.Draft) bool { return true })
 	s.SetMembers(live.Members)
@@ -46,7 +42,7 @@ func (s *State) SucceedBy(live *State, c command.RestoreSwitch) {
 	if c.KeepLive {
 		keepClients(s, live, foreign)
 	}
-	s.restoreStandingDrains(live, c.KeepLive)
+	s.restoreStandingDrains(live, c.KeepLive, clockMs)
 	if s.Globals.Level < command.LevelFallbacks {
 		s.SetFallbacks(live.Fallbacks)
 	}
@@ -73,6 +69,9 @@ func (s *State) SucceedBy(live *State, c command.RestoreSwitch) {
 		globals.ConfigRevision = s.keepMappings(live, foreign)
 	}
 	s.setGlobals(globals)
+	if keepsDrafts {
+		s.keepDrafts(live)
+	}
 	s.adoptOutbox(live)
 }
 

@@ -2,6 +2,7 @@ package config
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/registry"
@@ -42,7 +43,7 @@ func (d *Draft) Repinned(ops []Op, v *View) []Op {
 }
 
 func (op *Op) repin(c *Config, asOf uint64) {
-	if c.LastChange() > asOf {
+	if c.LastChange() > asOf || op.Outdated() {
 		return
 	}
 	pinned := op.IfRevision != nil && *op.IfRevision != 0
@@ -55,6 +56,16 @@ func (op *Op) repin(c *Config, asOf uint64) {
 		op.Cause.From = source.Revision
 	}
 }
+
+// outdated is the IfRevision of an operation whose key a restore has changed. No content has it. AsOf cannot
+// show that change, because a restore takes revisions back.
+const outdated = math.MaxUint64
+
+// Outdated reports whether a restore has made an operation of a draft stale for good.
+func (op *Op) Outdated() bool { return op.IfRevision != nil && *op.IfRevision == outdated }
+
+// Outdate makes an operation of a draft stale for good.
+func (op *Op) Outdate() { op.IfRevision = new(uint64(outdated)) }
 
 // Drafts ascend by id. The list is immutable.
 type Drafts []*Draft

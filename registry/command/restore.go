@@ -12,7 +12,8 @@ type RestoreChunk struct {
 }
 
 // RestoreSwitch replaces the state by the staged backup, after all other commands of its entry.
-// The cluster keeps its id, members and feature level. Result.Index is the index of the new state.
+// The cluster keeps its id, members and feature level. From LevelKeptDrafts on it also keeps its drafts, unless the
+// backup is of an unrelated cluster. Result.Index is the index of the new state.
 //
 // It may be proposed again: for the ID of the last restore it succeeds without a change. It is
 // ErrGuardFailed unless Size bytes of ID are staged, and ErrInvalid when they hold no valid state.

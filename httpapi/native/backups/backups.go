@@ -29,11 +29,6 @@ type Service interface {
 	Manifest() (apiv1.BackupManifest, error)
 	// Save writes a backup to what open returns for its size in bytes.
 	Save(open func(size int64) io.Writer) error
-	Restore(ctx context.Context, from io.Reader, allowForeign bool) (apiv1.RestoreResult, error)
-}
-
-// keeper is a Service that can keep the cluster's accounts.
-type keeper interface {
 	RestoreWith(ctx context.Context, from io.Reader, o apiv1.RestoreOptions) (apiv1.RestoreResult, error)
 }
 
@@ -91,9 +86,18 @@ func (h handlers) manifest(c *rest.Call, _ *struct{}) (m apiv1.BackupManifest, e
 
 type restoreInput struct {
 	AllowForeign bool `query:"allowForeign" doc:"Replace the services of this cluster by those of another."`
-	KeepAccounts bool `query:"keepAccounts" doc:"Keep the users, permissions, tokens and revocations of this cluster."`
+	KeepAccounts bool `query:"keepAccounts" doc:"Keep the users, permissions, tokens and revocations of this cluster. Default: true for its own backup, unless exact is set."`
 	Exact        bool `query:"exact" doc:"Also replace the ephemeral instances and Dubbo's mappings, as every restore does below feature level 9."`
 	IgnoreMemory bool `query:"ignoreMemory" doc:"Restore although the backup does not fit the memory of every member."`
+}
+
+// options tell keepAccounts=false from a request without that parameter.
+func (in *restoreInput) options(c *rest.Call) apiv1.RestoreOptions {
+	o := apiv1.RestoreOptions{AllowForeign: in.AllowForeign, Exact: in.Exact, IgnoreMemory: in.IgnoreMemory}
+	if c.Request.Gin.Query("keepAccounts") != "" {
+		o.KeepAccounts = &in.KeepAccounts
+	}
+	return o
 }
 
 func (h handlers) restore(c *rest.Call, in *restoreInput) (result apiv1.RestoreResult, err error) {
@@ -101,7 +105,7 @@ func (h handlers) restore(c *rest.Call, in *restoreInput) (result apiv1.RestoreR
 		return result, rest.Errorf(apiv1.CodeMediaType, "send the backup with Content-Type: %s", mediaType)
 	}
 	err = h.transfer(c, func() error {
-		result, err = h.restoreWith(c.Context, c.Request.Gin.Request.Body, apiv1.RestoreOptions(*in))
+		result, err = h.service.RestoreWith(c.Context, c.Request.Gin.Request.Body, in.options(c))
 		return err
 	})
 	c.Audit("backup.restore", "cluster", result.Replaced, result.Restored, err)
@@ -109,17 +113,4 @@ func (h handlers) restore(c *rest.Call, in *restoreInput) (result apiv1.RestoreR
 		err = rest.Errorf(apiv1.CodeConflict, "%v", err)
 	}
 	return result, err
-}
-
-func (h handlers) restoreWith(ctx context.Context, from io.Reader, o apiv1.RestoreOptions) (apiv1.RestoreResult, error) {
-	if k, can := h.service.(keeper); can {
-		return k.RestoreWith(ctx, from, o)
-	}
-	if o.KeepAccounts {
-		return apiv1.RestoreResult{}, registry.ErrUnsupported.Because("this node cannot keep the accounts")
-	}
-	if o.Exact {
-		return apiv1.RestoreResult{}, registry.ErrUnsupported.Because("this node cannot choose an exact restore")
-	}
-	return h.service.Restore(ctx, from, o.AllowForeign)
 }

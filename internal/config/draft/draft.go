@@ -1,5 +1,5 @@
 // Package draft has the rules for changes of configurations that wait for an approval: what a draft may hold,
-// when it is stale, and who may do what with it. It is pure. All in this file is a rule of Apply, limits and
+// when it is stale, and who may do what with it. It is pure. All in this file and in restore.go is a rule of Apply, limits and
 // weights included.
 package draft
 
@@ -103,6 +103,9 @@ func Stale(d *config.Draft, change []config.Op, view *config.View) error {
 		return changedBy(key, c.Version(c.LastChange()))
 	}
 	for _, op := range d.Repinned(change, view) {
+		if op.Outdated() {
+			return changedBy(key, nil)
+		}
 		if op.Refusal(c) != nil { // the history has lost the version that deleted it
 			return registry.ErrGuardFailed.Because("configuration " + key.String() + " has been deleted since the draft was made")
 		}

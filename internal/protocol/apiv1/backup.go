@@ -30,12 +30,12 @@ type RestoreResult struct {
 	Index         uint64           `json:"index" doc:"An index at which the cluster holds the backup."`
 	Restored      BackupManifest   `json:"restored"`
 	Replaced      BackupContents   `json:"replaced"`
-	KeptAccounts  bool             `json:"keptAccounts" doc:"The cluster kept its own accounts: on request, or because the backup had no administrator with a chosen password."`
+	KeptAccounts  bool             `json:"keptAccounts" doc:"The cluster kept its own accounts: because the backup is its own, on request, or because the backup had no administrator with a chosen password."`
 	KeptLive      bool             `json:"keptLive" doc:"The cluster kept its ephemeral instances and Dubbo's mappings. False for an exact restore."`
 	MemoryUnknown []string         `json:"memoryUnknown,omitempty" doc:"Members that did not tell their memory, so the backup may not fit there."`
 	Revived       *RevivedAccounts `json:"revived,omitempty" doc:"Absent when the restore gave nobody more access."`
 
-	DroppedDrafts int `json:"droppedDrafts,omitempty" doc:"Drafts of configurations that the cluster had. Backups hold none."`
+	DroppedDrafts int `json:"droppedDrafts,omitempty" doc:"Drafts of configurations that the cluster has lost, as it does with another cluster's backup. Backups hold none."`
 
 	LeftOut      int          `json:"leftOut,omitempty" doc:"Ephemeral instances of the backup that were left out, because the fallback of their service has available instances."`
 	LeftOutAmong []ServiceKey `json:"leftOutAmong,omitempty" doc:"Their services."`
@@ -45,8 +45,9 @@ type RestoreResult struct {
 type RestoreOptions struct {
 	// AllowForeign replaces the services of a cluster by those of another.
 	AllowForeign bool
-	// KeepAccounts keeps the cluster's users, permissions, tokens and revocations.
-	KeepAccounts bool
+	// KeepAccounts says whether the cluster keeps its users, permissions, tokens and revocations. With nil it does
+	// so if the backup is its own and the restore is not Exact.
+	KeepAccounts *bool
 	// Exact also replaces what running clients have registered. Below feature level 9 every restore does.
 	Exact bool
 	// IgnoreMemory restores a backup that does not fit the memory of every member.

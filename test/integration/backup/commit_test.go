@@ -197,10 +197,10 @@ func accountsAfterRestore(t *testing.T, r *rig) {
 		Users: []string{"deleted"}, Passwords: []string{"changed"}, Logins: []string{"left"}, Tokens: []string{"ci"},
 		Permissions: []string{"r on dev:*:* for dev"},
 	}
-	if got := restore("", http.StatusOK).Revived; !reflect.DeepEqual(got, want) {
+	if got := restore("?keepAccounts=false", http.StatusOK).Revived; !reflect.DeepEqual(got, want) {
 		t.Errorf("revived %+v, want %+v", got, want)
 	}
-	if again := restore("", http.StatusOK).Revived; again != nil {
+	if again := restore("?keepAccounts=false", http.StatusOK).Revived; again != nil {
 		t.Errorf("revived a second time: %+v", again)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/backup"
 	"github.com/rollcall-io/rollcall/backup/archive"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
@@ -22,7 +23,7 @@ func (r *rig) installAlone(file []byte) (alone *cluster.Member) {
 	r.Until("a leader that installs", func() bool {
 		leader := r.Leader()
 		var snapshot bytes.Buffer
-		plan, err := f.Plan(leader.Node.State().Capture(), time.Now())
+		plan, err := f.Plan(leader.Node.State().Capture(), time.Now(), backup.RestoreOptions{Exact: true})
 		if err != nil || plan.Write(&snapshot) != nil {
 			r.t.Fatal("no snapshot: ", err)
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/backup"
 	"github.com/rollcall-io/rollcall/backup/archive"
 	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/raftnode/store"
@@ -28,7 +29,7 @@ func must[T any](v T, err error) T {
 
 // planOn plans the restore of file as the leader m would now.
 func planOn(m *cluster.Member, file []byte) *archive.Plan {
-	return must(must(archive.Open(bytes.NewReader(file), int64(len(file)))).Plan(m.Node.State().Capture(), time.Now()))
+	return must(must(archive.Open(bytes.NewReader(file), int64(len(file)))).Plan(m.Node.State().Capture(), time.Now(), backup.RestoreOptions{Exact: true}))
 }
 
 // leaveSnapshot gives the stopped m the directory of a leader that was killed while it loaded a

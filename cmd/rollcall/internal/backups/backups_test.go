@@ -102,10 +102,10 @@ func TestRestore_NamesWhatItRevivesOrKeepsTheAccounts(t *testing.T) {
 		s.Must("backup save $DIR/a")
 		commit(command.UserDelete{Name: "mallory"})
 
-		s.Fails("backup restore $DIR/a --yes --undo-file $DIR/1 --keep-accounts", 0, "the cluster kept its accounts")
+		s.Fails("backup restore $DIR/a --yes --undo-file $DIR/1", 0, "the cluster kept its accounts")
 		if _, found := m.Node.State().Accounts().User("mallory"); found {
 			t.Error("a deleted user is back")
 		}
-		s.Fails("backup restore $DIR/a --yes --undo-file $DIR/2", 0, "user  mallory")
+		s.Fails("backup restore $DIR/a --yes --undo-file $DIR/2 --keep-accounts=false", 0, "user  mallory")
 	})
 }

@@ -3,6 +3,7 @@ package backups
 import (
 	"context"
 
+	"github.com/rollcall-io/rollcall/backup/archive"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
@@ -11,8 +12,8 @@ import (
 )
 
 // warnOfLostDrafts comes before the question, because the undo file does not hold drafts either.
-func warnOfLostDrafts(ctx context.Context, s *cli.Session, level uint32) {
-	if level < command.LevelDrafts {
+func warnOfLostDrafts(ctx context.Context, s *cli.Session, backup, live archive.Contents) {
+	if live.Level < command.LevelDrafts || archive.KeepsDrafts(backup, live) {
 		return
 	}
 	var page apiv1.Page[apiv1.ConfigDraft]

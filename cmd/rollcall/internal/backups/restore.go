@@ -26,19 +26,20 @@ import (
 )
 
 type restorer struct {
-	allowForeign, keepAccounts, exact, ignoreMemory bool
-	undoFile, reason                                string
+	allowForeign, exact, ignoreMemory bool
+	undoFile, reason                  string
 	// onlyExact says that the cluster's feature level knows no other restore.
 	onlyExact bool
-	// credentials are those of the plan.
-	credentials outline.Credentials
+	// keepsAccounts and credentials are those of the plan.
+	keepsAccounts bool
+	credentials   outline.Credentials
 }
 
 func restoreCommand() *cobra.Command {
 	var r restorer
 	cmd := cli.Remote(&cobra.Command{
 		Use: "restore FILE", Short: "Restore a backup, and keep the instances of running clients",
-		Long: `Replace configurations, persistent instances, overrides, settings and accounts by those of a backup.
+		Long: `Replace configurations, persistent instances, overrides and settings by those of a backup.
 The cluster keeps its id and members, the ephemeral instances of running clients with their overrides,
 and Dubbo's mappings. The backup's ephemeral instances go only to services without a healthy instance
 whose fallback has no available instance.
@@ -50,9 +51,9 @@ that the backup lacks, and brings back those that have ended since.
 A v1 or v2 hook that sets "enabled" on a persistent instance registered over HTTP changes the
 registration. That is no drain, so every restore undoes it; use "rollcall drain" instead.
 
-Accounts, passwords and tokens that were removed or changed since the backup work again, and newer
-API tokens, such as a link's, are deleted. The plan lists both. --keep-accounts keeps the present ones
-instead. A signing key that the cluster has replaced never comes back.
+With its own backup, the cluster keeps its accounts, tokens and drafts. Another cluster's backup,
+--exact or --keep-accounts=false brings the backup's accounts, and the plan lists what that revives
+and deletes. A signing key that the cluster has replaced never comes back.
 
 The command verifies the file, lists what it changes, asks, and saves the present state to
 an undo file before it changes anything. The undo file of an encrypted backup is encrypted to
@@ -64,12 +65,23 @@ the key that opened the backup, unless --recipient names others.`,
 	addRecipientFlags(cmd, "the undo file")
 	f := cmd.Flags()
 	f.BoolVar(&r.allowForeign, "allow-foreign", false, "take the backup of another cluster although this one has services or configurations")
-	f.BoolVar(&r.keepAccounts, "keep-accounts", false, "keep the cluster's users, permissions, tokens and revocations")
-	f.BoolVar(&r.exact, "exact", false, "also replace the instances of running clients and Dubbo's mappings, end newer drains and bring back ended ones")
+	f.Bool(keepAccountsFlag, false, "keep the cluster's users, permissions, tokens and revocations (default: with its own backup, unless --exact)")
+	f.BoolVar(&r.exact, "exact", false, "also replace accounts, the instances of running clients and Dubbo's mappings, end newer drains and bring back ended ones")
 	f.BoolVar(&r.ignoreMemory, "ignore-memory", false, "restore although it does not fit the memory of every member")
 	f.StringVar(&r.undoFile, "undo-file", "", "new `file` for the present state, - for the standard output (default: before-restore-TIME.rcbak)")
 	f.StringVar(&r.reason, "reason", "", "why, for the audit log")
 	return cmd
+}
+
+const keepAccountsFlag = "keep-accounts"
+
+// accountsChoice is nil if the user has left it to the default.
+func accountsChoice(s *cli.Session) *bool {
+	if !s.Cmd.Flags().Changed(keepAccountsFlag) {
+		return nil
+	}
+	keep, _ := s.Cmd.Flags().GetBool(keepAccountsFlag)
+	return &keep
 }
 
 // saveUndo asks for confirmation and saves the present state. It returns the name of that file.
@@ -105,10 +117,13 @@ func (r *restorer) saveUndo(ctx context.Context, s *cli.Session, b loaded) (stri
 
 // undoFlags make the undo replace what this restore replaces, and no more.
 func (r *restorer) undoFlags() (flags []string) {
-	if r.exact || r.onlyExact {
+	exact := r.exact || r.onlyExact
+	if exact {
 		flags = append(flags, "--exact")
 	}
-	if r.keepAccounts {
+	if !r.keepsAccounts {
+		flags = append(flags, "--keep-accounts=false")
+	} else if exact {
 		flags = append(flags, "--keep-accounts")
 	}
 	if r.ignoreMemory {
@@ -117,10 +132,11 @@ func (r *restorer) undoFlags() (flags []string) {
 	return flags
 }
 
-// query names an option only if it is needed: older nodes refuse the parameter.
+// query always says what the plan does with the accounts, because a 1.4.0 node has another default. It names the
+// other options only if they are needed: older nodes refuse the parameter.
 func (r *restorer) query() url.Values {
-	query := api.Query("allowForeign", strconv.FormatBool(r.allowForeign), "reason", r.reason)
-	for name, set := range map[string]bool{"keepAccounts": r.keepAccounts, "exact": r.exact && !r.onlyExact, "ignoreMemory": r.ignoreMemory} {
+	query := api.Query("allowForeign", strconv.FormatBool(r.allowForeign), "keepAccounts", strconv.FormatBool(r.keepsAccounts), "reason", r.reason)
+	for name, set := range map[string]bool{"exact": r.exact && !r.onlyExact, "ignoreMemory": r.ignoreMemory} {
 		if set {
 			query.Set(name, "true")
 		}
@@ -170,10 +186,10 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 		s.Note("the memory of %s is unknown, so the backup may not fit there: check with `rollcall members`", strings.Join(result.MemoryUnknown, ", "))
 	}
 	switch {
-	case r.keepAccounts:
-		s.Note("the cluster kept its accounts, tokens and revocations")
-	case result.KeptAccounts:
+	case result.KeptAccounts && r.expectsAccounts(s, result.RestoreResult):
 		s.Note("the backup has no administrator with a chosen password, so the cluster kept its own accounts")
+	case result.KeptAccounts:
+		s.Note("the cluster kept its accounts, tokens and revocations")
 	case b.outline.LacksSigningKey() && b.Users > 0:
 		s.Note("the users are now those of the backup, and admin has kept its password")
 	case b.Users > 0:
@@ -184,6 +200,14 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 	}
 	noteSigningKey(s, r.credentials, b.ClusterID)
 	return done(s, undo, result, "restored %s: %s", b.File, b.summary())
+}
+
+// expectsAccounts reports whether the command line stands for a restore of the backup's accounts.
+func (r *restorer) expectsAccounts(s *cli.Session, result apiv1.RestoreResult) bool {
+	if keep := accountsChoice(s); keep != nil {
+		return !*keep
+	}
+	return r.exact || !archive.IsOwn(result.Restored.ClusterID, result.Replaced.ClusterID)
 }
 
 func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error {
@@ -197,7 +221,8 @@ func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error 
 	}
 	r.onlyExact = now.Level < command.LevelLiveClients
 	exact := r.exact || r.onlyExact
-	changes, err := changesOf(ctx, s, b.outline, outline.Restore{Exact: exact, KeepAccounts: r.keepAccounts, NowMs: now.Created.UnixMilli(), Saved: b.state})
+	asked := apiv1.RestoreOptions{Exact: r.exact, KeepAccounts: accountsChoice(s)}
+	changes, err := changesOf(ctx, s, b.outline, outline.Restore{Exact: exact, Asked: asked, NowMs: now.Created.UnixMilli(), Saved: b.state})
 	if err != nil {
 		return fmt.Errorf("nothing was restored, because the present state could not be compared: %w", err)
 	}
@@ -207,13 +232,13 @@ func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error 
 	if !changes.None() || changes.Skips() || changes.ReplacesDrains() {
 		fmt.Fprint(s.Cmd.ErrOrStderr(), "\n", listChanges(changes), "\n")
 	}
-	r.credentials = changes.Credentials
+	r.keepsAccounts, r.credentials = changes.KeepsAccounts, changes.Credentials
 	r.warn(s, now, b, changes)
 	warnOfEndedFailovers(s, changes)
 	warnOfSwitches(s, changes)
 	warnOfEndedLogins(s, changes.Credentials)
 	warnOfLostTokens(ctx, s, changes.LostTokens)
-	warnOfLostDrafts(ctx, s, now.Level)
+	warnOfLostDrafts(ctx, s, b.BackupContents, now.BackupContents)
 	if exact {
 		return s.Confirm("Replace everything in the cluster by the backup?")
 	}

@@ -9,10 +9,11 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/backups/outline"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
-type verifier struct{ live, exact, keepAccounts bool }
+type verifier struct{ live, exact bool }
 
 func verifyCommand() *cobra.Command {
 	var v verifier
@@ -26,14 +27,15 @@ by itself, such as health.`,
 	f := cmd.Flags()
 	f.BoolVar(&v.live, "live", false, "also compare with the cluster; exit 7 if a restore would change it")
 	f.BoolVar(&v.exact, "exact", false, "with --live, allow for nothing: the digests must be equal")
-	f.BoolVar(&v.keepAccounts, "keep-accounts", false, "with --live, allow for the cluster's own accounts")
-	cmd.MarkFlagsMutuallyExclusive("exact", "keep-accounts")
+	f.Bool(keepAccountsFlag, false, "with --live, allow for the cluster's own accounts (default: with its own backup)")
+	cmd.MarkFlagsMutuallyExclusive("exact", keepAccountsFlag)
 	addIdentityFlag(cmd)
 	return cmd
 }
 
 func (v *verifier) run(ctx context.Context, s *cli.Session, b loaded, file *io.SectionReader) error {
-	if !v.live && (v.exact || v.keepAccounts) {
+	asked := apiv1.RestoreOptions{KeepAccounts: accountsChoice(s)}
+	if !v.live && (v.exact || asked.KeepAccounts != nil) {
 		return cli.Usagef("--exact and --keep-accounts say how --live compares: add --live")
 	}
 	if !v.live {
@@ -53,8 +55,9 @@ func (v *verifier) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 	differences := comparison(ownCounts(ctx, s, now, own))
 	// Below that level a restore keeps no instance, so the digests are equal after one.
 	onlyExact := now.Level < command.LevelLiveClients
-	if !v.exact && (!onlyExact || v.keepAccounts) {
-		changes, err := changesOf(ctx, s, own.outline, outline.Restore{Exact: onlyExact, KeepAccounts: v.keepAccounts, NowMs: now.Created.UnixMilli()})
+	allowsAccounts := asked.KeepAccounts != nil && *asked.KeepAccounts
+	if !v.exact && (!onlyExact || allowsAccounts) {
+		changes, err := changesOf(ctx, s, own.outline, outline.Restore{Exact: onlyExact, Asked: asked, NowMs: now.Created.UnixMilli()})
 		if err != nil {
 			return err
 		}
@@ -76,6 +79,6 @@ func (v *verifier) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 
 // keepsKey only explains a difference, so it is false if the cluster cannot be read.
 func keepsKey(ctx context.Context, s *cli.Session, own loaded, nowMs int64) bool {
-	changes, err := changesOf(ctx, s, own.outline, outline.Restore{Exact: true, NowMs: nowMs})
+	changes, err := changesOf(ctx, s, own.outline, outline.Restore{Exact: true, Asked: apiv1.RestoreOptions{Exact: true}, NowMs: nowMs})
 	return err == nil && changes.Credentials.KeepsKey
 }

@@ -236,8 +236,12 @@ func TestLeakedBackup_IsWorthlessAfterTheRunbook(t *testing.T) {
 		s.everywhere("the access key", signed("shop", secret), false)
 		s.everywhere("the API token", bearer(apiToken), false)
 
-		s.says("backup restore leaked.rcbak", 1, `(?s)bring back +the backup's password of admin\nbring back +API token ci\nbring back +API token shop.*also for an undo.*nothing was changed`)
-		s.says("backup restore leaked.rcbak --yes", 0, `(?s)kept its present one.*undoing a restore.*access keys derive from a replaced signing key.*: shop`)
+		s.Must("backup restore leaked.rcbak --yes --undo-file undo")
+		refused()
+		s.everywhere("the API token after a restore", bearer(apiToken), false)
+
+		s.says("backup restore leaked.rcbak --keep-accounts=false", 1, `(?s)bring back +the backup's password of admin\nbring back +API token ci\nbring back +API token shop.*also for an undo.*nothing was changed`)
+		s.says("backup restore leaked.rcbak --keep-accounts=false --yes", 0, `(?s)kept its present one.*undoing a restore.*access keys derive from a replaced signing key.*: shop`)
 		t.Setenv(cli.EnvPassword, adminSecret)
 		time.Sleep(time.Second)
 		refused()

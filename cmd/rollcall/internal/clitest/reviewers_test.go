@@ -30,7 +30,7 @@ permissions:
 	})
 }
 
-func TestDrafts_AreInNoArchiveAndARestoreCountsThem(t *testing.T) {
+func TestDrafts_AreInNoArchive(t *testing.T) {
 	withAccounts(t, func(*server.Options) {}, func(t *testing.T, s twoSites) {
 		const drafted = "unapproved"
 		op := config.Op{Action: config.Put, Key: config.NewKey("", "shop", drafted), Value: config.Value{Content: drafted}, IfRevision: new(uint64)}
@@ -49,9 +49,5 @@ func TestDrafts_AreInNoArchiveAndARestoreCountsThem(t *testing.T) {
 				t.Errorf("%s shows the draft", file.Name)
 			}
 		}
-		s.Must("backup save a --context west")
-		s.says("backup restore a --context west", 1, "(?s)drops 1 draft .*not confirmed")
-		s.says("backup restore a --yes --context west", 0, "dropped 1 draft ")
-		s.neverSays("backup restore a --yes --context west", "draft")
 	})
 }

@@ -128,11 +128,11 @@ func TestRestore_NamesTheTokensThatItDeletesBeforeItAsks(t *testing.T) {
 		s.token(s.west, "over", day, time.Second)
 		time.Sleep(5 * time.Second)
 
-		const restore = "backup restore a --context west"
+		const restore = "backup restore a --context west --keep-accounts=false"
 		s.says(restore, 1, "(?s)delete +API token renewed\n.*delete +API token spare\n.*in use: renewed\\..*link l.*--keep-accounts.*not confirmed")
 		s.neverSays(restore, "token over")
 		s.neverSays(restore, "token link")
-		s.neverSays(restore+" --keep-accounts", "renewed")
+		s.neverSays("backup restore a --context west", "renewed")
 	})
 }
 

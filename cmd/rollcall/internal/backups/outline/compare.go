@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/backup/archive"
 	"github.com/rollcall-io/rollcall/internal/codec/lineage"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/registry"
@@ -16,7 +17,9 @@ import (
 
 // Restore says how a backup would be restored.
 type Restore struct {
-	Exact, KeepAccounts bool
+	// Exact is also true below the feature level that knows another restore, whatever was asked for.
+	Exact bool
+	Asked apiv1.RestoreOptions
 	// NowMs is the cluster's time. Overrides that have ended by then do not count.
 	NowMs int64
 	// Saved has the backup's services. Without it, Changes has no Failovers.
@@ -25,8 +28,8 @@ type Restore struct {
 
 // Changes are what a restore would do. The lists are sorted.
 type Changes struct {
-	// ReplacesAccounts says that the backup's accounts differ from the cluster's, and take their place.
-	ReplacesAccounts bool
+	// KeepsAccounts says that the cluster's accounts stay. ReplacesAccounts says that the backup's take their place, and differ.
+	KeepsAccounts, ReplacesAccounts bool
 	// Refusal, unless nil, is why the cluster would not take the backup.
 	Refusal error
 	// Changed, Deleted and Created are configurations.
@@ -103,8 +106,8 @@ func Compare(live, backup *Outline, r Restore) Changes {
 		c.KeepsHold = hold.AfterRestore(backup.globals.ConfigRevision) == config.HoldSet
 		c.EndsHold = hold == config.HoldSet && !c.KeepsHold
 	}
-	keepsAccounts := r.KeepAccounts || archive.KeepsAccounts(backup.side(), live.side())
-	if saved := backup.credentials.OrFirstUserOf(&live.credentials); !keepsAccounts && saved.Key != "" {
+	c.KeepsAccounts = archive.KeepsAccounts(backup.side(), live.side(), r.Asked)
+	if saved := backup.credentials.OrFirstUserOf(&live.credentials); !c.KeepsAccounts && saved.Key != "" {
 		c.ReplacesAccounts = live.accounts != backup.accounts
 		c.accounts(saved)
 	}

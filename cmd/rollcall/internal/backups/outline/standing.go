@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // StandingDrains are what a restore would do to those rules.
@@ -17,7 +18,10 @@ type StandingDrains struct {
 }
 
 func (c *comparison) standingDrains() {
-	live, now := c.live.standing, c.live.globals.LastTime
+	live, now := c.live.standing, c.NowMs
+	if c.live.globals.Level < command.LevelKeptDrafts {
+		now = c.live.globals.LastTime
+	}
 	next := standing.Restore{Live: live, Saved: c.backup.standing, Exact: c.Exact, SameOrigin: c.sameOrigin, Now: now}.Rules()
 	c.drains = next
 	for _, r := range live {

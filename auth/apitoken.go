@@ -119,8 +119,13 @@ func (s scope) coversService(r Resource, action Action) bool {
 }
 
 // tokenAllows grants a known kind only to a token that was made for it: configurations hold secrets.
-func tokenAllows(t *account.APIToken, r Resource, action Action, need extent) bool {
-	return strings.IndexByte(r.Kind.rules().tokenActions(t), byte(action)) >= 0 && slices.ContainsFunc(t.Namespaces, func(id string) bool {
+// The Resource of by is the token's namespace that decides.
+func tokenAllows(t *account.APIToken, r Resource, action Action, need extent) (by account.Permission, allowed bool) {
+	i := slices.IndexFunc(t.Namespaces, func(id string) bool {
 		return id == account.AllNamespaces || need.namespace(plainNamespace(id), plainNamespace(r.Namespace))
 	})
+	if i < 0 || strings.IndexByte(r.Kind.rules().tokenActions(t), byte(action)) < 0 {
+		return by, false
+	}
+	return account.Permission{Resource: t.Namespaces[i]}, true
 }

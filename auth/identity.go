@@ -141,7 +141,7 @@ func (a *Authority) Authorize(id Identity, action Action, r Resource) error {
 	return err
 }
 
-// permission is Authorize, and also returns the permission of a role if one was needed.
+// permission is Authorize, and also returns the permission that decides.
 func (a *Authority) permission(id Identity, action Action, r Resource) (account.Permission, error) {
 	return a.decide(id, action, r, allOf)
 }
@@ -159,7 +159,7 @@ func (a *Authority) decide(id Identity, action Action, r Resource, need extent) 
 	case !id.scope.covers(r, action):
 		return by, ErrSignatureInvalid
 	case id.token != "":
-		allowed = tokenAllows(accounts.Token(id.token), r, action, need)
+		by, allowed = tokenAllows(accounts.Token(id.token), r, action, need)
 	default:
 		by, allowed = allowedBy(accounts, id.Name, r, action, need)
 	}

@@ -167,7 +167,7 @@ func (c Calls) may(p account.Proof, action Action, r Resource) (account.Grant, e
 	return who.may(action, r)
 }
 
-// grant implements account.Grant. by is zero for an API token, whose rights never change.
+// grant implements account.Grant. For an API token, by has only the namespace, since a token can lose one.
 type grant struct {
 	authority *Authority
 	id        Identity
@@ -181,8 +181,11 @@ func (g grant) Holds() bool {
 		return false
 	}
 	accounts, err := g.authority.present(g.id)
-	if err != nil || g.by.Role == "" {
-		return err == nil
+	if err != nil {
+		return false
+	}
+	if g.id.token != "" {
+		return slices.Contains(accounts.Token(g.id.token).Namespaces, g.by.Resource)
 	}
 	_, found := slices.BinarySearchFunc(accounts.Permissions, g.by, account.Permission.Compare)
 	return (found || g.by.Role == account.RoleAdmin) && accounts.Holds(g.id.Name, g.by.Role)

@@ -223,7 +223,7 @@ func TestDraft_IDsAreNeverGivenOutAgain(t *testing.T) {
 	n.ok(draft.Change{Discard: last})
 	next := n.store(draftOf("ann", putConfig("d", "1"))).ID
 	n.all(restoreSteps("r", file, false)...)
-	n.wantDrafts()
+	n.wantDrafts("a", "b", "d")
 	if restored := n.store(draftOf("ann", putConfig("e", "1"))).ID; next <= last || restored <= next {
 		t.Errorf("the ids are %d, %d and %d", last, next, restored)
 	}
@@ -256,7 +256,7 @@ func TestDraft_LimitsOfTheCluster(t *testing.T) {
 			}
 			break
 		}
-		n.ok(command.NamespaceDelete{ID: "dev"})
+		n.ok(command.NamespaceDelete{ID: "dev", Confirmed: true})
 		n.wantDrafts()
 		if left := n.Meter().Summary().Bytes - empty; left != 0 {
 			t.Errorf("%d bytes are left", left)

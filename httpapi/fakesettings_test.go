@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/config/dependents"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -21,6 +22,8 @@ func (f *fake) Namespaces() []registry.Namespace {
 	defer f.mu.RUnlock()
 	return slices.Clone(f.settings.namespaces)
 }
+
+func (f *fake) Dependents(string) dependents.Outlook { return dependents.Outlook{} }
 
 func (f *fake) Accounts() *account.Accounts {
 	f.mu.RLock()

@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/internal/loader"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
+	"github.com/rollcall-io/rollcall/internal/config/dependents"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
@@ -40,6 +41,8 @@ type Reader interface {
 	NamespaceIDs() []string
 	// Namespaces are the records of namespaces made by hand.
 	Namespaces() []registry.Namespace
+	// Dependents is what the deletion of a namespace would meet.
+	Dependents(namespace string) dependents.Outlook
 	// Counts are the numbers of services and of instances.
 	Counts() (services, instances int)
 	// Switches are the replicated settings.

@@ -75,14 +75,11 @@ func purgeConfig(t *txn.Tx, c *config.Config) {
 	t.State.ReplaceConfig(config.Replacement{Key: c.Key, Before: c})
 }
 
-// configsIn counts the live configurations of a namespace, and lists those that are only a history.
-func configsIn(t *txn.Tx, namespace string) (live int, deleted []*config.Config) {
+func liveConfigsIn(t *txn.Tx, namespace string) (n int) {
 	for c := range t.State.Configs.StoredIn(namespace) {
 		if c.Live() {
-			live++
-		} else {
-			deleted = append(deleted, c)
+			n++
 		}
 	}
-	return live, deleted
+	return n
 }

@@ -1,12 +1,12 @@
 package apply
 
 import (
-	"slices"
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/config/dependents"
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -44,16 +44,17 @@ func namespaceDelete(t *txn.Tx, c command.NamespaceDelete) command.Result {
 	record, found := t.State.Namespaces[c.ID]
 	known := t.State.Reg.Known(c.ID)
 	_, limited := t.State.Quotas.Of(c.ID)
-	configs, histories := configsIn(t, c.ID)
+	configs := liveConfigsIn(t, c.ID)
+	set := dependents.Of(c.ID, &t.State.Configs.View, t.State.Accounts, t.State.Fallbacks)
 	if n := len(t.State.StandingDrains.In(c.ID)); n > 0 { // clients can register there again at any time
 		return t.Refuse(registry.ErrNamespaceNotEmpty.Because("namespace holds " + strconv.Itoa(n) + " standing drains"))
 	}
 	if err := unlessFallback(t, c.ID); err != nil {
 		return t.Refuse(err)
 	}
-	inside := func(d *config.Draft) bool { return d.Namespace() == c.ID }
-	drafted := slices.ContainsFunc(t.State.Configs.Drafts, inside)
-	if !found && !known && !limited && !drafted && configs+len(histories) == 0 {
+	exists := found || known || limited || configs+len(set.Drafts)+len(set.Histories) > 0
+	onlyNamed := (c.Confirmed || c.Cautious) && len(set.Items()) > 0
+	if !exists && !onlyNamed {
 		return t.Refuse(registry.ErrNamespaceNotFound)
 	}
 	if services > 0 {
@@ -62,10 +63,16 @@ func namespaceDelete(t *txn.Tx, c command.NamespaceDelete) command.Result {
 	if configs > 0 {
 		return t.Refuse(registry.ErrNamespaceNotEmpty.Because("namespace holds " + strconv.Itoa(configs) + " configurations"))
 	}
-	for _, history := range histories {
+	if t.State.Globals.Level >= command.LevelNamespaceAccess {
+		if err := set.Refusal(c); err != nil {
+			return t.Refuse(err)
+		}
+		endAccess(t, set)
+	}
+	for _, history := range set.Histories {
 		purgeConfig(t, history)
 	}
-	t.State.DropDrafts(inside)
+	t.State.DropDrafts(func(d *config.Draft) bool { return d.Namespace() == c.ID })
 	if known {
 		t.Services.ForgetNamespace(c.ID)
 	}
@@ -76,6 +83,14 @@ func namespaceDelete(t *txn.Tx, c command.NamespaceDelete) command.Result {
 		t.State.SetQuota(registry.Quota{Namespace: c.ID})
 	}
 	return t.Done(true)
+}
+
+// endAccess leaves nothing by which others could reach a later namespace with the same id.
+func endAccess(t *txn.Tx, set dependents.Set) {
+	setAccounts(t, set.WithoutAccess(t.State.Accounts))
+	for _, r := range set.Fallbacks {
+		_ = t.SetFallback(set.WithoutSource(r)) // only a rule that grows can exceed a limit
+	}
 }
 
 func setNamespace(t *txn.Tx, n registry.Namespace) {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/config/dependents"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -18,6 +19,7 @@ type emptyNode struct {
 }
 
 func (*emptyNode) Instance(registry.InstanceKey) *registry.Instance { return nil }
+func (*emptyNode) Dependents(string) dependents.Outlook             { return dependents.Outlook{} }
 func (*emptyNode) Namespaces() []registry.Namespace                 { return nil }
 
 func (n *emptyNode) Propose(context.Context, command.Command) (command.Result, error) {

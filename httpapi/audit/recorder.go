@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/config/dependents"
 	"github.com/rollcall-io/rollcall/internal/config/draft"
 	"github.com/rollcall-io/rollcall/internal/observe/note"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -46,6 +47,7 @@ type State interface {
 	Service(registry.ServiceKey) *registry.Service
 	Instance(registry.InstanceKey) *registry.Instance
 	Namespaces() []registry.Namespace
+	Dependents(namespace string) dependents.Outlook
 	Switches() registry.Switches
 	Accounts() *account.Accounts
 }

@@ -76,7 +76,7 @@ func (w *Recorder) adminSubjectOf(c command.Command) subject {
 	case command.NamespaceUpdate:
 		return w.namespace("namespace.update", c.Namespace.ID)
 	case command.NamespaceDelete:
-		return w.namespace("namespace.delete", c.ID)
+		return w.deletedNamespace(c.ID)
 	case mirror.Keep:
 		return w.keep(c.Namespace)
 	case config.HoldChange:
@@ -298,6 +298,24 @@ func (w *Recorder) namespace(action, id string) subject {
 			return apiv1.NamespaceSpec{Name: n.Name, Description: n.Description}
 		}
 		return nil
+	}}
+}
+
+// deletedNamespace also has the drafts, fallbacks and access that go with it, so that an operator can set them up again.
+func (w *Recorder) deletedNamespace(id string) subject {
+	record := w.namespace("namespace.delete", id)
+	return subject{record.action, id, func() any {
+		set := w.State.Dependents(id).Set
+		set.Histories = nil
+		all := view.Dependents(set)
+		if len(all) == 0 {
+			return record.value()
+		}
+		spec, _ := record.value().(apiv1.NamespaceSpec)
+		return struct {
+			apiv1.NamespaceSpec
+			Dependents []apiv1.NamespaceDependent `json:"dependents"`
+		}{spec, all}
 	}}
 }
 

@@ -3,6 +3,7 @@ package form
 import (
 	"github.com/google/uuid"
 
+	"github.com/rollcall-io/rollcall/internal/config/dependents"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -49,10 +50,12 @@ func NamespaceID(id string, limit int) bool {
 // RandomUUID is a version 4 UUID.
 func RandomUUID() string { return uuid.NewString() }
 
-// DeleteNamespace is the command that removes a namespace, which must not be the default one.
-func DeleteNamespace(id string) (command.NamespaceDelete, error) {
+// DeleteNamespace is the command that removes a namespace, which must not be the default one. Nacos' routes cannot
+// confirm, so it takes histories and access without asking, and is refused for a draft or a fallback.
+func DeleteNamespace(id string, outlook func(namespace string) dependents.Outlook) (command.NamespaceDelete, error) {
 	if id == "" || id == registry.DefaultNamespace {
 		return command.NamespaceDelete{}, registry.Invalid("namespaceId", id, "the default namespace cannot be deleted")
 	}
-	return command.NamespaceDelete{ID: id}, nil
+	c := command.NamespaceDelete{ID: id}
+	return c, outlook(id).Check(c)
 }

@@ -25,6 +25,7 @@ func (h namespaces) endpoints() []rest.Endpoint {
 		rest.JSON(rest.Get("/namespaces", "listNamespaces", "List namespaces", request.Shared), h.list),
 		rest.JSON(rest.Put("/namespace", "putNamespace", "Create or rename a namespace", request.NamespaceWrite), h.put),
 		rest.JSON(rest.Delete("/namespace", "deleteNamespace", "Delete a namespace without services or configurations", request.AdminWrite), h.delete),
+		rest.JSON(rest.Get("/namespace/plan", "planNamespaceDeletion", "Say what the deletion of a namespace would take with it", request.AdminReads), h.plan),
 	)
 }
 
@@ -136,9 +137,31 @@ func (h namespaces) put(c *rest.Call, in *putNamespace) (apiv1.Result, error) {
 		command.NamespaceCreate{Namespace: n}, command.NamespaceUpdate{Namespace: n})
 }
 
-func (h namespaces) delete(c *rest.Call, in *NamespaceRef) (apiv1.Result, error) {
+func (h namespaces) plan(_ *rest.Call, in *NamespaceRef) (plan apiv1.NamespacePlan, err error) {
+	if err := in.validate(); err != nil {
+		return plan, err
+	}
+	outlook := h.State.Dependents(in.ID)
+	plan = apiv1.NamespacePlan{Dependents: view.Dependents(outlook.Set), Stops: []apiv1.Stop{}}
+	if !outlook.InUse {
+		plan.Stops = apiv1.DependentStops(in.ID, plan.Dependents)
+	}
+	return plan, nil
+}
+
+type deleteNamespace struct {
+	NamespaceRef
+	Allow string `query:"allow" enum:"dependents" doc:"Also end what the plan names. Without it, a namespace with dependents gets 409."`
+}
+
+func (h namespaces) delete(c *rest.Call, in *deleteNamespace) (apiv1.Result, error) {
 	if err := in.validate(); err != nil {
 		return apiv1.Result{}, err
 	}
-	return c.Commit(command.NamespaceDelete{ID: in.ID})
+	confirmed := in.Allow == apiv1.StopDependents
+	deletion := command.NamespaceDelete{ID: in.ID, Confirmed: confirmed, Cautious: !confirmed}
+	if err := h.State.Dependents(in.ID).Check(deletion); err != nil {
+		return apiv1.Result{}, err
+	}
+	return c.Commit(deletion)
 }

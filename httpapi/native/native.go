@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
+	"github.com/rollcall-io/rollcall/internal/config/dependents"
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
@@ -33,6 +34,7 @@ type State interface {
 	Services(namespace string) []*registry.Service
 	NamespaceIDs() []string
 	Namespaces() []registry.Namespace
+	Dependents(namespace string) dependents.Outlook
 	Switches() registry.Switches
 	Accounts() *account.Accounts
 	Session(id string) (*registry.Session, bool)

@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/node"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/config/dependents"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -34,6 +35,8 @@ type Console struct {
 type NamespaceReader interface {
 	// Namespaces are the records of namespaces made by hand.
 	Namespaces() []registry.Namespace
+	// Dependents is what the deletion of a namespace would meet.
+	Dependents(namespace string) dependents.Outlook
 }
 
 // Cluster tells of this node and its cluster. It is safe for concurrent use.
@@ -155,7 +158,7 @@ func (h *Console) DeleteNamespace(r *request.Context) error {
 	if !found {
 		return envelope.Unbound("namespaceId")
 	}
-	c, err := form.DeleteNamespace(id)
+	c, err := form.DeleteNamespace(id, h.Reader.Dependents)
 	if err != nil {
 		return err
 	}

@@ -52,4 +52,11 @@ type NamespaceUpdate struct{ Namespace registry.Namespace }
 // NamespaceDelete removes record and quota, and forgets the namespace. Not there:
 // ErrNamespaceNotFound; with services: ErrNamespaceNotEmpty, its reason says how many. Configurations,
 // standing drains and a fallback refuse it too. Drafts and the histories of deleted configurations go with it.
-type NamespaceDelete struct{ ID string }
+// From LevelNamespaceAccess on, so does the access to it, and other namespaces stop falling back to it.
+type NamespaceDelete struct {
+	ID string
+	// Confirmed and Cautious act from LevelNamespaceAccess on. A deletion that is not Confirmed is ErrNamespaceNotEmpty if it
+	// would take a draft or change a fallback, and a Cautious one also if it would take a history or any access. With
+	// either field, a namespace that only its dependents name counts as there.
+	Confirmed, Cautious bool
+}

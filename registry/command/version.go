@@ -50,6 +50,8 @@ func Version(c Command) uint64 {
 		newer = c.Token.ConfigAction != ""
 	case RestoreSwitch:
 		newer = c.KeepLive
+	case NamespaceDelete:
+		newer = c.Confirmed || c.Cautious
 	case QuotaSet:
 		newer = c.Quota.ConfigBytes != 0
 	case Evolving:
@@ -124,14 +126,17 @@ func AtLevel(c Command, level uint32) Command {
 	if c, is := c.(Evolving); is {
 		return c.AtLevel(level)
 	}
-	if level >= LevelCalls {
+	if level >= LevelNamespaceAccess {
 		return c
 	}
 	if e, is := c.(Envelope); is {
 		e.Command = AtLevel(e.Command, level)
 		return e
 	}
-	if Version(c) == 1 {
+	if c, is := c.(NamespaceDelete); is {
+		return NamespaceDelete{ID: c.ID}
+	}
+	if level >= LevelCalls || Version(c) == 1 {
 		return c
 	}
 	c = beforeCalls(c)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/config/dependents"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
@@ -24,6 +25,8 @@ type Namespaces struct {
 type NamespaceReader interface {
 	// Namespaces are the records of namespaces made by hand.
 	Namespaces() []registry.Namespace
+	// Dependents is what the deletion of a namespace would meet.
+	Dependents(namespace string) dependents.Outlook
 }
 
 // Routes are the routes of namespaces.
@@ -151,7 +154,7 @@ func (h *Namespaces) deleteNamespace(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	c, err := form.DeleteNamespace(id)
+	c, err := form.DeleteNamespace(id, h.Reader.Dependents)
 	if err != nil {
 		return err
 	}

@@ -43,7 +43,7 @@ var bodies = [command.KindEnd]Body{
 	command.KindSwitchSet:        row("switch_set", 1, writeSwitchSet, readSwitchSet),
 	command.KindNamespaceCreate:  row("namespace_create", 1, writeNamespaceCreate, readNamespaceCreate),
 	command.KindNamespaceUpdate:  row("namespace_update", 1, writeNamespaceUpdate, readNamespaceUpdate),
-	command.KindNamespaceDelete:  row("namespace_delete", 1, writeNamespaceDelete, readNamespaceDelete),
+	command.KindNamespaceDelete:  row("namespace_delete", 2, writeNamespaceDelete, readNamespaceDelete),
 	command.KindClusterInit:      row("cluster_init", 1, writeClusterInit, readClusterInit),
 	command.KindTermStart:        row("term_start", 1, writeTermStart, readTermStart),
 	command.KindDigestCheck:      row("digest_check", 1, writeDigestCheck, readDigestCheck),

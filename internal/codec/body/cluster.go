@@ -31,10 +31,14 @@ func readNamespaceUpdate(d *wire.Decoder) command.NamespaceUpdate {
 	return command.NamespaceUpdate{Namespace: value.ReadNamespace(d)}
 }
 
-func writeNamespaceDelete(e *wire.Encoder, c command.NamespaceDelete) { e.Str(1, c.ID) }
+func writeNamespaceDelete(e *wire.Encoder, c command.NamespaceDelete) {
+	e.Str(1, c.ID)
+	e.Bool(2, c.Confirmed)
+	e.Bool(3, c.Cautious)
+}
 
 func readNamespaceDelete(d *wire.Decoder) command.NamespaceDelete {
-	return command.NamespaceDelete{ID: d.Str(1)}
+	return command.NamespaceDelete{ID: d.Str(1), Confirmed: d.Bool(2), Cautious: d.Bool(3)}
 }
 
 func writeClusterInit(e *wire.Encoder, c command.ClusterInit) { e.Str(1, c.ClusterID) }

@@ -15,6 +15,9 @@ const (
 	StopNamespaceName  = "namespace-name"
 )
 
+// StopDependents is the stop for what ends or changes with a namespace.
+const StopDependents = "dependents"
+
 // Stop is one reason not to make a planned change without consent.
 type Stop struct {
 	Name    string `json:"name" doc:"What --allow takes, such as outage. Several stops can have the same name."`

@@ -338,7 +338,7 @@ func purgedDrafts(m team) {
 	}
 	id := m.admin.draft(setting("a", "x") + `,"namespace":"prod"`)
 	m.admin.native("GET", "/configs/drafts?namespace=prod", "").shows("items.*.id", id)
-	m.admin.native("DELETE", "/namespace?namespace=prod", "").has(200, "")
+	m.admin.native("DELETE", "/namespace?namespace=prod&allow=dependents", "").has(200, "")
 	m.admin.hasDrafts(kept)
 }
 
@@ -347,14 +347,14 @@ func restoredDrafts(m team) {
 	backup := m.admin.native("GET", "/backup", "").has(200, "rollcall-backup").Body
 	last := m.dev.draft(setting("a.yaml", "pool: 3"))
 	answer, _ := m.admin.node.Call("POST", "/api/v1/backup/restore", backup, m.admin.with("Content-Type: application/octet-stream").headers...)
-	response{answer, m.admin.t, "restore"}.shows("droppedDrafts", "2")
-	m.admin.hasDrafts()
+	response{answer, m.admin.t, "restore"}.shows("keptAccounts", "true")
+	m.admin.hasDrafts(first, last)
 	next := m.dev.draft(setting("a.yaml", "pool: 4"))
 	if number(next) <= number(last) {
 		m.admin.t.Errorf("draft %s follows draft %s", next, last)
 	}
-	m.lead.approve(first).has(404, "no draft")
-	m.reader.holds("a.yaml", "pool: 1")
+	m.lead.approve(first).has(200, "")
+	m.reader.holds("a.yaml", "pool: 2")
 }
 
 func number(id string) uint64 {

@@ -23,18 +23,7 @@ func newNamespaces() *cobra.Command {
 		Short:   "List, create and delete namespaces",
 		Example: "  rollcall namespaces\n  rollcall namespaces set prod --name Production",
 	})
-	cmd.AddCommand(newNamespaceSet(), cli.Remote(cli.AddReason(&cobra.Command{
-		Use:               "delete ID",
-		Short:             "Delete a namespace that has no services and no configurations",
-		Example:           "  rollcall namespaces delete staging",
-		ValidArgsFunction: cli.Positional(cli.CompleteNamespaces()),
-	}), func(ctx context.Context, s *cli.Session, args []string) error {
-		if err := s.NoteNamespaceNames(ctx, args[0]); err != nil {
-			return err
-		}
-		r := api.Request{Method: http.MethodDelete, Path: api.Path("namespace"), Query: api.Query("namespace", args[0])}
-		return s.Change(ctx, r, "Deleted namespace %s", args[0])
-	}))
+	cmd.AddCommand(newNamespaceSet(), newNamespaceDelete())
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
 		all, err := api.List[apiv1.Namespace](ctx, s.API, api.Path("namespaces"), nil)
 		if err != nil {
@@ -48,6 +37,32 @@ func newNamespaces() *cobra.Command {
 			},
 			Empty: "You may read no namespace.",
 		}.WithOptional("FALLBACK", all, fallbacksOf).WithOptional("MIRROR OF", all, mirrorOf).Print(s, all)
+	})
+}
+
+func newNamespaceDelete() *cobra.Command {
+	cmd := cli.AddReason(&cobra.Command{
+		Use:   "delete ID",
+		Short: "Delete a namespace that has no services and no configurations",
+		Long: `Delete a namespace with its quota. The command first names the drafts, histories, permissions,
+API tokens and fallbacks that depend on it, and stops. Once you confirm, they end with it; a token
+or a fallback that names other namespaces too keeps those.`,
+		Example:           "  rollcall namespaces delete staging",
+		ValidArgsFunction: cli.Positional(cli.CompleteNamespaces()),
+	})
+	cli.AddAllow(cmd, apiv1.StopDependents)
+	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
+		if err := s.NoteNamespaceNames(ctx, args[0]); err != nil {
+			return err
+		}
+		deletion, err := plans.AskDeletion(ctx, s, args[0])
+		if err != nil {
+			return err
+		}
+		if err := plans.PassDeletions(s, deletion.Stops); err != nil {
+			return err
+		}
+		return s.Change(ctx, deletion.Request(s), "Deleted namespace %s", args[0])
 	})
 }
 

@@ -33,7 +33,7 @@ const StopHiddenLink = "hidden-link"
 
 var knownStops = []string{
 	apiv1.StopOutage, apiv1.StopStaleFailover, apiv1.StopBelowMinimum, apiv1.StopUnknownResult, apiv1.StopFailover,
-	apiv1.StopEmptyNamespace, apiv1.StopNamespaceName, StopHiddenLink,
+	apiv1.StopEmptyNamespace, apiv1.StopNamespaceName, apiv1.StopDependents, StopHiddenLink,
 	apiv1.WarnLaterChange, apiv1.WarnSimilarNamespace, apiv1.WarnLostCanary, apiv1.WarnUntried, apiv1.WarnNoListener,
 	apiv1.WarnLeftoverBeta, apiv1.WarnAbsentAddress, apiv1.WarnRefusedClient, apiv1.WarnAbsentMember,
 }

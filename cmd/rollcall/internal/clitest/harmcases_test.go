@@ -145,6 +145,8 @@ var harmCases = []harmCase{
 	{line: "namespaces set prod --fallback dev", before: runs("namespaces set dev")},
 	{line: "namespaces delete prod", code: cli.ExitFailure},
 	{line: "namespaces delete dev", before: runs("namespaces set dev")},
+	{line: "namespaces delete old", before: withOld("draft"), code: cli.ExitFailure, stop: "dependents"},
+	{line: "namespaces delete old --allow dependents", login: sharedToken, before: withOld("draft", "permission")},
 	{line: "quotas set prod --instances 1 --services 1"},
 	{line: "quotas delete prod", before: runs("quotas set prod --instances 100")},
 	{line: "switches set check false"},
@@ -171,6 +173,8 @@ var harmCases = []harmCase{
 	{line: "configs hold --release", showsNothing: true},
 
 	{line: "apply -f all.yaml --prune", before: exportsThen("namespaces set dev")},
+	{line: "apply -f all.yaml --prune", variant: "without a namespace that has a draft", code: cli.ExitFailure, stop: "dependents",
+		early: exportsThen(), before: withOld("draft")},
 	{line: "apply -f all.yaml --prune", variant: "without the user", login: afterExport(secondUser), revokes: losesAccess},
 	{line: "apply -f all.yaml --prune", variant: "without the role", revokes: losesAccess,
 		early: func(s *site) {
@@ -185,11 +189,12 @@ var harmCases = []harmCase{
 
 	{line: "backup restore old.rcbak", early: savesThen("namespaces set dev")},
 	{line: "backup restore old.rcbak --exact", early: savesThen(), revokes: "consumers lose the providers that registered since", covers: providerIPs},
-	{line: "backup restore old.rcbak", variant: "without the user", login: afterBackup(secondUser), revokes: losesAccess},
-	{line: "backup restore old.rcbak --keep-accounts", showsNothing: true, login: afterBackup(secondUser)},
-	{line: "backup restore old.rcbak", variant: "without the token", login: afterBackup(apiToken), revokes: "whose clients lose access"},
-	{line: "backup restore old.rcbak", variant: "with another password", login: afterBackup(newPassword), revokes: losesAccess},
-	{line: "backup restore old.rcbak", variant: "without the permission", revokes: losesAccess,
+	{line: "backup restore old.rcbak --keep-accounts=false", variant: "without the user", login: afterBackup(secondUser), revokes: losesAccess},
+	{line: "backup restore old.rcbak", variant: "from before the user", showsNothing: true, login: afterBackup(secondUser)},
+	{line: "backup restore old.rcbak", variant: "from before the token", showsNothing: true, login: afterBackup(apiToken)},
+	{line: "backup restore old.rcbak --keep-accounts=false", variant: "without the token", login: afterBackup(apiToken), revokes: "whose clients lose access"},
+	{line: "backup restore old.rcbak --keep-accounts=false", variant: "with another password", login: afterBackup(newPassword), revokes: losesAccess},
+	{line: "backup restore old.rcbak --keep-accounts=false", variant: "without the permission", revokes: losesAccess,
 		early: func(s *site) {
 			s.Must("accounts revoke shop prod:*:* rw --yes")
 			savesThen("accounts grant shop prod:*:* rw")(s)
@@ -242,6 +247,14 @@ func secondUser(s *site) (user, password string) {
 
 func apiToken(s *site) (user, password string) {
 	return "deploy", strings.TrimSpace(s.Must("tokens create deploy prod rw --configs rw"))
+}
+
+func sharedToken(s *site) (user, password string) {
+	return "deploy", strings.TrimSpace(s.Must("tokens create deploy old,prod rw --configs rw"))
+}
+
+func withOld(dependents ...string) func(*site) {
+	return func(s *site) { s.makeOld(dependents...) }
 }
 
 func newPassword(s *site) (user, password string) {

@@ -235,13 +235,14 @@ would delete and asks first; it never deletes ephemeral instances, administrator
 who sign in through LDAP or OpenID Connect.
 
 It stops if any step would leave a live consumer without an instance, or a service below its
-minimum. It asks if one would take the last instance of another service, or if a fallback would
-lose a live mirror to a namespace that does not exist.`,
+minimum, and at what depends on a pruned namespace. It asks if a step would take the last instance
+of another service, or if a fallback would lose a live mirror to a namespace that does not exist.`,
 		Example: "  rollcall apply -f registry.yaml --dry-run\n  rollcall apply -f prod.yaml -n prod --prune --yes",
 	})
 	cli.AddYes(cmd)
 	plans.AddGuard(cmd)
 	cli.AddNamespaceStops(cmd)
+	cli.AddAllow(cmd, apiv1.StopDependents)
 	dryRun := cmd.Flags().Bool("dry-run", false, "show the changes without making them")
 	return planned(cmd, true, func(ctx context.Context, s *cli.Session, changes []change, doubted bool) error {
 		total := output.Count(len(changes), "change")
@@ -255,7 +256,11 @@ lose a live mirror to a namespace that does not exist.`,
 		}
 		if *dryRun {
 			judged.Note(plans.MostNamed)
-			refusal := errors.Join(checkAdministration(ctx, s, changes), judged.Pass())
+			refusal := checkAdministration(ctx, s, changes)
+			if refusal == nil {
+				refusal = passDependents(ctx, s, changes)
+			}
+			refusal = errors.Join(refusal, judged.Pass())
 			verb := "apply"
 			if refusal != nil {
 				verb = "refuse"
@@ -268,6 +273,9 @@ lose a live mirror to a namespace that does not exist.`,
 			return err
 		}
 		if err := checkAdministration(ctx, s, changes); err != nil {
+			return err
+		}
+		if err := passDependents(ctx, s, changes); err != nil {
 			return err
 		}
 		if err := confirm(s, changes, doubted || judged.Asks()); err != nil {

@@ -202,3 +202,19 @@ test('the end of a host’s drain covers an instance that has crashed meanwhile'
   await cluster.register(key);
   expect(await cluster.call('GET /instance', key)).toMatchObject({ enabled: true });
 });
+
+test('the deletion of a namespace names what depends on it', async ({ ui, cluster }) => {
+  const key = { namespace: 'retired', dataId: 'orders.yaml' };
+  await cluster.call('PUT /namespace', { namespace: key.namespace }, {});
+  await cluster.publish({ ...key, content: 'size: 1\n' });
+  await ui.open(at('/namespaces'));
+  await expect(ui.row('retired')).toContainText('no instances');
+
+  await cluster.call('POST /configs/changes', {}, { changes: [{ action: 'delete', ...key }] });
+  await expect(ui.row('retired')).toContainText('empty');
+  await ui.openDialog('Delete', ui.row('retired'));
+  await expect(ui.stop('dependents')).toContainText('retired/DEFAULT_GROUP/orders.yaml');
+  await ui.pass('dependents');
+  await ui.confirm();
+  await expect(ui.row('retired')).toHaveCount(0);
+});

@@ -31,6 +31,7 @@ const labels: Record<string, Message> = {
   'undo-rollback': 'Undo the earlier rollback',
   'similar-namespace': 'Create a second namespace',
   'namespace-name': 'Use this ID although it is the name of another namespace',
+  dependents: 'End all this with the namespace',
   'lost-canary': 'Go on although the canaries do not show that the text works',
   untried: 'Publish a text that no canary has passed',
 };

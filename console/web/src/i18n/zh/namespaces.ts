@@ -5,6 +5,7 @@ export default {
     '服务没有可用实例时，其消费者将获取并调用第一个可用来源中的实例。',
   'Namespace IDs in order, with commas. For one group, also ID/GROUP.':
     '按优先顺序填写命名空间 ID，以逗号分隔。指定分组时也可写 ID/分组。',
+  'no instances': '无实例',
   'New namespace': '新建命名空间',
   'Memory in MiB': '内存（MiB）',
   'Growth beyond a limit is refused. What is there stays.': '超出上限的新增将被拒绝，已有数据不受影响。',

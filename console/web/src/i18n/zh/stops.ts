@@ -10,6 +10,7 @@ export default {
   'Publish although applications may fail to load it': '即使应用可能无法加载，仍然发布',
   'Undo the earlier rollback': '确认撤销之前的回滚',
   'Undo the later change': '确认撤销之后的修改',
+  'End all this with the namespace': '确认随命名空间一并终止以下内容',
   'Create a second namespace': '确认新建另一个命名空间',
   'Use this ID although it is the name of another namespace': '即使该 ID 是另一个命名空间的名称，仍然使用',
   'Go on although the canaries do not show that the text works': '即使灰度实例未能验证该内容，仍然继续',

@@ -5,7 +5,7 @@ import { maxRows, useApi } from '../../api/queries';
 import { useIsUnrestricted, useOffersAdministration } from '../../api/session';
 import { defaultNamespace, link } from '../../app/location';
 import { useNamespaceLabel } from '../../app/namespaces';
-import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
+import { ChangeButton } from '../../change/ChangeButton';
 import { ChangeDialog } from '../../change/ChangeDialog';
 import { useFields } from '../../change/fields';
 import { formatBytes, formatCount } from '../../i18n/format';
@@ -16,6 +16,7 @@ import { mirrorTone } from '../../ui/mirrors';
 import { HealthStatus } from '../../ui/registry';
 import { Status } from '../../ui/status';
 import { Hint, maxName, UserText } from '../../ui/text';
+import { DeleteNamespace } from './DeleteNamespace';
 import { Fallbacks } from './Fallbacks';
 import { Mirrors } from './Mirrors';
 import { QuotaDialog, Usage } from './quotas';
@@ -41,15 +42,7 @@ export function NamespacesPage() {
         return known ? <Usage used={known.used.bytes} limit={known.quota.bytes} format={formatBytes} /> : '–';
       },
     },
-    {
-      title: 'Status',
-      cell: (row) =>
-        row.mirror ? (
-          <Status tone={mirrorTone(row.mirror)}>{`${t('mirror')} · ${t(row.mirror.state)}`}</Status>
-        ) : (
-          <HealthStatus {...row} borrows={row.fallbacks?.some(({ borrowing }) => borrowing > 0)} />
-        ),
-    },
+    { title: 'Status', cell: (row) => <NamespaceStatus {...row} /> },
     {
       title: 'Actions',
       width: 190,
@@ -77,6 +70,14 @@ export function NamespacesPage() {
       {namespaces.data && <Fallbacks namespaces={namespaces.data.items} />}
     </Page>
   );
+}
+
+function NamespaceStatus({ mirror, fallbacks, ...counts }: Namespace) {
+  if (mirror) return <Status tone={mirrorTone(mirror)}>{`${t('mirror')} · ${t(mirror.state)}`}</Status>;
+  const borrows = fallbacks?.some(({ borrowing }) => borrowing > 0);
+  const inUse = counts.services + counts.configs > 0;
+  if (inUse && counts.instances === 0 && !borrows) return <Status tone="plain">{t('no instances')}</Status>;
+  return <HealthStatus {...counts} borrows={borrows} />;
 }
 
 function Name({ id, name, description }: Namespace) {
@@ -113,7 +114,6 @@ function Configs({ count, known }: { count: number; known?: Schemas['NamespaceQu
 function Actions({ namespace, quota }: { namespace: Namespace; quota?: Schemas['Quota'] }) {
   const admin = useOffersAdministration();
   const label = useNamespaceLabel()(namespace.id);
-  const remove = (reason: string) => api.DELETE('/namespace', withQuery({ namespace: namespace.id, reason }));
   return (
     <Group className="one-line" gap={6}>
       {admin && (
@@ -127,7 +127,9 @@ function Actions({ namespace, quota }: { namespace: Namespace; quota?: Schemas['
             <NamespaceDialog {...namespace} />
           </ChangeButton>
           {admin && !namespace.mirror && (
-            <ConfirmButton administration action={t('Delete')} subject={label} danger apply={remove} />
+            <ChangeButton administration label={t('Delete')}>
+              <DeleteNamespace namespace={namespace.id} label={label} />
+            </ChangeButton>
           )}
         </>
       )}

@@ -5,6 +5,7 @@ import { requestDeadline, useOutcome, type QueryOf } from '../../api/queries';
 
 interface Plans {
   '/fallback/plan': Schemas['FallbackPlan'];
+  '/namespace/plan': Schemas['NamespacePlan'];
   '/drain/plan': Schemas['DrainPlan'];
   '/standing-drain/plan': Schemas['StandingDrainPlan'];
 }

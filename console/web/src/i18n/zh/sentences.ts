@@ -267,8 +267,14 @@ const patterns: [RegExp, string][] = [
   [/^deleting namespace (\S+) ends these permissions: /, '删除命名空间 $1 将撤销以下权限：'],
   [/^deleting namespace (\S+) revokes these API tokens: /, '删除命名空间 $1 将吊销以下 API 令牌：'],
   [/^deleting namespace (\S+) takes it out of these API tokens: /, '删除命名空间 $1 会将其从以下 API 令牌中移除：'],
-  [/^deleting namespace (\S+) takes it out of the fallbacks of: /, '删除命名空间 $1 会将其从以下回退规则的来源中移除：'],
-  [/^namespace has dependents: (.*)\. To delete it all the same.*/, '命名空间仍有依赖项：$1。请重新打开此对话框并确认。'],
+  [
+    /^deleting namespace (\S+) takes it out of the fallbacks of: /,
+    '删除命名空间 $1 会将其从以下回退规则的来源中移除：',
+  ],
+  [
+    /^namespace has dependents: (.*)\. To delete it all the same.*/,
+    '命名空间仍有依赖项：$1。请重新打开此对话框并确认。',
+  ],
   [
     /^finish the upgrade of all members, or first remove what would outlive the namespace: /,
     '请先完成所有成员的升级，或先移除以下不会随命名空间删除的内容：',

@@ -97,7 +97,7 @@ func TestRestore_CarriesABackupOfSeveralChunks(t *testing.T) {
 func TestRestore_InconsistentStateNeverReachesRaft(t *testing.T) {
 	source := newWorld(t)
 	source.state.Accounts = &account.Accounts{Bindings: []account.RoleBinding{{Role: "dev", User: "nobody"}}}
-	if _, err := newWorld(t).RestoreWith(t.Context(), source.file(t), RestoreOptions{}); !errors.Is(err, registry.ErrInvalid) {
+	if _, err := newWorld(t).RestoreWith(t.Context(), source.file(t), RestoreOptions{Exact: true}); !errors.Is(err, registry.ErrInvalid) {
 		t.Errorf("got %v", err)
 	}
 }

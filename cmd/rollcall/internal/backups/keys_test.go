@@ -49,7 +49,7 @@ func TestBackup_EncryptedLeavesNoPlainText(t *testing.T) {
 		s.Stdin = piped[:len(piped)-1]
 		s.Fails("backup restore - --yes -i $DIR/mine", cli.ExitFailure, "damaged or incomplete")
 		s.Stdin = piped
-		s.Fails("backup restore - --yes --exact -i $DIR/other", cli.ExitOK, ".rcbak.age --exact --identity")
+		s.Fails("backup restore - --yes --exact -i $DIR/other", cli.ExitOK, ".rcbak.age --exact --keep-accounts=false --identity")
 		if hosts, err := m.List("billing"); len(hosts) != 0 {
 			t.Errorf("billing after the restore: %v, %v", hosts, err)
 		}

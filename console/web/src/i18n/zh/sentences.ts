@@ -262,6 +262,23 @@ const patterns: [RegExp, string][] = [
     /^Without a login, a browser\b.*--external-url.*/,
     '未登录时，浏览器只能通过 IP 地址或节点已知的名称访问此集群。请登录，或在各节点上将 --external-url（ROLLCALL_EXTERNAL_URL）设为地址栏中的 URL。',
   ],
+  [/^deleting namespace (\S+) drops these drafts: /, '删除命名空间 $1 将丢弃以下草稿：'],
+  [/^deleting namespace (\S+) erases the histories of [a-z ]+: /, '删除命名空间 $1 将清除以下已删除配置的历史版本：'],
+  [/^deleting namespace (\S+) ends these permissions: /, '删除命名空间 $1 将撤销以下权限：'],
+  [/^deleting namespace (\S+) revokes these API tokens: /, '删除命名空间 $1 将吊销以下 API 令牌：'],
+  [/^deleting namespace (\S+) takes it out of these API tokens: /, '删除命名空间 $1 会将其从以下 API 令牌中移除：'],
+  [
+    /^deleting namespace (\S+) takes it out of the fallbacks of: /,
+    '删除命名空间 $1 会将其从以下回退规则的来源中移除：',
+  ],
+  [
+    /^namespace has dependents: (.*)\. To delete it all the same.*/,
+    '命名空间仍有依赖项：$1。请重新打开此对话框并确认。',
+  ],
+  [
+    /^finish the upgrade of all members, or first remove what would outlive the namespace: /,
+    '请先完成所有成员的升级，或先移除以下不会随命名空间删除的内容：',
+  ],
   [/^no application (.+) is known in namespace (\S+)$/, '命名空间 $2 中没有已知的应用 $1'],
   [/^no client listens to (\S+), so there is none to choose$/, '没有客户端监听 $1，无法选择'],
   [/^no listener of (\S+) can be chosen.*/, '$1 没有可选的监听者：它们已使用其他灰度内容、没有 IP 地址或已断开连接'],

@@ -176,11 +176,11 @@ func TestHold_EndsWithARestoreOrForGood(t *testing.T) {
 	n.restoreLive(empty)
 	want(config.HoldUnset, true)
 	n.all(writeOf(putConfig("overtakes", "x")), config.HoldChange{}, writeOf(putConfig("other", "x")))
-	want(config.HoldSet, false)
+	want(config.HoldReads, false)
 	underTheHold := save(t, n.FSM)
 	for _, withoutConfigs := range [][]byte{fixture(t, command.LevelConfigs-1), empty} {
 		n.restoreLive(withoutConfigs)
-		want(config.HoldSet, false)
+		want(config.HoldReads, false)
 	}
 	n.restoreLive(underTheHold)
 	n.ok(config.HoldChange{})

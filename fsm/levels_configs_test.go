@@ -17,6 +17,36 @@ func TestLevels_Configurations(t *testing.T) {
 		n.all(restoreSteps("r", save(n.tb, n.FSM), false)...)
 		return n.Configs().Hold == config.HoldReleased
 	})
+	fromLevel(t, command.LevelHeldReads, "the hold covers reads", func(n *node) bool {
+		n.ok(config.HoldChange{})
+		return n.Configs().Hold == config.HoldReads
+	})
+	fromLevel(t, command.LevelHeldReads, "a generated key leaves the cluster unused", func(n *node) bool {
+		n.all(writeOf(putConfig(dubboDefinition, "1")), writeOf(putConfig(dubboDefinition, "2"), deleteConfig("absent")))
+		return n.Configs().Unused
+	})
+}
+
+const dubboDefinition = "com.example.Greeter:::provider:greeter"
+
+func TestLevels_AnUpgradeChangesNeitherTheHoldNorWhatCountsAsUsed(t *testing.T) {
+	n := newNode(t)
+	n.all(command.ClusterInit{ClusterID: "own"}, command.FeatureLevel{Level: command.LevelHeldReads - 1})
+	n.all(config.HoldChange{}, writeOf(putConfig(dubboDefinition, "1")))
+	n.all(command.FeatureLevel{Level: command.LevelHeldReads}, config.HoldChange{}, writeOf(putConfig(dubboDefinition, "2")))
+	if v := n.Configs(); v.Hold != config.HoldSet || v.Unused {
+		t.Errorf("hold %d, unused %t", v.Hold, v.Unused)
+	}
+}
+
+func TestUnused_EndsForGoodWithAKeyThatIsNotGenerated(t *testing.T) {
+	n := clusterNamed(t, "own")
+	purge := deleteConfig("db")
+	purge.Action = config.Purge
+	n.all(writeOf(putConfig(dubboDefinition, "1"), putConfig("db", "1")), writeOf(purge), writeOf(putConfig(dubboDefinition, "2")))
+	if n.Configs().Unused {
+		t.Error("the cluster counts as unused again")
+	}
 }
 
 func TestLevels_EqualTextsOfConfigurations(t *testing.T) {

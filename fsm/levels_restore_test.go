@@ -57,6 +57,8 @@ func TestLevels_ASnapshotMayHold(t *testing.T) {
 	mayHold(command.LevelClaims, "the sequence number of a session", publishIn("orders", 1, 80), publishIn("orders", 2))
 	mayHold(command.LevelQuotas, "a record of a new kind", quota("public", 1, 0, 0))
 	mayHold(command.LevelLiveClients, "a hold on configurations", config.HoldChange{})
+	mayHold(command.LevelHeldReads, "a hold on reads", config.HoldChange{})
+	mayHold(command.LevelHeldReads, "a mark for generated configurations", writeOf(putConfig(dubboDefinition, "1")))
 	mayHold(command.LevelHistory, "the reason for a configuration", reasoned)
 	mayHold(command.LevelHistory, "a quota of configurations", configQuota)
 	mayHold(command.LevelMinimums, "a minimum of instances", minimum("orders", 1))

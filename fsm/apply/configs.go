@@ -31,6 +31,7 @@ func configWrite(t *txn.Tx, w config.Write) command.Result {
 		return t.Refuse(err)
 	}
 	if highest > last {
+		t.State.Globals.OnlyGenerated = leavesUnused(t, plan)
 		t.State.Globals.ConfigRevision = highest
 	}
 	ceilings := t.State.Configs.Ceilings(w.Bounds)
@@ -55,11 +56,19 @@ func configWrite(t *txn.Tx, w config.Write) command.Result {
 	return t.Done(dropped || slices.ContainsFunc(plan, func(r config.Replacement) bool { return r.Before != r.After }))
 }
 
+// leavesUnused reports whether a cluster has had only generated configurations after a write.
+func leavesUnused(t *txn.Tx, plan []config.Replacement) bool {
+	if g := t.State.Globals; g.Level < command.LevelHeldReads || g.HasHadConfigs() {
+		return false
+	}
+	return !slices.ContainsFunc(plan, func(r config.Replacement) bool { return r.Before != r.After && !r.Key.IsGenerated() })
+}
+
 // configHold does not ask whether the cluster is still unused: the proposer saw that, and a publish
 // that overtakes its command must not cost the listener its copy.
 func configHold(t *txn.Tx, c config.HoldChange) command.Result {
 	before := t.State.Globals.ConfigHold
-	t.State.Globals.ConfigHold = before.After(c)
+	t.State.Globals.ConfigHold = before.After(c, t.State.Globals.Level)
 	return t.Done(t.State.Globals.ConfigHold != before)
 }
 

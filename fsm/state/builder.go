@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/intern"
 	"github.com/rollcall-io/rollcall/fsm/table"
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
@@ -173,6 +174,12 @@ func (b *builder) globals(g codec.Globals, text string) error {
 	}
 	if g.ConfigHold != 0 && g.Level < command.LevelLiveClients {
 		return fmt.Errorf("empty-cluster protection at feature level %d", g.Level)
+	}
+	if g.ConfigHold == config.HoldReads && g.Level < command.LevelHeldReads {
+		return fmt.Errorf("empty-cluster protection of reads at feature level %d", g.Level)
+	}
+	if g.OnlyGenerated && g.Level < command.LevelHeldReads {
+		return fmt.Errorf("a mark for generated configurations at feature level %d", g.Level)
 	}
 	if g.LastDraft != 0 && g.Level < command.LevelDrafts {
 		return fmt.Errorf("an id of a draft at feature level %d", g.Level)

@@ -45,7 +45,7 @@ func (s *State) SettleConfigs() (view *config.View, changed []config.Key) {
 		s.settledConfigs = s.Configs.Freeze()
 	}
 	g := &s.Globals
-	unused := g.Level >= command.LevelLiveClients && g.ConfigRevision == 0
+	unused := g.Level >= command.LevelLiveClients && !g.HasHadConfigs()
 	if view := *s.settledConfigs; view.Hold != g.ConfigHold || view.Unused != unused || view.Level != g.Level {
 		view.Hold, view.Unused = g.ConfigHold, unused
 		view.Level = g.Level

@@ -106,6 +106,20 @@ type Globals struct {
 	LastDraft uint64
 	// AuthMode is the cluster's decision on who needs a login. It is no part of the accounts, so no restore changes it.
 	AuthMode account.AuthMode
+	// OnlyGenerated says that all revisions so far went to generated keys; see config.Key.IsGenerated.
+	OnlyGenerated bool
+}
+
+// HasHadConfigs reports whether the cluster has ever stored a configuration. Generated ones count only if the
+// first was stored below command.LevelHeldReads.
+func (g Globals) HasHadConfigs() bool { return g.ConfigRevision > 0 && !g.OnlyGenerated }
+
+// WithConfigsOf are the globals of a cluster that has also had the configurations of a backup.
+func (g Globals) WithConfigsOf(backup Globals) Globals {
+	hasHad := g.HasHadConfigs() || backup.HasHadConfigs()
+	g.ConfigRevision = max(g.ConfigRevision, backup.ConfigRevision)
+	g.OnlyGenerated = g.ConfigRevision > 0 && !hasHad
+	return g
 }
 
 // Record is one record of the state: the fields that belong to Kind are set.
@@ -175,6 +189,7 @@ func AppendGlobals(b []byte, g Globals) []byte {
 	e.Uint(9, uint64(g.ConfigHold))
 	e.Uint(10, g.LastDraft)
 	e.Uint(11, uint64(g.AuthMode))
+	e.Bool(12, g.OnlyGenerated)
 	e.End(mark)
 	return e.Buf
 }
@@ -307,9 +322,10 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Globals = Globals{ClusterID: d.Str(1), Level: d.Uint32(2), TermStart: d.Uint64(3)}
 		r.Globals.LastTime, r.Globals.DeletedStamp = d.Int(4), d.Int(5)
 		r.Globals.IndexOffset, r.Globals.LastRestore = d.Uint64(6), d.Str(7)
-		r.Globals.ConfigRevision, r.Globals.ConfigHold = d.Uint64(8), config.Hold(d.Uint(9, uint64(config.HoldReleased)))
+		r.Globals.ConfigRevision, r.Globals.ConfigHold = d.Uint64(8), config.Hold(d.Uint(9, uint64(config.HoldReads)))
 		r.Globals.LastDraft = d.Uint64(10)
 		r.Globals.AuthMode = account.AuthMode(d.Uint(11, uint64(account.AuthOn)))
+		r.Globals.OnlyGenerated = d.Bool(12)
 	case RecordSwitches:
 		r.Switches = value.ReadMetadata(d, 1)
 	case RecordKnown:

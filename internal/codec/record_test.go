@@ -174,6 +174,10 @@ var records = map[string]struct {
 		codec.AppendGlobals(nil, codec.Globals{Level: 25, AuthMode: account.AuthOn}),
 		codec.Record{Kind: codec.RecordGlobals, Globals: codec.Globals{Level: 25, AuthMode: account.AuthOn}},
 	},
+	"globals with only generated configurations": {
+		codec.AppendGlobals(nil, codec.Globals{Level: 27, ConfigRevision: 9, ConfigHold: config.HoldReads, OnlyGenerated: true}),
+		codec.Record{Kind: codec.RecordGlobals, Globals: codec.Globals{Level: 27, ConfigRevision: 9, ConfigHold: config.HoldReads, OnlyGenerated: true}},
+	},
 	"globals with configurations": {
 		codec.AppendGlobals(nil, codec.Globals{Level: 9, ConfigRevision: 9, ConfigHold: config.HoldReleased}),
 		codec.Record{Kind: codec.RecordGlobals, Globals: codec.Globals{Level: 9, ConfigRevision: 9, ConfigHold: config.HoldReleased}},

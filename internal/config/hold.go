@@ -2,7 +2,7 @@ package config
 
 import "github.com/rollcall-io/rollcall/registry/command"
 
-// Hold says whether listeners are left their copies of configurations that the cluster knows nothing
+// Hold says whether clients are left their copies of configurations that the cluster knows nothing
 // about. A cluster that has lost its data would otherwise make every client delete the last copy. The
 // numbers are stored in snapshots.
 type Hold uint8
@@ -11,10 +11,16 @@ type Hold uint8
 const (
 	// HoldUnset is the state of a new cluster, and the only one that a listener can change.
 	HoldUnset Hold = iota
+	// HoldSet covers only listeners. It was set below command.LevelHeldReads, and keeps that meaning.
 	HoldSet
 	// HoldReleased follows a restore or an operator's command, and is final.
 	HoldReleased
+	// HoldReads covers reads and fuzzy watches too.
+	HoldReads
 )
+
+// On reports whether the hold covers anything.
+func (h Hold) On() bool { return h == HoldSet || h == HoldReads }
 
 // HoldChange is the command that sets the hold if it is HoldUnset, or releases it for good. It may be
 // proposed again.
@@ -23,15 +29,17 @@ type HoldChange struct{ Release bool }
 // CommandKind is command.KindConfigHold.
 func (HoldChange) CommandKind() command.Kind { return command.KindConfigHold }
 
-// After is the hold after a command.
-func (h Hold) After(c HoldChange) Hold {
+// After is the hold after a command at a feature level.
+func (h Hold) After(c HoldChange, level uint32) Hold {
 	switch {
 	case c.Release:
 		return HoldReleased
-	case h == HoldUnset:
+	case h != HoldUnset:
+		return h
+	case level < command.LevelHeldReads:
 		return HoldSet
 	}
-	return h
+	return HoldReads
 }
 
 // AfterRestore is the hold after the restore of a backup with this highest revision of a configuration. One

@@ -15,7 +15,7 @@ type View struct {
 
 	// Hold is the cluster's.
 	Hold Hold
-	// Unused is true while the cluster can set the hold and has never held a configuration.
+	// Unused is true while the cluster can set the hold and has never held a configuration, other than generated ones.
 	Unused bool
 	// Level is the cluster's feature level.
 	Level uint32

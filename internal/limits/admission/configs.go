@@ -55,7 +55,7 @@ func (g *Gate) judgeWrite(v usage.View, d *usage.Demand, p pending) (refused *re
 	if refused == nil || summary.Level < command.LevelHistory || g.judgeConfigs(v, d, p, true) != nil {
 		return refused, false
 	}
-	if summary.Hold == config.HoldSet {
+	if summary.Hold.On() {
 		refused.reason += "; deleted configurations are not pruned while empty-cluster protection is on (rollcall configs hold)"
 		return refused, false
 	}

@@ -2,23 +2,14 @@ package configs
 
 import (
 	"encoding/json"
-	"regexp"
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-var (
-	// dubboDefinition is the dataId of an interface's metadata, INTERFACE:VERSION:GROUP:SIDE:APPLICATION, in a group that the
-	// application chooses. Rules have at most two colons, as in INTERFACE:VERSION:GROUP.condition-router.
-	dubboDefinition = regexp.MustCompile(`^[^:]+:[^:]*:[^:]*:(provider|consumer):.`)
-	// dubboRevision is the group of an application's metadata: an MD5, or 0 without services.
-	dubboRevision = regexp.MustCompile(`^([0-9a-fA-F]{32}|0)$`)
-)
-
 // hasDubboKey reports whether a key shows that Dubbo has generated the configuration. Each site's processes publish their own.
 func hasDubboKey(k apiv1.ConfigKey) bool {
-	return config.Key(k).IsMapping() || dubboDefinition.MatchString(k.DataID)
+	return config.Key(k).IsMapping() || config.Key(k).IsDubboDefinition()
 }
 
 // isDubboApplication reports whether a difference with its contents is in an application's metadata. The key alone could be anybody's.
@@ -31,5 +22,5 @@ func isDubboApplication(d difference) bool {
 		err := json.Unmarshal([]byte(one.content), &metadata)
 		return one.md5 == "" || err == nil && metadata.App == d.DataID && metadata.Services != nil
 	}
-	return dubboRevision.MatchString(d.Group) && generated(d.from) && generated(d.to)
+	return config.Key{Group: d.Group}.InDubboRevision() && generated(d.from) && generated(d.to)
 }

@@ -58,7 +58,7 @@ func hasLargeBody(r *request.Context) bool {
 // caller who can have a use for it, unless the credentials may be inside it.
 func (s *Server) readAndAuthorize(r *request.Context, rt request.Route, read func(*request.Context) error) (refused, err error) {
 	r.BodyLimit = bodyLimit(rt)
-	screened := needsLogin(r, rt.Access) && r.BodyLimit == 0 && hasLargeBody(r)
+	screened := needsLogin(r, rt.Access) && r.BodyLimit == 0 && hasLargeBody(r) && !s.mayShowLostData(r, rt)
 	if screened {
 		if err := r.ReadQuery(); err != nil {
 			return nil, err

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"math"
 	"net/http"
 	"strings"
 	"time"
@@ -135,14 +134,31 @@ func (s *Server) runConfig(r *request.Context, rt request.Route) error {
 		return err
 	}
 	if auth.Refused(err) {
-		if rt.Method == http.MethodPost && strings.HasSuffix(rt.Path, "/listener") {
-			s.opts.Configs.Service.RefusePoll(s.configCallers().Address(r), configapi.Keys(r, rt, math.MaxInt))
+		service := s.opts.Configs.Service
+		if isPoll(rt) {
+			watches := configapi.RefusedWatches(r, service.MindsCopies())
+			service.RefusePoll(r.Context(), s.configCallers().Address(r), watches)
 		}
-		if off := s.opts.Configs.Service.Available(); off != nil {
+		if off := service.Available(); off != nil {
 			return &request.Error{Status: http.StatusServiceUnavailable, Text: off.Error()}
 		}
 	}
 	return err
+}
+
+func isPoll(rt request.Route) bool {
+	return rt.Method == http.MethodPost && strings.HasSuffix(rt.Path, "/listener")
+}
+
+// maxRefusedPoll has room for the 3,000 keys that SDKs put into one long poll, in bytes.
+const maxRefusedPoll = 512 << 10
+
+// mayShowLostData reports a long poll whose body is worth reading even from a refused caller: a cluster
+// that has lost its configurations has lost the key of its clients' tokens too.
+func (s *Server) mayShowLostData(r *request.Context, rt request.Route) bool {
+	service, req := s.opts.Configs.Service, r.Gin.Request
+	isBounded := req.ContentLength > 0 && req.ContentLength <= maxRefusedPoll && req.Header["Content-Encoding"] == nil
+	return service != nil && isPoll(rt) && isBounded && service.MindsCopies()
 }
 
 // configCallers is all that the handlers of configurations get: configapi.Callers and nativeconfigs.Binder.

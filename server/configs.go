@@ -21,7 +21,7 @@ import (
 func (n *Node) newConfigs(metrics prometheus.Registerer) *configservice.Service {
 	s := configservice.New(configservice.Options{
 		Replica: configReplica{n}, Disabled: n.opts.NoConfigService, Log: n.log.Named("configs"), Metrics: metrics,
-		Limits: configservice.Limits{Memory: n.memory.Subscriptions}, AwaitImport: n.opts.AwaitConfigImport,
+		Limits: configservice.Limits{Memory: n.memory.Subscriptions}, AwaitImport: n.opts.AwaitConfigImport, BeginHeld: n.opts.ProtectNewCluster,
 		CacheBytes: int(cacheBytes(configservice.DefaultCacheBytes, contentCacheParts)),
 	})
 	n.state.ObserveConfigs(s)

@@ -29,7 +29,7 @@ func (n *Node) diagnoser() diagnostics.Node {
 				MaxOpenFiles: connlimit.Descriptors(), MaxConnections: n.opts.MaxConnections, FitConnections: n.share.Clients,
 				Certificates: n.certs.Certificates(), StrictPasswordChange: n.opts.AuthStrictPasswordChange,
 				Auth: mode == account.AuthOn, AuthMode: mode.String(), AuthSetting: n.opts.authSetting().String(), AuthStored: n.state.AuthMode().String(),
-				ConfigServiceOff: n.opts.NoConfigService, ConfigHold: n.configs.Holds(), AwaitsImport: n.configs.AwaitsImport(), WideRoles: n.wideRoles(),
+				ConfigServiceOff: n.opts.NoConfigService, ConfigHold: n.configs.Protection() != "", AwaitsImport: n.configs.AwaitsImport(), WideRoles: n.wideRoles(),
 				OversizedLists: n.oversizedLists(), OldMembers: n.raft.OldMembers(), LockedOutListener: n.configs.LockedOutListener(),
 				FoundsAlone: n.raft.WouldFoundAlone(), Memory: n.describeMemory(), OutOfContact: n.raft.OutOfContact(), SignIn: n.signIn.Digest(),
 				Questions: n.openQuestions(), Tokens: n.tokens.Tokens(), ProxyHints: n.hints.Hints(),

@@ -151,6 +151,8 @@ type Options struct {
 	// AwaitConfigImport sets the hold in a cluster that has never held a configuration. Until that is released, Nacos'
 	// clients cannot publish, and get "unavailable" instead of "absent". The native API works as usual.
 	AwaitConfigImport bool
+	// ProtectNewCluster is AwaitConfigImport, except that Nacos' clients can publish.
+	ProtectNewCluster bool
 	// Questions are shown in the node's status, and so by the console and by doctor. They change nothing else.
 	Questions []apiv1.Question
 

@@ -29,6 +29,7 @@ func (n *Node) status() report.NodeStatus {
 	}
 	s.FeatureLevel, s.LevelWaitsFor = n.state.FeatureLevel(), n.raft.Membership().LevelWaitsFor()
 	s.AwaitsImport = n.configs.AwaitsImport()
+	s.Protection = string(n.configs.Protection())
 	_, s.Diverged = n.state.Diverged()
 	s.Services, s.Instances = n.state.Counts()
 	return s

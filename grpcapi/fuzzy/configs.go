@@ -100,6 +100,7 @@ func (c *Configs) KeysChanged(view *config.View, keys []config.Key, all bool) {
 			}
 			if anew || !c.follow(one, view, changed) {
 				one.keys.fill(one.visible(pat.Pattern, present()), w.opts.MaxMatches)
+				one.keepHeld(view)
 				w.soon(one)
 			}
 		}
@@ -124,6 +125,21 @@ func (c *Configs) follow(one *watch, view *config.View, changed []config.Key) bo
 		c.watches.soon(one)
 	}
 	return true
+}
+
+// keepHeld counts the keys that the client knows as present, if the hold covers them.
+func (w *watch) keepHeld(view *config.View) {
+	if view.Hold != config.HoldReads {
+		return
+	}
+	for key := range w.known {
+		dataID, rest, _ := strings.Cut(key, "+")
+		group, _, _ := strings.Cut(rest, "+")
+		k := config.NewKey(w.pattern.Namespace, group, dataID)
+		if w.readable(k) && view.Get(k) == nil { // or silence would show which hidden keys exist
+			w.keys.matched[key] = true
+		}
+	}
 }
 
 // visible yields those of some keys that the client may read, as p spells them.

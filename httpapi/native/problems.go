@@ -88,7 +88,7 @@ func (h troubles) endpoints() []rest.Endpoint {
 type problemQuery struct {
 	Scope
 	rest.Paging
-	Kind string `query:"kind" enum:"down,misdirected,degraded,behind,no_failover,mirror,refused,namespace_name"`
+	Kind string `query:"kind" enum:"down,misdirected,degraded,behind,no_failover,mirror,protection,refused,namespace_name"`
 }
 
 func (h troubles) list(c *rest.Call, q *problemQuery) (apiv1.Problems, error) {
@@ -103,6 +103,9 @@ func (h troubles) list(c *rest.Call, q *problemQuery) (apiv1.Problems, error) {
 	})
 	if fits(q.Kind, apiv1.ProblemMirror) {
 		out.Mirrors = h.ailingMirrors(c, q.Scope, found)
+	}
+	if access, serves := h.configs(c); serves && q.Service == "" && fits(q.Kind, apiv1.ProblemProtection) {
+		out.Protection = apiv1.Protection(access.Protection())
 	}
 	found = slices.DeleteFunc(found, func(p apiv1.Problem) bool { return !fits(q.Kind, p.Kind) })
 	for _, p := range found {

@@ -28,6 +28,8 @@ type NodeStatus struct {
 	LevelWaitsFor []string
 	// AwaitsImport says that the node keeps Nacos' clients waiting for an import of configurations.
 	AwaitsImport bool
+	// Protection is what empty-cluster protection covers on the node, as in the API.
+	Protection string
 	// FreeDisk is what is free in the data directory, in bytes; 0 when not known.
 	FreeDisk uint64
 	// Diverged is true once the node's state was found to differ from the leader's.

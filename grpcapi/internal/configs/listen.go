@@ -30,7 +30,7 @@ func (c *call) listen() (*payload.Payload, error) {
 	}
 	who, err := c.prove(c.Watches[0].Tenant, "")
 	if err != nil {
-		listener.Refuse(c.Watches)
+		listener.Refuse(c.ctx, c.Watches)
 		return nil, err
 	}
 	changed, dropped, err := who.Watch(c.ctx, listener, c.Watches)

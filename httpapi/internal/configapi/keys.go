@@ -7,6 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/config/configservice"
 )
 
 // maxPeeked bounds how much of a long poll is parsed for a caller who may be refused, in bytes.
@@ -16,8 +17,7 @@ const maxPeeked = 4 << 10
 func Keys(r *request.Context, rt request.Route, most int) (keys []config.Key) {
 	c := call{exchange: r}
 	if rt.Method == http.MethodPost && strings.HasSuffix(rt.Path, "/listener") {
-		list := c.param("Listening-Configs")
-		watches, _ := parseWatches(list[:min(len(list), maxPeeked)]) // a malformed list names none
+		watches := RefusedWatches(r, false)
 		for _, w := range watches[:min(len(watches), most)] {
 			keys = append(keys, w.Key())
 		}
@@ -27,4 +27,15 @@ func Keys(r *request.Context, rt request.Route, most int) (keys []config.Key) {
 		return nil
 	}
 	return []config.Key{config.NewKey(c.param(c.names().namespace), c.param(c.names().group), c.param("dataId"))}
+}
+
+// RefusedWatches are the first ones of a long poll, or if asked all for which there is memory. A malformed list has none.
+func RefusedWatches(r *request.Context, all bool) []configservice.Watch {
+	c := call{exchange: r}
+	list := c.param("Listening-Configs")
+	if !all || c.reserveWatches(list) != nil {
+		list = list[:min(len(list), maxPeeked)]
+	}
+	watches, _ := parseWatches(list)
+	return watches
 }

@@ -77,8 +77,7 @@ func pollWait(timeout string) (time.Duration, error) {
 // watch registers the request's keys and returns those that have changed already.
 func (c call) watch(p *configservice.Poll) ([]configservice.Name, error) {
 	list, _ := c.Get("Listening-Configs")
-	lines := min(strings.Count(list, lineEnd)+strings.Count(list, "%01"), maxPollKeys)
-	if err := c.HoldMore(int64(configservice.WatchingCost(lines, len(list)))); err != nil {
+	if err := c.reserveWatches(list); err != nil {
 		return nil, err
 	}
 	watches, err := parseWatches(list)
@@ -90,6 +89,12 @@ func (c call) watch(p *configservice.Poll) ([]configservice.Name, error) {
 		return nil, &request.Error{Status: http.StatusServiceUnavailable, Retry: true, Text: err.Error()}
 	}
 	return changed, err
+}
+
+// reserveWatches takes the memory for parsing a list.
+func (c call) reserveWatches(list string) error {
+	lines := min(strings.Count(list, lineEnd)+strings.Count(list, "%01"), maxPollKeys)
+	return c.HoldMore(int64(configservice.WatchingCost(lines, len(list))))
 }
 
 // await returns the first changes, or none at the deadline, when the client leaves or the node stops.

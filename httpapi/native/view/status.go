@@ -33,7 +33,8 @@ func Status(st report.NodeStatus) apiv1.Status {
 		Condition: st.Condition, State: st.State, Leader: st.Leader, Term: st.Term, Applied: st.Applied, Snapshot: st.Snapshot,
 		LagMs: st.LagMs, FreeDisk: st.FreeDisk, Diverged: st.Diverged, Services: st.Services, Instances: st.Instances,
 		FeatureLevel: st.FeatureLevel, LevelWaitsFor: st.LevelWaitsFor, AwaitsImport: st.AwaitsImport,
-		Members: make([]apiv1.StatusMember, 0, len(st.Members)), Leases: leasesOf(st.Leases),
+		Protection: apiv1.Protection(st.Protection),
+		Members:    make([]apiv1.StatusMember, 0, len(st.Members)), Leases: leasesOf(st.Leases),
 		Sessions: sessionsOf(st.Sessions), GRPC: grpcOf(st.GRPC),
 	}
 	for _, m := range st.Members {

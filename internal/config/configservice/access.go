@@ -89,6 +89,9 @@ func (a Access) Name() string {
 	return a.who.Caller.Name()
 }
 
+// Protection is Service.Protection. Any caller may know it.
+func (a Access) Protection() Protection { return a.gate.service.Protection() }
+
 // Readable reports whether the caller may read a key.
 func (a Access) Readable(k config.Key) bool { return a.ask(k, false) == nil }
 

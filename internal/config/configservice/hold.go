@@ -2,44 +2,108 @@ package configservice
 
 import (
 	"context"
+	"regexp"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
+// holdRetry lies between two attempts to set the hold.
+const holdRetry = time.Second
+
+// Protection is what the hold covers on this node. Each includes the one before. The texts are those of the API.
+type Protection string
+
+// The protections.
 const (
-	// holdRetry lies between two attempts to set the hold.
-	holdRetry = time.Second
-	// maxCopies bounds the keys that one node names as held back.
-	maxCopies = 1000
-	// md5OfNothing is what a client may report for an empty content.
-	md5OfNothing = "d41d8cd98f00b204e9800998ecf8427e"
+	Unprotected Protection = ""
+	// OfListeners does not tell them that a key without history is gone.
+	OfListeners Protection = "listeners"
+	// OfReads calls such a key unavailable.
+	OfReads Protection = "reads"
+	// UntilImport refuses all else that Nacos' clients ask, too; see Options.AwaitImport.
+	UntilImport Protection = "import"
 )
 
-// orphan reports whether the client holds a content of a key that the cluster knows nothing about.
-func (w *watch) orphan(v *config.View) bool {
-	return w.MD5 != "" && w.MD5 != md5OfNothing && v.Get(w.Key()) == nil
+var errHeld = notNow("empty-cluster protection is on, so a configuration without history may be only missing: " +
+	"restore a backup, import or publish it, or see `rollcall configs hold`")
+
+// mayBeginHold reports whether a sign of lost data would set the hold.
+func mayBeginHold(v *config.View) bool { return v.Hold == config.HoldUnset && v.Unused }
+
+// beginsHeld reports whether this node's options call for the hold.
+func (s *Service) beginsHeld(v *config.View) bool {
+	if v == nil || !mayBeginHold(v) {
+		return false
+	}
+	return s.awaitImport || s.beginHeld && v.Level >= command.LevelHeldReads
+}
+
+// protection counts a hold that this node has yet to get committed. v may be nil. It needs the service's lock.
+func (s *Service) protection(v *config.View) Protection {
+	if v == nil {
+		return Unprotected
+	}
+	if s.awaits(v) {
+		return UntilImport
+	}
+	hold := v.Hold
+	if s.wantsHold || s.beginsHeld(v) {
+		hold = hold.After(config.HoldChange{}, v.Level)
+	}
+	switch hold {
+	case config.HoldSet:
+		return OfListeners
+	case config.HoldReads:
+		return OfReads
+	}
+	return Unprotected
+}
+
+// Protection is that of this node's applied state.
+func (s *Service) Protection() Protection {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.protection(s.replica.Configs())
 }
 
 // due reports whether a client must be told of a key, given a confirmed state. It needs the service's lock.
-//
-// An orphan in a cluster that has never held a configuration got its content elsewhere, and may have the
-// last copy. This node then acts as under the hold at once, and has it set for the others.
 func (s *Service) due(w *watch, v *config.View) bool {
 	if !w.orphan(v) {
 		return w.differs(v)
 	}
-	if v.Hold == config.HoldUnset && v.Unused && !s.wantsHold {
-		s.wantsHold = true
-		s.holdChanged()
-	}
-	return !s.holds(v)
+	s.weigh(w.Watch, v)
+	return s.protection(v) == Unprotected
 }
 
-// holds needs the service's lock.
-func (s *Service) holds(v *config.View) bool {
-	return v.Hold == config.HoldSet || v.Hold == config.HoldUnset && s.wantsHold || s.awaits(v)
+// holdsReads also counts a sign that has not been weighed yet, since "unavailable" is never wrong.
+func (s *Service) holdsReads(v *config.View) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.sign != nil && v.Level >= command.LevelHeldReads && s.sign.callsForHold(v) {
+		return true
+	}
+	p := s.protection(v)
+	return p == OfReads || p == UntilImport
+}
+
+// javaInterface is the dataId of Dubbo's mappings. People may use the same group.
+var javaInterface = regexp.MustCompile(`^([\w$]+\.)+[A-Z][\w$]*$`)
+
+// mayCallAbsent is nil if Nacos' clients may hear that a key without history is absent. The error is Unavailable.
+func (s *Service) mayCallAbsent(k config.Key, v *config.View) error {
+	switch {
+	case s.awaits(v):
+		return errAwaitsImport
+	case !s.holdsReads(v):
+		return nil
+	case k.IsMapping() && javaInterface.MatchString(k.DataID):
+		// A provider that finds itself in its copy does not publish the mapping, and new consumers would not find it.
+		return nil
+	}
+	return errHeld
 }
 
 // holdChanged wakes tendHold. It does not block.
@@ -50,79 +114,74 @@ func (s *Service) holdChanged() {
 	}
 }
 
-// tendHold sets the hold when a listener calls for it, and logs when it begins and ends, until ctx ends.
+// tendHold sets the hold when a listener or the options call for it, and logs when it begins and ends, until ctx ends.
 func (s *Service) tendHold(ctx context.Context) {
-	for logged := false; ; {
+	logged := Unprotected
+	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-s.holdDue:
 		}
-		view := s.replica.Configs()
-		if view == nil {
-			continue
+		if s.replica.Configs() == nil {
+			continue // reaching the feature level is a reset
 		}
-		s.mu.Lock()
-		holds := s.holds(view)
-		s.mu.Unlock()
-		if s.awaits(view) && !logged {
-			s.log.Warn("clients use their local copies", "reason", errAwaitsImport)
-		} else if holds && !logged {
-			s.log.Warn("listeners have cached configurations that this cluster has never had, so it may have lost its data: " +
-				"they are not told that these are gone. Restore a backup, or see `rollcall configs hold`")
-		} else if logged && !holds {
-			s.log.Info("empty-cluster protection is off")
+		err := s.setHold(ctx)
+		if now := s.Protection(); now != logged {
+			s.logProtection(now)
+			logged = now
 		}
-		if logged = holds; holds && view.Hold == config.HoldUnset {
-			s.setHold(ctx)
+		if err != nil {
+			s.log.Debug("empty-cluster protection could not be turned on yet", "err", err)
+			clock.Sleep(ctx, holdRetry)
+			s.holdChanged()
 		}
+	}
+}
+
+func (s *Service) logProtection(p Protection) {
+	switch p {
+	case Unprotected:
+		s.log.Info("empty-cluster protection is off")
+	case UntilImport:
+		s.log.Warn("clients use their local copies", "reason", errAwaitsImport)
+	default:
+		s.log.Warn("empty-cluster protection is on, since clients may have configurations that this cluster has never had. " +
+			"Restore a backup, import them, or see `rollcall configs hold`")
 	}
 }
 
 // setHold makes one attempt. The command may be repeated, so an unknown outcome is a failure like others.
-func (s *Service) setHold(ctx context.Context) {
-	attempt, cancel := context.WithTimeout(ctx, confirmTimeout)
+func (s *Service) setHold(ctx context.Context) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, confirmTimeout)
 	defer cancel()
+	if pending := s.pendingSign(); pending != nil {
+		defer func() { s.settle(pending, err) }()
+		if err := s.confirmSign(ctx, pending); err != nil {
+			return err
+		}
+	}
 	s.mu.Lock()
 	wanted := s.wantsHold
 	s.mu.Unlock()
-	var err error
-	if wanted {
-		_, err = s.replica.Propose(attempt, config.HoldChange{})
-	} else {
-		err = s.holdForImport(attempt)
+	if !wanted || s.replica.Configs().Hold != config.HoldUnset {
+		return s.holdAtStart(ctx)
 	}
-	if err != nil {
-		s.log.Debug("empty-cluster protection could not be turned on yet", "err", err)
-		clock.Sleep(ctx, holdRetry)
-		s.holdChanged()
-	}
+	_, err = s.replica.Propose(ctx, config.HoldChange{})
+	return err
 }
 
-// Holds reports whether this node leaves listeners their copies of configurations that it lacks.
-func (s *Service) Holds() bool {
-	view := s.replica.Configs()
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return view != nil && s.holds(view)
-}
-
-// copies lists one listener for each key that is held back. It needs the service's lock.
-func (s *Service) copies() (found []Listening) {
-	view := s.replica.Configs()
-	if view == nil || !s.holds(view) {
+// holdAtStart sets the hold that the options call for. It must come before the first write, which ends the chance.
+func (s *Service) holdAtStart(ctx context.Context) error {
+	if !s.beginsHeld(s.replica.Configs()) {
 		return nil
 	}
-	for _, watches := range s.watchers {
-		for w := range watches {
-			if w.orphan(view) {
-				found = append(found, listening(w.listener.client, w.Watch, nil))
-				break
-			}
-		}
-		if len(found) == maxCopies {
-			break
-		}
+	view, err := s.confirmed(ctx) // to a node that replays the log, every cluster looks unused at first
+	if err != nil || !s.beginsHeld(view) {
+		return err
 	}
-	return found
+	if _, err := s.replica.Propose(ctx, config.HoldChange{}); err != nil {
+		return notNow("empty-cluster protection could not be turned on: " + err.Error())
+	}
+	return nil
 }

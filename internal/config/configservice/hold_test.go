@@ -2,6 +2,8 @@ package configservice
 
 import (
 	"context"
+	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -90,4 +92,57 @@ func TestHold_IsNotSetByANodeThatIsBehind(t *testing.T) {
 			t.Errorf("told %t, hold %d", told, c.committed.Load().Hold)
 		}
 	})
+}
+
+// unreachable is a newCluster whose majority comes only once it is writable.
+type unreachable struct{ *newCluster }
+
+func (c unreachable) CatchUp(ctx context.Context) error {
+	if !c.writable.Load() {
+		return registry.ErrNoLeader
+	}
+	return c.newCluster.CatchUp(ctx)
+}
+
+func TestHold_AReadDoesNotOvertakeAListenerThatWaitsForTheMajority(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := unreachable{new(newCluster)}
+		empty := viewWith(config.HoldUnset, true)
+		empty.Level = command.LevelHeldReads
+		c.applied.Store(empty)
+		c.committed.Store(empty)
+		s := New(Options{Replica: c}) // it does not run, so nothing weighs the listener first
+		watch := Watch{Name{Group: "g", DataID: "db"}, config.MD5("last copy")}
+		if _, err := s.Gate(nil, nil).Listen(config.Client{}, unheard{}).watch(t.Context(), []Watch{watch}); err != nil {
+			t.Fatal(err)
+		}
+		c.writable.Store(true)
+		entry, _ := s.Gate(nil, nil).For(Principal{}).Open(watch.Key())
+		if _, _, err := entry.Read(t.Context(), &config.Client{}); !Unavailable(err) {
+			t.Errorf("the read gets %v", err)
+		}
+	})
+}
+
+func TestHold_NamesABoundedNumberOfValidKeysOfRefusedListeners(t *testing.T) {
+	c := new(newCluster)
+	c.applied.Store(viewWith(config.HoldReads, true))
+	s := New(Options{Replica: c})
+	huge := strings.Repeat("x", 1<<20)
+	watches := []Watch{{Name{Group: "g", DataID: "\x1b[2J"}, "1"}, {Name{Group: "g", DataID: "\xff"}, "1"}, {Name{Group: huge, DataID: "d"}, "1"}}
+	s.RefusePoll(t.Context(), "127.0.0.1", watches)
+	if found := s.Listeners(ListenerQuery{Held: true, Refused: true}); len(found) > 0 {
+		t.Fatalf("malformed names are listed: %.200v", found)
+	}
+	for i := range 2 * maxCopies {
+		watches = append(watches, Watch{Name{Group: "g", DataID: strconv.Itoa(i)}, huge})
+	}
+	s.RefusePoll(t.Context(), "127.0.0.1", watches)
+	found := s.Listeners(ListenerQuery{Held: true, Refused: true})
+	if len(found) != maxCopies || found[0].MD5 != "" {
+		t.Errorf("%d are listed", len(found))
+	}
+	if found := s.Listeners(ListenerQuery{Held: true}); len(found) > 0 {
+		t.Errorf("a member of 1.4.0 would take %d refused listeners for accepted ones", len(found))
+	}
 }

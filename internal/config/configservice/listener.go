@@ -136,6 +136,7 @@ func (l *Listener) watch(ctx context.Context, watches []Watch) (changed []Name, 
 		return nil, err
 	}
 	changed = l.compare(ctx, added)
+	l.service.awaitHold(ctx)
 	if err == nil {
 		return changed, nil
 	}
@@ -222,6 +223,9 @@ func (l *Listener) add(watches []Watch) ([]*watch, error) {
 	defer s.mu.Unlock()
 	if l.watches == nil {
 		return nil, nil
+	}
+	for _, w := range added {
+		s.noteSign(w.Watch)
 	}
 	bytes, err := l.admit(added)
 	if err != nil {

@@ -127,6 +127,9 @@ func (s *Service) notify(ctx context.Context, keys []config.Key, all bool) bool 
 		return false
 	}
 	s.send(s.outOfDate(view, suspects))
+	if view.Hold == config.HoldUnset && s.holdsReads(view) {
+		return len(observers) == 0 // they go by the view, which does not show the hold yet
+	}
 	for _, o := range observers {
 		o.KeysChanged(view, keys, all)
 	}

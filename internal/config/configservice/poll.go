@@ -38,7 +38,7 @@ func (p *Poll) Watch(ctx context.Context, watches []Watch) (changed []Name, err 
 			return nil, err
 		}
 		if err := p.access.permit(k, false); err != nil {
-			p.listener.Refuse(watches)
+			p.listener.Refuse(ctx, watches)
 			return nil, err
 		}
 	}

@@ -1,6 +1,7 @@
 package configservice
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"time"
@@ -21,6 +22,8 @@ const (
 type refusal struct {
 	address, claimed string
 	at               time.Time
+	// hasCopy says that it has reported a content.
+	hasCopy bool
 	// connection, unless nil, keeps the refusal in force. An SDK does not ask again for a name that was dropped from its listen.
 	connection *Listener
 }
@@ -39,6 +42,7 @@ func (t *refusals) add(k config.Key, stored bool, r refusal) bool {
 	for i, other := range known {
 		if other.address == r.address && other.claimed == r.claimed && other.connection == r.connection {
 			known[i].at = r.at
+			known[i].hasCopy = other.hasCopy || r.hasCopy // the clients of one host look the same
 			return false
 		}
 	}
@@ -80,21 +84,30 @@ func (t *refusals) sweep(now time.Time) {
 func (t *refusals) of(k config.Key, now time.Time) (found []Listening) {
 	t.sweep(now)
 	for _, r := range t.byKey[k] {
-		l := listening(listenerClient{Client: config.Client{Address: r.address, Claimed: r.claimed}}, Watch{}, nil)
-		l.Refusal = &Refusal{Ago: now.Sub(r.at), Connected: r.connection != nil}
-		found = append(found, l)
+		found = append(found, r.listening(now))
 	}
 	return found
 }
 
+func (r refusal) listening(now time.Time) Listening {
+	l := listening(listenerClient{Client: config.Client{Address: r.address, Claimed: r.claimed}}, Watch{}, nil)
+	l.Refusal = &Refusal{Ago: now.Sub(r.at), Connected: r.connection != nil}
+	return l
+}
+
 // refuse notes a client, with its connection if that stays. It needs the service's lock.
-func (s *Service) refuse(c config.Client, k config.Key, connection *Listener) {
+func (s *Service) refuse(c config.Client, w Watch, connection *Listener) {
+	k := w.Key()
+	if k.Validate() != nil {
+		return
+	}
+	s.noteSign(w)
 	view := s.replica.Configs()
-	if view == nil || k.Validate() != nil {
+	if view == nil {
 		return
 	}
 	k = config.Key{Namespace: strings.Clone(k.Namespace), Group: strings.Clone(k.Group), DataID: strings.Clone(k.DataID)}
-	added := s.refused.add(k, view.Get(k) != nil, refusal{c.Address, c.Claimed, time.Now(), connection})
+	added := s.refused.add(k, view.Get(k) != nil, refusal{c.Address, c.Claimed, time.Now(), w.hasCopy(), connection})
 	if !added || connection == nil {
 		return
 	}
@@ -105,33 +118,36 @@ func (s *Service) refuse(c config.Client, k config.Key, connection *Listener) {
 }
 
 // RefusePoll notes a long poll that was refused before it began, for bad credentials such as a token of Nacos.
-func (s *Service) RefusePoll(address string, keys []config.Key) {
-	s.noteLockedOut(address)
+// It blocks while the hold is being set.
+func (s *Service) RefusePoll(ctx context.Context, address string, watches []Watch) {
+	client := config.Client{Address: strings.Clone(address)}
 	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, k := range keys {
-		s.refuse(config.Client{Address: strings.Clone(address)}, k, nil)
+	for _, w := range watches {
+		s.refuse(client, w, nil)
 	}
+	s.mu.Unlock()
+	s.awaitHold(ctx)
 }
 
 // Refuse notes watches that were refused for the client's credentials or permissions. Those that it has already stay in force.
-func (l *Listener) Refuse(watches []Watch) {
+// It blocks while the hold is being set.
+func (l *Listener) Refuse(ctx context.Context, watches []Watch) {
 	if len(watches) == 0 {
 		return
 	}
 	s := l.service
-	s.noteLockedOut(l.client.Address)
 	var connection *Listener
 	if l.connection {
 		connection = l
 	}
 	s.mu.Lock()
-	defer s.mu.Unlock()
 	for _, w := range watches[:min(len(watches), s.limits.KeysPerListener)] {
 		if l.watches != nil && l.watches[w.Name] == nil {
-			s.refuse(l.client.Client, w.Key(), connection)
+			s.refuse(l.client.Client, w, connection)
 		}
 	}
+	s.mu.Unlock()
+	s.awaitHold(ctx)
 }
 
 // Revoke is Close for a connection that has lost its credentials or a permission. Its client counts as refused until it listens again.
@@ -139,8 +155,8 @@ func (l *Listener) Revoke() {
 	s := l.service
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for name := range l.watches {
-		s.refuse(l.client.Client, name.Key(), nil)
+	for _, w := range l.watches {
+		s.refuse(l.client.Client, w.Watch, nil)
 	}
 	l.close(true)
 }

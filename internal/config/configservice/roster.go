@@ -35,7 +35,7 @@ type ListenerQuery struct {
 	Address string     `json:"address,omitempty"`
 	// Ended adds the watches of Key that have ended lately. Pass the result of all nodes to Clients.
 	Ended bool `json:"ended,omitempty"`
-	// Refused adds the clients that may not listen to Key. Members of 1.3.0 ignore it.
+	// Refused adds the clients that may not listen to Key. With Held it adds those that have a content, which 1.4.0 ignores.
 	Refused bool `json:"refused,omitempty"`
 	// Held selects instead one watch of each key that the hold keeps from its listeners, up to a bound.
 	Held bool `json:"held,omitempty"`
@@ -158,7 +158,7 @@ func (s *Service) Listeners(q ListenerQuery) (found []Listening) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if q.Held {
-		return s.copies()
+		return s.copies(q.Refused)
 	}
 	if q.Key == (config.Key{}) {
 		return s.listenersAt(q.Address)

@@ -48,6 +48,8 @@ type Options struct {
 	Disabled bool
 	// AwaitImport keeps the clients of a new cluster to their snapshots until the hold is released.
 	AwaitImport bool
+	// BeginHeld sets the hold in a new cluster without waiting for a listener, from command.LevelHeldReads on.
+	BeginHeld bool
 	// Limits that are zero have their defaults.
 	Limits Limits
 	// CacheBytes bounds each cache of what is made from contents; 0 means DefaultCacheBytes.
@@ -62,6 +64,7 @@ type Service struct {
 	replica      Replica
 	disabled     bool
 	awaitImport  bool
+	beginHeld    bool
 	limits       Limits
 	metrics      metrics
 	changes      changes
@@ -81,15 +84,15 @@ type Service struct {
 	refused   refusals
 	// wantsHold says that a listener of this node has called for the hold.
 	wantsHold bool
-	// refusedAt and refusedFrom are the time and the address of the last call of noteLockedOut.
-	refusedAt   time.Time
-	refusedFrom string
+	// sign is nil unless one waits to be weighed.
+	sign *sign
 }
 
 // New makes a service. Listeners are notified while Run runs.
 func New(o Options) *Service {
 	s := &Service{
-		replica: o.Replica, disabled: o.Disabled, awaitImport: o.AwaitImport && !o.Disabled, limits: o.Limits.orDefaults(), changes: newChanges(),
+		replica: o.Replica, disabled: o.Disabled, limits: o.Limits.orDefaults(), changes: newChanges(),
+		awaitImport: o.AwaitImport && !o.Disabled, beginHeld: o.BeginHeld && !o.Disabled,
 		small: newLane(smallLaneBytes), large: newLane(largeLaneBytes),
 		log: cmp.Or(o.Log, hclog.NewNullLogger()), holdDue: make(chan struct{}, 1),
 		listeners: make(map[*Listener]struct{}), watchers: make(map[config.Key]map[*watch]struct{}),
@@ -183,8 +186,9 @@ func (e Entry) read(ctx context.Context, pick func(*config.Config) *config.Versi
 	if view, err = s.confirmed(ctx); err != nil {
 		return nil, nil, err
 	}
-	if c = view.Get(k); c == nil && !e.native && s.awaits(view) {
-		return nil, nil, errAwaitsImport
+	c = view.Get(k)
+	if c == nil && !e.native {
+		return nil, nil, s.mayCallAbsent(k, view)
 	}
 	return pick(c), c, nil
 }

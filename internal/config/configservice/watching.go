@@ -42,7 +42,7 @@ func (a Access) Watch(ctx context.Context, l *Listener, watches []Watch) (change
 		}
 		return err != nil
 	})
-	l.Refuse(forbidden)
+	l.Refuse(ctx, forbidden)
 	if len(watches) == 0 {
 		return nil, Dropped{}, dropped.Err
 	}
@@ -76,27 +76,4 @@ func (a Access) RecentWatches(ctx context.Context, key config.Key) []Listening {
 func (a Access) ListenersAt(ctx context.Context, address string) []Listening {
 	found, _ := a.WatchesAt(ctx, address)
 	return found
-}
-
-// Held is the state of the hold.
-type Held struct {
-	// Set says that this node leaves listeners their copies of configurations that it lacks.
-	Set bool
-	// AwaitsImport is Service.AwaitsImport.
-	AwaitsImport bool
-	// Copies has a watch of each such key from each member, up to a bound.
-	Copies     []Listening
-	Unanswered []string
-}
-
-// Held is for administrators, and for callers who need no login. The error is a *Denied.
-func (a Access) Held(ctx context.Context) (h Held, err error) {
-	if !a.who.Admin && a.who.Caller != nil {
-		return h, &Denied{Cause: ErrHold}
-	}
-	h.AwaitsImport = a.gate.service.AwaitsImport()
-	if h.Set = a.gate.service.Holds(); h.Set {
-		h.Copies, h.Unanswered = a.gate.roster.Listeners(ctx, ListenerQuery{Held: true})
-	}
-	return h, nil
 }

@@ -38,7 +38,7 @@ func (s *Service) write(ctx context.Context, via Proposer, w config.Write) (none
 	if _, err := s.applied(); err != nil {
 		return none, err
 	}
-	if err := s.holdForImport(ctx); err != nil {
+	if err := s.holdAtStart(ctx); err != nil {
 		return none, err
 	}
 	w.Author = w.Author.Clean()

@@ -57,6 +57,8 @@ type Status struct {
 	LevelWaitsFor []string `json:"levelWaitsFor,omitempty" doc:"Members that are older, are limited by --max-feature-level or are down."`
 	AwaitsImport  bool     `json:"awaitsImport,omitempty" doc:"Until empty-cluster protection is turned off, Nacos' clients cannot publish, and absent configurations are unavailable."`
 
+	Protection Protection `json:"protection,omitempty" enum:"listeners,reads,import" doc:"What empty-cluster protection covers, as in /configs/hold."`
+
 	Questions []Question `json:"questions,omitempty" doc:"What the variables of Nacos' image leave open on this node."`
 }
 

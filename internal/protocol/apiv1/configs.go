@@ -225,11 +225,38 @@ type ConfigVerdict struct {
 // MaxConfigCopies is how many of the Copies of a ConfigHold one node names.
 const MaxConfigCopies = 1000
 
-// ConfigHold says whether listeners are left their copies of configurations that the cluster has never had.
+// Protection is what empty-cluster protection covers, or empty while it is off. Each includes the one before.
+type Protection string
+
+// The protections.
+const (
+	ProtectsListeners   Protection = "listeners"
+	ProtectsReads       Protection = "reads"
+	ProtectsUntilImport Protection = "import"
+)
+
+// CoversReads reports whether Nacos' clients get "unavailable" for a configuration without history.
+func (p Protection) CoversReads() bool { return p == ProtectsReads || p == ProtectsUntilImport }
+
+// Summary says what a protection that is on does, and how it ends.
+func (p Protection) Summary() string {
+	switch p {
+	case ProtectsListeners:
+		return "listeners keep their copies of configurations that the cluster lacks, until a restore or rollcall configs hold --release"
+	case ProtectsUntilImport:
+		return "clients cannot publish, and configurations that the cluster lacks are unavailable, until an import, a restore or rollcall configs hold --release"
+	}
+	return "configurations that the cluster lacks are unavailable, so clients keep their copies, until an import, a restore or rollcall configs hold --release"
+}
+
+// ConfigHold says whether clients are left their copies of configurations that the cluster has never had.
 type ConfigHold struct {
 	Set          bool         `json:"set"`
+	Protection   Protection   `json:"protection,omitempty" enum:"listeners,reads,import" doc:"What it covers. listeners: they are not told that a configuration without history is gone. reads: such a configuration is also unavailable. import: Nacos' clients cannot publish either."`
 	AwaitsImport bool         `json:"awaitsImport,omitempty" doc:"Until empty-cluster protection is turned off, Nacos' clients cannot publish, and absent configurations are unavailable."`
-	Copies       []ConfigCopy `json:"copies" doc:"Of the clients that listen now, up to 1,000 keys from each node."`
+	Copies       []ConfigCopy `json:"copies" doc:"Of the clients that listen now, up to 1,000 keys from each node, and as many of refused ones."`
+	Refused      []string     `json:"refused,omitempty" doc:"The addresses of listeners that report a content, and are refused for their credentials or permissions."`
+	Stops        []Stop       `json:"stops,omitempty" doc:"Reasons not to turn it off now. A person must confirm these, and a script must name them."`
 	Unanswered   []string     `json:"unanswered,omitempty" doc:"Members whose listeners are missing."`
 }
 

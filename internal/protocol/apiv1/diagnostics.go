@@ -69,7 +69,7 @@ type NodeDiagnostics struct {
 	ConfigHold       bool     `json:"configHold,omitempty" doc:"Listeners are not told that configurations without history are gone."`
 	WideRoles        []string `json:"wideRoles,omitempty" doc:"Roles with a permission that covers configurations without naming them."`
 
-	LockedOutListener string `json:"lockedOutListener,omitempty" doc:"While an import is awaited: the address of a listener that was just refused for its credentials or permissions."`
+	LockedOutListener string `json:"lockedOutListener,omitempty" doc:"Under empty-cluster protection: the address of a listener that reports a content, and is refused for its credentials or permissions."`
 }
 
 // ProxyHint is the last connection that showed one mistake in the setup of a proxy.

@@ -14,6 +14,9 @@ const (
 // ProblemMirror selects only Problems.Mirrors. No Problem has this kind.
 const ProblemMirror = "mirror"
 
+// ProblemProtection selects only Problems.Protection. No Problem has this kind.
+const ProblemProtection = "protection"
+
 // ProblemKinds lists the kinds, the most severe first.
 func ProblemKinds() []string {
 	return []string{ProblemDown, ProblemMisdirected, ProblemDegraded, ProblemBehind, ProblemNoFailover}
@@ -69,6 +72,8 @@ type Problems struct {
 	Counts  map[string]int `json:"counts" doc:"The problems of each kind, on all pages."`
 	Mirrors []Mirror       `json:"mirrors,omitempty" doc:"The mirrors that are not live, in the scope or among its fallbacks. They are on every page, and not in total or counts."`
 	Doubts
+
+	Protection Protection `json:"protection,omitempty" enum:"listeners,reads,import" doc:"What empty-cluster protection covers, as in /configs/hold. An import, a restore or DELETE /configs/hold ends it. It is on every page unless a service is named, and not in total or counts."`
 
 	Mistakes *Mistakes `json:"mistakes,omitempty" doc:"The clients that were lately refused, or that give a namespace's name as an id. They are on every page, and not in total or counts."`
 }

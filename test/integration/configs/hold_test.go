@@ -56,7 +56,7 @@ func TestHold_AnEmptyClusterLeavesListenersTheirCopies(t *testing.T) {
 		polled, connected := c.Followers()[0], c.Followers()[1]
 		s := survive(t, polled, connected)
 		s.keepTheirCopies()
-		s.lacks("db")
+		s.cannotRead("db")
 		c.Until("the hold", func() bool { return s.on(c.Leader()).hold().at("set") == "true" })
 		c.Until("a warning of each node", func() bool { return strings.Count(log.String(), "rollcall configs hold") == 3 })
 		s.native("GET", "/diagnostics", "").has(200, `"configHold":true`)

@@ -19,6 +19,9 @@ func mistakesOf(found apiv1.Problems) apiv1.Mistakes {
 // countProblems leaves out the mistakes that strangers can cause.
 func countProblems(found apiv1.Problems) int {
 	total := found.Total + len(found.Mirrors)
+	if found.Protection.CoversReads() { // that of listeners alone may have been on for months in a healthy cluster
+		total++
+	}
 	for _, m := range mistakesOf(found).Items {
 		if m.IsProblem() {
 			total++

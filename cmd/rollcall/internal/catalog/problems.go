@@ -24,16 +24,16 @@ func newProblems() *cobra.Command {
 		Short:   "List the services that are down or have other problems; exits 7 if there are any",
 		Long: `List the services that are down, misdirected, degraded or behind, with the applications that
 wait for them, those that would not fail over to a linked site, and the mirrors that are not live.
-It also lists listeners that give a namespace's name as an id. Clients that were lately refused
-are listed too, but do not change the exit code.
+It also lists empty-cluster protection, and listeners that give a namespace's name as an id.
+Clients that were lately refused are listed too, but do not change the exit code.
 It covers all namespaces unless -n is given. The exit code is 7 if there
 is a problem, and 1 if there is none but some cannot be seen, as when a member does not respond.`,
 		Example: "  rollcall problems\n  rollcall problems -n prod --kind down\n  rollcall problems --weak-spots",
 	})
 	f := cmd.Flags()
-	f.String("kind", "", "only this `kind`: down, misdirected, degraded, behind, no_failover, mirror, refused or namespace_name; or a kind of weak spot")
+	f.String("kind", "", "only this `kind`: down, misdirected, degraded, behind, no_failover, mirror, protection, refused or namespace_name; or a kind of weak spot")
 	weak := f.Bool("weak-spots", false, "list instead single instances, services on one host or in one zone, and old SDKs; exits 0")
-	cli.CompleteFlag(cmd, "kind", cli.Words(append(apiv1.ProblemKinds(), apiv1.ProblemMirror, apiv1.MistakeRefused, apiv1.MistakeNamespace)...))
+	cli.CompleteFlag(cmd, "kind", cli.Words(append(apiv1.ProblemKinds(), apiv1.ProblemMirror, apiv1.ProblemProtection, apiv1.MistakeRefused, apiv1.MistakeNamespace)...))
 	return scoped(cmd, func(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) error {
 		if !f.Changed("namespace") { // a context's namespace must not hide an outage
 			key.Namespace = ""
@@ -114,16 +114,20 @@ func printProblems(s *cli.Session, namespace string, found apiv1.Problems, value
 	defer noteMistakeDoubts(s, found)
 	defer noteExpiries(s, found.Mirrors)
 	mistakes := mistakesOf(found).Items
-	if len(found.Items)+len(found.Mirrors)+len(mistakes) == 0 && s.Format == output.Table {
+	hasRows := len(found.Items)+len(found.Mirrors) > 0 || found.Protection != ""
+	if !hasRows && len(mistakes) == 0 && s.Format == output.Table {
 		s.Note("No problems found%s.", inNamespace(namespace))
 		return nil
 	}
 	return s.Print(value, func(t *output.Text) {
-		if len(found.Items)+len(found.Mirrors) == 0 {
+		if !hasRows {
 			renderMistakes(t, mistakes)
 			return
 		}
 		t.Row("PROBLEM", "NAMESPACE", "SERVICE", "FOR", "APPLICATIONS", "CAUSE")
+		if found.Protection != "" {
+			t.Row(apiv1.ProblemProtection, "", "", "", "", found.Protection.Summary())
+		}
 		for _, m := range found.Mirrors {
 			t.Row(apiv1.ProblemMirror, m.Namespace, "", output.Age(m.Contact), "", mirrorCause(m))
 		}

@@ -1,6 +1,7 @@
 package configs
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -18,15 +19,16 @@ func newHold() *cobra.Command {
 	var release bool
 	cmd := cli.AddReason(&cobra.Command{
 		Use: "hold", Short: "Show or turn off empty-cluster protection, which keeps clients' local copies",
-		Long: `Empty-cluster protection turns on when a listener reports a configuration to a cluster that has never had
-one, because the cluster has probably lost its data. Listeners are then not told that a configuration without
-history is gone, so they keep their local copies. A restore turns the protection off. --release turns it off
-for good, and the clients delete those copies.
-It is also on in a new cluster that starts with --await-import or Nacos' database variables, until an import.`,
+		Long: `Empty-cluster protection turns on when a listener reports a content to a cluster that has never had a
+configuration, because the cluster has probably lost its data. It is also on in a new cluster that starts with
+--await-import or in place of Nacos' image. Clients are then not told that a configuration without history is
+absent, so they keep their local copies. A restore or an import turns the protection off. --release turns it
+off for good, and the clients delete those copies. It stops while listeners that have a content are refused.`,
 		Example: "  rollcall configs hold\n  rollcall configs hold --release",
 	})
 	cmd.Flags().BoolVar(&release, "release", false, "turn off empty-cluster protection for good")
 	cli.AddYes(cmd)
+	cli.AddAllow(cmd, apiv1.WarnRefusedClient)
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, _ []string) error {
 		var hold apiv1.ConfigHold
 		if err := s.API.Get(ctx, api.Path("configs", "hold"), nil, &hold); err != nil {
@@ -40,29 +42,40 @@ It is also on in a new cluster that starts with --await-import or Nacos' databas
 	})
 }
 
+const refusedAdvice = "Restore their accounts and permissions first, and restart those that stay refused."
+
 func renderHold(t *output.Text, hold apiv1.ConfigHold) {
-	if hold.AwaitsImport {
-		t.Line("The cluster waits for an import of Nacos' database: clients cannot publish, and configurations that it lacks are unavailable.")
-	}
-	switch {
-	case !hold.Set:
+	if !hold.Set {
 		t.Line("Empty-cluster protection is off.")
-	case len(hold.Copies) == 0:
-		t.Line("Empty-cluster protection is on. No client listens to a configuration that only it has.")
-	default:
-		t.Line("Empty-cluster protection is on. Only clients have these configurations:")
-		t.Row("CONFIGURATION", "A CLIENT THAT HAS IT")
-		for _, c := range hold.Copies {
-			t.Row(c.ConfigKey.String(), c.Address)
-		}
-		if len(hold.Copies) >= apiv1.MaxConfigCopies {
-			t.Line("There may be more: a node names at most %d. Publish these, and ask again before you use --release.", apiv1.MaxConfigCopies)
-		}
+		return
+	}
+	protection := cmp.Or(hold.Protection, apiv1.ProtectsListeners) // 1.4.0 does not say
+	if hold.AwaitsImport {
+		protection = apiv1.ProtectsUntilImport
+	}
+	t.Line("Empty-cluster protection is on: %s.", protection.Summary())
+	if len(hold.Refused) > 0 {
+		t.Line("The listeners at %s are refused. %s", cli.SomeOf(hold.Refused, len(hold.Refused), ", "), refusedAdvice)
+	}
+	if len(hold.Copies) == 0 {
+		t.Line("No client listens to a configuration that only it has.")
+		return
+	}
+	t.Line("Only clients have these configurations:")
+	t.Row("CONFIGURATION", "A CLIENT THAT HAS IT")
+	for _, c := range hold.Copies {
+		t.Row(c.ConfigKey.String(), c.Address)
+	}
+	if len(hold.Copies) >= apiv1.MaxConfigCopies {
+		t.Line("There may be more: a node names at most %d. Publish these, and ask again before you use --release.", apiv1.MaxConfigCopies)
 	}
 }
 
 func releaseHold(ctx context.Context, s *cli.Session, hold apiv1.ConfigHold) error {
 	fmt.Fprintln(s.Cmd.ErrOrStderr(), strings.TrimSpace(output.Render(func(t *output.Text) { renderHold(t, hold) })))
+	if err := s.Pass(cli.ExitFailure, hold.Stops); err != nil {
+		return err
+	}
 	if err := s.Confirm("Let clients delete their copies of configurations that the cluster lacks, now and later?"); err != nil {
 		return err
 	}

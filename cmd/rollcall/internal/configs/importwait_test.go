@@ -81,9 +81,9 @@ func importing(t *testing.T, address string) shell {
 	return s
 }
 
-// waitingWithAccounts starts a node that waits for an import, and has the users ann and admin.
-func waitingWithAccounts(t *testing.T) *cluster.Member {
-	c := cluster.Start(t, 1, func(o *server.Options) { o.AwaitConfigImport, o.Auth, o.Stdout = true, true, io.Discard })
+// startWithAccounts starts a node that has the users ann and admin.
+func startWithAccounts(t *testing.T, awaitImport bool) *cluster.Member {
+	c := cluster.Start(t, 1, func(o *server.Options) { o.AwaitConfigImport, o.Auth, o.Stdout = awaitImport, true, io.Discard })
 	m := c.Leader()
 	c.Until("accounts and configurations", func() bool { return m.Node.State().Accounts().Key != "" && m.Node.State().Configs() != nil })
 	hash, err := bcrypt.GenerateFromPassword([]byte("password"), bcrypt.MinCost)
@@ -105,6 +105,7 @@ func waitingWithAccounts(t *testing.T) *cluster.Member {
 
 func TestImport_LeavesTheWaitWhileListenersAreRefused(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
+		addresses := map[string]string{"HTTP": "127.0.0.1", "gRPC": "10.1.2.3"} // the one that it claims
 		for protocol, listen := range map[string]func(m *cluster.Member, token string){
 			"HTTP": func(m *cluster.Member, token string) {
 				_, _ = m.Call(http.MethodPost, "/nacos/v1/cs/configs/listener?accessToken="+token, "Listening-Configs=db%02G%02abc%01")
@@ -117,7 +118,7 @@ func TestImport_LeavesTheWaitWhileListenersAreRefused(t *testing.T) {
 			},
 		} {
 			for _, loggedIn := range []bool{false, true} {
-				m := waitingWithAccounts(t)
+				m := startWithAccounts(t, true)
 				login := struct{ AccessToken string }{"of-nacos"}
 				if loggedIn { // ann may not read the default namespace
 					if err := json.Unmarshal([]byte(m.Must(t, http.MethodPost, "/nacos/v1/auth/login", "username=ann&password=password")), &login); err != nil {
@@ -127,7 +128,7 @@ func TestImport_LeavesTheWaitWhileListenersAreRefused(t *testing.T) {
 				s := importing(t, m.HTTP)
 				t.Setenv("ROLLCALL_PASSWORD", "password")
 				listen(m, login.AccessToken)
-				if r := s.Exec("configs import - --yes --user admin"); r.Code != cli.ExitFailure || !strings.Contains(r.Stderr, "a listener at 127.0.0.1") {
+				if r := s.Exec("configs import - --yes --user admin"); r.Code != cli.ExitFailure || !strings.Contains(r.Stderr, "a listener at "+addresses[protocol]) {
 					t.Errorf("%s, logged in %t: %+v", protocol, loggedIn, r)
 				}
 			}
@@ -137,7 +138,7 @@ func TestImport_LeavesTheWaitWhileListenersAreRefused(t *testing.T) {
 
 func TestImport_SaysThatOnlyAnAdministratorEndsTheWait(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		s := importing(t, waitingWithAccounts(t).HTTP)
+		s := importing(t, startWithAccounts(t, true).HTTP)
 		t.Setenv("ROLLCALL_PASSWORD", "password")
 		s.write("folder/b", "1")
 		for line, code := range map[string]int{"import -": cli.ExitFailure, "import - --keep-hold": 0, "apply $DIR/folder": 0} {

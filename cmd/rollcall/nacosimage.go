@@ -46,6 +46,7 @@ func followNacosImage(flags *pflag.FlagSet, opts *server.Options, dev bool) (d n
 		opts.AwaitConfigImport = true
 		annotate(flags.Lookup("await-import"), sourceKey, d.WaitBy)
 	}
+	opts.ProtectNewCluster = d.Protect && node.AwaitImport == nil
 	if d.AuthBy != "" {
 		opts.Auth = true
 		annotate(flags.Lookup("auth"), sourceKey, d.AuthBy)

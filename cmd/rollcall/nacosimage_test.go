@@ -124,12 +124,17 @@ func TestNacosImage_DoctorFailsUntilASettingDecides(t *testing.T) {
 	}
 }
 
-func TestNacosImage_AnEmbeddedDatabaseWaitsOnlyIfAsked(t *testing.T) {
+func TestNacosImage_AnEmbeddedDatabaseBeginsUnderTheProtection(t *testing.T) {
 	dir := t.TempDir()
-	if log := wantResponses(t, dir, 200, "not exist", "MODE=standalone"); !strings.Contains(log, "ROLLCALL_AWAIT_IMPORT") {
+	if log := wantResponses(t, dir, 200, "protection is on", "MODE=standalone"); !strings.Contains(log, "ROLLCALL_AWAIT_IMPORT") {
 		t.Errorf("no warning in\n%s", log)
 	}
+	wantResponses(t, dir, 200, "protection is on")
 	wantResponses(t, dir, 200, "not been imported", "MODE=standalone", "ROLLCALL_AWAIT_IMPORT=true")
+
+	dir = t.TempDir()
+	wantResponses(t, dir, 200, "not exist", "MODE=standalone", "ROLLCALL_AWAIT_IMPORT=false")
+	wantResponses(t, dir, 200, "not exist", "MODE=standalone") // the node is no longer new
 }
 
 func TestNacosImage_CheckAsksTheSame(t *testing.T) {

@@ -175,7 +175,7 @@ func addConfigServiceFlag(f *pflag.FlagSet, o *server.Options) {
 	f.VarPF(negated{&o.NoConfigService}, "config-service", "",
 		"serve configurations; with false, clients of this node use their local copies").NoOptDefVal = "true"
 	f.BoolVar(&o.AwaitConfigImport, "await-import", o.AwaitConfigImport,
-		"in a cluster that has never had a configuration, have clients use their local copies until an import; Nacos' database variables turn it on")
+		"in a cluster that has never had a configuration, have clients use their local copies until an import; Nacos' database variables turn it on, and false overrules them and MODE=standalone")
 }
 
 // negated is a boolean flag for an option that says the opposite.

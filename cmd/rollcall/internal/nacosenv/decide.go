@@ -178,8 +178,8 @@ func (d *Decision) decideDatabase(env Env, n Node) {
 	case by != "":
 		d.warn("%s is ignored: rollcall reads no database, and serves the configurations in its data directory", by)
 	case n.Empty && env.embedded() != "":
-		d.warn("with %s, Nacos has its configurations in an embedded database, which rollcall does not read. If this node replaces such a Nacos, "+
-			"clients are told that theirs are absent, and delete their local copies, until `rollcall configs import` or `rollcall import --configs`: "+
-			"--await-import (ROLLCALL_AWAIT_IMPORT) makes them wait for that instead", env.embedded())
+		d.Protect, d.Save = true, true
+		d.warn("with %s, Nacos has its configurations in an embedded database, which rollcall does not read. In a new cluster, missing %s. "+
+			"--await-import=false (ROLLCALL_AWAIT_IMPORT) starts a cluster without this protection", env.embedded(), until)
 	}
 }

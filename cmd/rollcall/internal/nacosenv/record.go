@@ -20,6 +20,8 @@ const FileName = "nacos-env.json"
 type Record struct {
 	Auth        bool `json:"auth"`
 	AwaitImport bool `json:"awaitImport"`
+	// Protect begins a new cluster under empty-cluster protection.
+	Protect bool `json:"protect,omitempty"`
 }
 
 // Load returns nil for a directory without a record. A damaged one is an error, since it may have turned accounts on.

@@ -271,6 +271,7 @@ page_recover() {
   inline 'rollcall health --addr 10.0.0.1:8848'
   anonymous_gets 403 10.0.0.1
 
+  echo ROLLCALL_AWAIT_IMPORT=true | add_settings
   rebuild_cluster
   anonymous_gets 403 '10.0.0.[1-3]'
   echo ROLLCALL_AUTH=false | add_settings
@@ -286,6 +287,7 @@ rebuild_cluster() {
   start_nodes 10.0.0
   read_password 10.0.0
   inline 'rollcall login --user admin'
+  inline 'rollcall configs hold'
   cp last.rcbak FILE
   inline 'rollcall backup restore FILE'
   password=$old

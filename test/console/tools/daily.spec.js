@@ -426,6 +426,23 @@ test('a swapped image says what is undecided, and an administrator ends the wait
     expect(await listener).toContain('db.yaml');
   });
 
+  await withCluster({ size: 1, auth: true }, async (cluster) => {
+    await page.context().clearCookies();
+    await page.goto(`${cluster.nodes[0].url}/ui/`);
+    await ui.logIn(cluster.admin);
+    await expect(main).toContainText('No problems');
+    await longPoll({ nodes: cluster.nodes, token: 'of-the-lost-cluster' });
+    await expect(main).toContainText('Empty-cluster protection is on');
+    await expect(main).not.toContainText('No problems');
+    await ui.button('Turn off protection').click();
+    const dialog = page.getByRole('dialog');
+    await expect(dialog).toContainText('These listeners are refused');
+    await expect(dialog.getByRole('button', { name: 'Turn off protection' })).toBeDisabled();
+    await dialog.getByLabel('Turn it off although listeners are refused').check();
+    await ui.confirm();
+    await expect(main).not.toContainText('Empty-cluster protection is on');
+  });
+
   /** Waits as a client that has a copy of a configuration which the cluster lacks. */
   async function longPoll({ nodes, token }) {
     const response = await fetch(`${nodes[0].url}/nacos/v1/cs/configs/listener?accessToken=${token}`, {

@@ -14,7 +14,8 @@ export const failingNodes = ({ unreachable, nodes }: Schemas['Cluster']) => [
 /** Whether the overview may be green: both answers are current, every member was heard, and nothing is wrong. */
 export function allIsWell(problems: Answer<Schemas['Problems']>, cluster: Answer<Schemas['Cluster']>) {
   if (problems.error || cluster.error || !problems.data || !cluster.data) return false;
-  const { total, unheard = [], incomplete = [], mirrors = [], mistakes } = problems.data;
+  const { total, unheard = [], incomplete = [], mirrors = [], mistakes, protection } = problems.data;
+  if (protection && protection !== 'listeners') return false; // as for the exit code of rollcall problems
   const { leader, leases } = cluster.data;
   const doubts = [...unheard, ...incomplete, ...failingNodes(cluster.data)];
   // Anybody can cause the other kinds of mistakes.

@@ -108,13 +108,12 @@ func (r *configsRun) keepsSnapshot(k *configsSDK) {
 	k.holds(k.app, configsPlain)
 }
 
-// isHeld does not read: the upgraded cluster would respond "absent".
 func (r *configsRun) isHeld(k *configsSDK) {
 	must(k.t, cluster.Poll(configsPatience, "the hold does not name "+k.app.dataID, func() bool {
 		response, _ := r.fetch(r.cluster.Nodes[0], http.MethodGet, configsHoldPath)
 		return strings.Contains(response.Body, strconv.Quote(k.app.dataID))
 	}))
-	k.hasSnapshot(k.app, configsPlain)
+	k.holds(k.app, configsPlain)
 }
 
 func (r *configsRun) releaseHold() {

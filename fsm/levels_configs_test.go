@@ -39,6 +39,21 @@ func TestLevels_AnUpgradeChangesNeitherTheHoldNorWhatCountsAsUsed(t *testing.T) 
 	}
 }
 
+func TestUnused_FollowsARestore(t *testing.T) {
+	n := clusterNamed(t, "own")
+	n.all(writeOf(putConfig(dubboDefinition, "1")), config.HoldChange{})
+	n.restoreLive(save(t, n.FSM))
+	if v := n.Configs(); v.Hold != config.HoldReads || !v.Unused {
+		t.Errorf("after a backup of generated keys: hold %d, unused %t", v.Hold, v.Unused)
+	}
+	lost := clusterNamed(t, "lost")
+	lost.ok(writeOf(putConfig("db", "1")))
+	n.restoreLive(save(t, lost.FSM))
+	if v := n.Configs(); v.Hold != config.HoldReleased || v.Unused {
+		t.Errorf("after a backup with a configuration: hold %d, unused %t", v.Hold, v.Unused)
+	}
+}
+
 func TestUnused_EndsForGoodWithAKeyThatIsNotGenerated(t *testing.T) {
 	n := clusterNamed(t, "own")
 	purge := deleteConfig("db")

@@ -90,6 +90,7 @@ func TestRestore_Golden(t *testing.T) {
 		"snapshot-v22.bin": richKeeps(t), "snapshot-v23.bin": richDrafts(t), "snapshot-v24.bin": richDiscards(t),
 		"snapshot-v25.bin": richAuthMode(t),
 		"snapshot-v26.bin": richHostDrains(t),
+		"snapshot-v27.bin": richHeldReads(t), "snapshot-v27-unused.bin": protectedAndUnused(t),
 	} {
 		path := filepath.Join("testdata", name)
 		if _, err := os.Stat(path); *update && err != nil {
@@ -144,6 +145,7 @@ func TestApply_LogsOfLaterLevels(t *testing.T) {
 	replay(t, "log-v24.txt")
 	replay(t, "log-v25.txt")
 	replay(t, "log-v26.txt")
+	replay(t, "log-v27.txt")
 }
 
 func replay(t *testing.T, name string) {

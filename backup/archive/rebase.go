@@ -80,7 +80,7 @@ func (f *File) Plan(live *state.Capture, now time.Time, want apiv1.RestoreOption
 	p.live = &found.accounts.Accounts
 	p.Replaces, p.globals = found.Contents, found.globals
 	p.globals.IndexOffset = 0 // Raft's own index jumps
-	p.globals.ConfigRevision = max(p.globals.ConfigRevision, f.found.globals.ConfigRevision)
+	p.globals = p.globals.WithConfigsOf(f.found.globals)
 	p.globals.LastTime = max(p.globals.LastTime, now.UnixMilli())
 	p.globals.DeletedStamp = max(p.globals.LastTime, found.stamp, f.found.stamp) + StampLead.Milliseconds()
 	return p, nil

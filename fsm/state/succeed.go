@@ -56,9 +56,9 @@ func (s *State) Succeed(live *State, c command.RestoreSwitch, clockMs int64) {
 	if !hasConfigs {
 		s.adoptConfigs(live)
 	} else if globals.Level >= command.LevelLiveClients {
-		globals.ConfigHold = globals.ConfigHold.AfterRestore(s.Globals.ConfigRevision)
+		globals.ConfigHold = globals.ConfigHold.AfterRestore(s.Globals.HasHadConfigs())
 	}
-	globals.ConfigRevision = max(globals.ConfigRevision, s.Globals.ConfigRevision)
+	globals = globals.WithConfigsOf(s.Globals)
 	globals.DeletedStamp = max(live.highestStamp(), s.Globals.DeletedStamp)
 	s.Globals, s.Index, s.Term = globals, max(s.Index, live.Index), live.Term
 	s.SkipAhead(globals.LastTime)

@@ -35,6 +35,8 @@ var entryFiles = map[uint32]string{
 	command.LevelDiscards:       "entry-v1-level24.hex",
 	command.LevelAuthMode:       "entry-v1-level25.hex",
 	command.LevelHostDrains:     "entry-v1-level26.hex",
+
+	command.LevelNamespaceAccess: "entry-v1-level27.hex",
 }
 
 // sampleEntry is an entry of the samples of one level, of all with level 0.
@@ -56,6 +58,9 @@ func sampleEntry(t testing.TB, level uint32) (command.Entry, []byte) {
 		}
 		if !reflect.DeepEqual(command.AtLevel(samples[name], command.LevelCalls-1), samples[name]) {
 			needs = command.LevelCalls
+		}
+		if !reflect.DeepEqual(command.AtLevel(samples[name], command.LevelNamespaceAccess-1), samples[name]) {
+			needs = command.LevelNamespaceAccess
 		}
 		needs = max(needs, command.LevelOf(samples[name]))
 		if level == 0 || needs == level {

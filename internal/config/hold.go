@@ -42,10 +42,10 @@ func (h Hold) After(c HoldChange, level uint32) Hold {
 	return HoldReads
 }
 
-// AfterRestore is the hold after the restore of a backup with this highest revision of a configuration. One
-// that has never held any, such as the first backup of the emptied cluster, is no reason to delete the last copies.
-func (h Hold) AfterRestore(highestRevision uint64) Hold {
-	if highestRevision == 0 {
+// AfterRestore is the hold after the restore of a backup. One that has never held a configuration, such as the
+// first backup of the emptied cluster, is no reason to delete the last copies.
+func (h Hold) AfterRestore(hasHadConfigs bool) Hold {
+	if !hasHadConfigs {
 		return h
 	}
 	return HoldReleased

@@ -214,7 +214,8 @@ const LevelLateEviction = 27
 // LevelHeldReads is the feature level from which empty-cluster protection covers reads as well as listeners.
 const LevelHeldReads = 27
 
-// LevelKeptDrafts is the feature level from which a restore can keep the present drafts.
+// LevelKeptDrafts is the feature level from which a restore of the cluster's own backup keeps the present drafts, and
+// judges the backup's standing drains by the leader's clock.
 const LevelKeptDrafts = 27
 
 // LevelNamespaceAccess is the feature level from which the access that names only one namespace ends with it.

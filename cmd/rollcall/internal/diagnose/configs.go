@@ -17,14 +17,14 @@ func checkConfigs(nodes []apiv1.NodeDiagnostics) (findings []finding) {
 		for _, n := range nodes {
 			if !n.AwaitsImport && !n.ConfigServiceOff {
 				findings = append(findings, finding{"configurations", n.ID, warned,
-					"this node does not wait for the import: it reports missing configurations as absent, so clients that read one delete their local copy",
+					"this node does not wait for the import: it takes publishes, and below feature level 27 it reports missing configurations as absent",
 					"import now, or restart it with --config-service=false until then"})
 			}
 		}
 	} else if slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return n.ConfigHold }) {
 		findings = append(findings, finding{"configurations", "", warned,
-			"listeners reported configurations when this cluster had never had any, so it may have lost its data; empty-cluster protection lets them keep their local copies",
-			"restore a backup, or publish what `rollcall configs hold` lists and then add --release"})
+			"this cluster took the place of a Nacos or may have lost its data; empty-cluster protection lets clients keep their local copies",
+			"restore a backup, import the configurations, or publish what `rollcall configs hold` lists and then add --release"})
 	}
 	var roles []string
 	served := slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return !n.ConfigServiceOff })

@@ -22,20 +22,20 @@ type allowance struct {
 }
 
 var (
-	providerCutOff  = allowance{"a provider's link is cut", 8, 80, false}
-	lateRedo        = allowance{"an SDK repeats an outdated registration", 10, 40, false}
-	olderList       = allowance{"an SDK takes an older list", 15, 120, false}
-	pollsBackOff    = allowance{"Java 1.4 pauses its polls", 6, 20, false}
-	noRoom          = allowance{"other clients have filled a node's memory", 6, 20, false}
-	emptyIgnored    = allowance{"an SDK ignores an empty list", 30, 650, false}
-	namedAsLeftOut  = allowance{"a wait names a consumer that is cut off", 15, 40, false}
-	responseLost    = allowance{"a wait counts a list that was lost", 6, 10, false}
-	oldConnection   = allowance{"a wait counts on a connection that its client has left", 6, 15, false}
-	earlyHeartbeat  = allowance{"Java 1.4 sends heartbeats before it has registered", 3, 5, false}
-	hiddenHang      = allowance{"an outage hides a fault of a disk", 4, 35, false}
-	siteRebuilt     = allowance{"a cluster that has lost its data lacks an instance", 20, 120, false}
-	siteLeftOut     = allowance{"a wait names a link whose site has no working cluster", 30, 70, false}
-	emptyMirror     = allowance{"an SDK ignores the empty list of a mirror", 30, 550, false}
+	providerCutOff = allowance{"a provider's link is cut", 8, 80, false}
+	lateRedo       = allowance{"an SDK repeats an outdated registration", 10, 40, false}
+	olderList      = allowance{"an SDK takes an older list", 15, 120, false}
+	pollsBackOff   = allowance{"Java 1.4 pauses its polls", 6, 20, false}
+	noRoom         = allowance{"other clients have filled a node's memory", 6, 20, false}
+	emptyIgnored   = allowance{"an SDK ignores an empty list", 30, 650, false}
+	namedAsLeftOut = allowance{"a wait names a consumer that is cut off", 15, 40, false}
+	responseLost   = allowance{"a wait counts a list that was lost", 6, 10, false}
+	oldConnection  = allowance{"a wait counts on a connection that its client has left", 6, 15, false}
+	earlyHeartbeat = allowance{"Java 1.4 sends heartbeats before it has registered", 3, 5, false}
+	hiddenHang     = allowance{"an outage hides a fault of a disk", 4, 35, false}
+	siteRebuilt    = allowance{"a cluster that has lost its data lacks an instance", 20, 120, false}
+	siteLeftOut    = allowance{"a wait names a link whose site has no working cluster", 30, 70, false}
+	emptyMirror    = allowance{"an SDK ignores the empty list of a mirror", 30, 550, false}
 
 	slowMember     = allowance{"a read misses a publish on a slow member", 4, 15, true}
 	eventLost      = allowance{"a wait counts a watch's event that was lost", 6, 10, true}

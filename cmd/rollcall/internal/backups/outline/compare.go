@@ -103,8 +103,8 @@ func Compare(live, backup *Outline, r Restore) Changes {
 	if backup.globals.Level >= command.LevelConfigs {
 		c.configs()
 		hold := live.globals.ConfigHold
-		c.KeepsHold = hold.AfterRestore(backup.globals.ConfigRevision) == config.HoldSet
-		c.EndsHold = hold == config.HoldSet && !c.KeepsHold
+		c.KeepsHold = hold.AfterRestore(backup.globals.HasHadConfigs()).On()
+		c.EndsHold = hold.On() && !c.KeepsHold
 	}
 	c.KeepsAccounts = archive.KeepsAccounts(backup.side(), live.side(), r.Asked)
 	if saved := backup.credentials.OrFirstUserOf(&live.credentials); !c.KeepsAccounts && saved.Key != "" {

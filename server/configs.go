@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/observe/problems"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
+	"github.com/rollcall-io/rollcall/raftnode/identity"
 	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server/gather"
@@ -21,11 +22,25 @@ import (
 func (n *Node) newConfigs(metrics prometheus.Registerer) *configservice.Service {
 	s := configservice.New(configservice.Options{
 		Replica: configReplica{n}, Disabled: n.opts.NoConfigService, Log: n.log.Named("configs"), Metrics: metrics,
-		Limits: configservice.Limits{Memory: n.memory.Subscriptions}, AwaitImport: n.opts.AwaitConfigImport, BeginHeld: n.opts.ProtectNewCluster,
+		Limits: configservice.Limits{Memory: n.memory.Subscriptions}, AwaitImport: n.opts.AwaitConfigImport, BeginHeld: n.beginHeld(),
 		CacheBytes: int(cacheBytes(configservice.DefaultCacheBytes, contentCacheParts)),
 	})
 	n.state.ObserveConfigs(s)
 	return s
+}
+
+// newFor is how long a cluster counts as new. Its founders need seconds to turn empty-cluster protection on.
+const newFor = 10 * time.Minute
+
+// beginHeld is configservice.Options.BeginHeld.
+func (n *Node) beginHeld() func() bool {
+	if !n.opts.ProtectNewCluster {
+		return nil
+	}
+	return func() bool {
+		cluster := n.state.ClusterID()
+		return cluster == "" || identity.IsFoundedAfter(cluster, time.Now().Add(-newFor))
+	}
 }
 
 // configReplica is configservice.Replica.

@@ -28,6 +28,19 @@ func Named(r *request.Context) command.Fields {
 	return named
 }
 
+// identifying are the parameters that say which instance a request means, who sends it, and in which charset.
+var identifying = []string{
+	"serviceName", "dom", "groupName", "namespaceId", "tenant", "clusterName", "cluster", "ip", "port", "ephemeral",
+	"accessToken", "username", "password", "ak", "data", "signature", "encoding",
+}
+
+// OnlyIdentifies reports whether a v1 request has nothing but an instance's identity. An empty or misspelled field is
+// more than that, and so is a JSON body, which v1 ignores: their sender has meant to change something.
+func OnlyIdentifies(r *request.Context) bool {
+	hasJSON := r.Gin.ContentType() == "application/json" && r.Gin.Request.ContentLength != 0
+	return !hasJSON && r.Params.HasOnly(identifying)
+}
+
 // Update is the command for a PUT on v1 or v2. It has only the fields that the request names, with the values of spec.
 func Update(r *request.Context, key registry.ServiceKey, spec registry.Spec) command.Patch {
 	p := command.Patch{Key: spec.In(key), Merge: r.V2 || r.V1Compat2, Named: Named(r)}

@@ -96,7 +96,7 @@ func PatchFields(r *request.Context, p *command.Patch) error {
 		healthy := request.IsTrue(v)
 		p.Healthy = &healthy
 	}
-	if v := r.Optional("enabled", ""); v != "" {
+	if v := r.Either("enabled", "enable", ""); v != "" {
 		enabled := request.IsTrue(v)
 		p.Enabled = &enabled
 	}

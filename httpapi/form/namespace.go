@@ -51,7 +51,7 @@ func NamespaceID(id string, limit int) bool {
 func RandomUUID() string { return uuid.NewString() }
 
 // DeleteNamespace is the command that removes a namespace, which must not be the default one. Nacos' routes cannot
-// confirm, so it takes histories and access without asking, and is refused for a draft or a fallback.
+// confirm, so it takes histories and permissions without asking, and is refused for a draft, a fallback or an API token.
 func DeleteNamespace(id string, outlook func(namespace string) dependents.Outlook) (command.NamespaceDelete, error) {
 	if id == "" || id == registry.DefaultNamespace {
 		return command.NamespaceDelete{}, registry.Invalid("namespaceId", id, "the default namespace cannot be deleted")

@@ -143,6 +143,7 @@ func (h namespaces) plan(_ *rest.Call, in *NamespaceRef) (plan apiv1.NamespacePl
 	}
 	outlook := h.State.Dependents(in.ID)
 	plan = apiv1.NamespacePlan{Dependents: view.Dependents(outlook.Set), Stops: []apiv1.Stop{}}
+	plan.KeepsAccess = outlook.Level < command.LevelNamespaceAccess
 	if !outlook.InUse {
 		plan.Stops = apiv1.DependentStops(in.ID, plan.Dependents)
 	}

@@ -120,7 +120,8 @@ func (a Agent) Grouped() bool { return a.Kind == AgentJava && a.version[0] >= 1 
 func (r *Context) RegistersByPut() bool {
 	a := r.Agent()
 	first := strings.HasPrefix(r.Gin.GetHeader("Client-Version"), "Nacos-Client-0.") // up to 0.2.0
-	return first || a.Kind == AgentJava && a.version[0] == 0
+	before1 := a.version[0] == 0 && a.version[1] > 0
+	return first || a.Kind == AgentJava && before1
 }
 
 // pushFrom are the kinds that understand UDP pushes, from a version on (Nacos 1.4.7).

@@ -1,6 +1,7 @@
 package request
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -36,6 +37,11 @@ func (p *Params) Get(key string) (string, bool) {
 		}
 	}
 	return "", false
+}
+
+// HasOnly reports whether every parameter has one of some names.
+func (p *Params) HasOnly(names []string) bool {
+	return !slices.ContainsFunc(p.list, func(one param) bool { return !slices.Contains(names, one.key) })
 }
 
 // parse adds the pairs of a query string or form body. It is lenient, since clients

@@ -28,6 +28,11 @@ func NewFoundedCluster(now time.Time) string {
 	return fmt.Sprintf("%s%s%012x", randomHex(randomChars/2), foundedMark, max(0, now.UnixMilli()))
 }
 
+// IsFoundedAfter reports whether empty nodes have formed a cluster after a time. It is false for a recovered one.
+func IsFoundedAfter(cluster string, t time.Time) bool {
+	return foundedAt(cluster) > foundedAt(NewFoundedCluster(t))
+}
+
 // foundedAt is the time in a cluster id as a text that sorts. It is empty for a cluster that was
 // recovered, or founded by an older version.
 func foundedAt(cluster string) string {

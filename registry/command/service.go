@@ -56,7 +56,7 @@ type NamespaceUpdate struct{ Namespace registry.Namespace }
 type NamespaceDelete struct {
 	ID string
 	// Confirmed and Cautious act from LevelNamespaceAccess on. A deletion that is not Confirmed is ErrNamespaceNotEmpty if it
-	// would take a draft or change a fallback, and a Cautious one also if it would take a history or any access. With
+	// would take a draft or change a fallback or an API token, and a Cautious one also for a history or a permission. With
 	// either field, a namespace that only its dependents name counts as there.
 	Confirmed, Cautious bool
 }

@@ -143,7 +143,7 @@ func TestProbes_OfManyPersistentInstances(t *testing.T) {
 	defer fleet.close()
 	registerMany(t, c, many, fleet.port())
 	registerPersistent(c, c.Nodes()[0], "one", "DEFAULT", one.port())
-	registerPersistent(c, c.Nodes()[0], "one", "other", fleet.port()) // healthy, or the protect threshold hides the rest
+	registerPersistent(c, c.Nodes()[0], "one", "other", fleet.port())
 	mean := steadyCost(t, c, fleet, many)
 
 	address, key := one.address(), "127.0.0.1:"+strconv.Itoa(one.port())

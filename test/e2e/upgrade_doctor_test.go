@@ -28,7 +28,7 @@ func TestUpgrade_DoctorComparesTheSettingsOfBothVersions(t *testing.T) {
 	upgraded := c.Nodes()[2]
 	upgraded.Kill()
 	upgraded.Command = []string{binary, "--grpc-addr=off", "--empty-service-ttl=1m30s", "--trusted-proxies=192.0.2.1/32,10.0.0.0/8",
-		"--context-path=nacos/", "--session-ttl=40s"}
+		"--context-path=nacos/", "--v1-compat=1.4", "--session-ttl=40s"}
 	upgraded.Start()
 	c.WaitReady(c.Nodes()...)
 	difference := regexp.MustCompile(`--\S+ is [^:\n]*, but [^:\n]* on [\w,]+`)

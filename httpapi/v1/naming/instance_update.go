@@ -3,6 +3,7 @@ package naming
 import (
 	"errors"
 	"net/http"
+	"slices"
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
@@ -29,7 +30,7 @@ func (h *Instances) update(r *request.Context) error {
 		return err
 	}
 	update := form.Update(r, key, spec)
-	if create := creation(r, key, spec, update.Named); create != nil {
+	if create := h.creation(r, key, spec, update.Named); create != nil {
 		err := r.Commit(h.Writer, command.IfRevision(create, 0))
 		if !errors.Is(err, registry.ErrGuardFailed) { // which says that the instance exists
 			return h.updateError(err, key, spec)
@@ -39,17 +40,30 @@ func (h *Instances) update(r *request.Context) error {
 }
 
 // creation is the command by which a PUT registers an instance that is absent, or nil if it must not.
-func creation(r *request.Context, key registry.ServiceKey, spec registry.Spec, named command.Fields) command.Command {
-	asNacos14 := !r.V1Compat2
+func (h *Instances) creation(r *request.Context, key registry.ServiceKey, spec registry.Spec, named command.Fields) command.Command {
+	asNacos14, java, bare := !r.V1Compat2, r.Agent().Grouped(), form.OnlyIdentifies(r)
 	switch {
-	case named == command.FieldAddress && asNacos14 && r.Agent().Grouped(): // which needs the address in some cluster
+	case asNacos14 && java && bare: // which needs the address in some cluster
 		return command.Update{Service: key, Spec: spec}
-	case named == command.FieldAddress:
-		return command.Register{Service: key, Spec: spec}
-	case asNacos14 && !r.Agent().Grouped():
+	case asNacos14 && java:
+		return nil
+	case asNacos14 && !bare:
 		return command.Register{Service: key, Spec: spec, Named: named}
+	case asNacos14, bare && !omitsItsCluster(r, h.Reader.Service(key), spec.Address):
+		return command.Register{Service: key, Spec: spec}
 	}
 	return nil
+}
+
+// omitsItsCluster reports whether a request names no cluster for an address that its service, which may be nil, has in
+// another than the default one. A registration would list it twice.
+func omitsItsCluster(r *request.Context, service *registry.Service, a registry.Address) bool {
+	if service == nil || r.Either("clusterName", "cluster", "") != "" {
+		return false
+	}
+	return slices.ContainsFunc(service.Instances(), func(in *registry.Instance) bool {
+		return in.IP == a.IP && in.Port == a.Port && in.Cluster != a.Cluster
+	})
 }
 
 // updateError words the error of a PUT for an absent instance, and returns any other as it is.

@@ -38,7 +38,7 @@ func (s *Service) beginsHeld(v *config.View) bool {
 	if v == nil || !mayBeginHold(v) {
 		return false
 	}
-	return s.awaitImport || s.beginHeld && v.Level >= command.LevelHeldReads
+	return s.awaitImport || s.beginHeld.Load() && v.Level >= command.LevelHeldReads
 }
 
 // protection counts a hold that this node has yet to get committed. v may be nil. It needs the service's lock.
@@ -147,7 +147,7 @@ func (s *Service) logProtection(p Protection) {
 		s.log.Warn("clients use their local copies", "reason", errAwaitsImport)
 	default:
 		s.log.Warn("empty-cluster protection is on, since clients may have configurations that this cluster has never had. " +
-			"Restore a backup, import them, or see `rollcall configs hold`")
+			"Restore a backup or import them. In a new installation, run `rollcall configs hold --release`")
 	}
 }
 
@@ -179,6 +179,10 @@ func (s *Service) holdAtStart(ctx context.Context) error {
 	view, err := s.confirmed(ctx) // to a node that replays the log, every cluster looks unused at first
 	if err != nil || !s.beginsHeld(view) {
 		return err
+	}
+	if !s.awaitImport && !s.isNew() {
+		s.beginHeld.Store(false)
+		return nil
 	}
 	if _, err := s.replica.Propose(ctx, config.HoldChange{}); err != nil {
 		return notNow("empty-cluster protection could not be turned on: " + err.Error())

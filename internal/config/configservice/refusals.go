@@ -14,7 +14,7 @@ const (
 	// slowest SDK reconnects after 11 s, and listens within 5 s more.
 	comeBack = 20 * time.Second
 	// Anybody can be refused, so the refusals have these bounds. The first client of a stored key always fits, and keys that
-	// have never existed get only half of the room.
+	// have never existed get only half of the room. Clients without a copy get half of that, so that they hide no last copy.
 	maxRefusedOfKey, maxRefused = 100, 20_000
 )
 
@@ -46,8 +46,12 @@ func (t *refusals) add(k config.Key, stored bool, r refusal) bool {
 			return false
 		}
 	}
+	ofUnknownKeys := maxRefused / 4
+	if r.hasCopy {
+		ofUnknownKeys = maxRefused / 2
+	}
 	switch {
-	case len(known) >= maxRefusedOfKey, len(known) > 0 && t.total >= maxRefused, !stored && t.total >= maxRefused/2:
+	case len(known) >= maxRefusedOfKey, len(known) > 0 && t.total >= maxRefused, !stored && t.total >= ofUnknownKeys:
 		return false
 	}
 	if t.byKey == nil {

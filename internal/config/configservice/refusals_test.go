@@ -19,8 +19,14 @@ func TestRefusals_AreBoundedAndKeepOneClientOfEachStoredKey(t *testing.T) {
 		}
 	}
 	fill("absent", false, 300)
-	if table.total != maxRefused/2 {
+	if table.total != maxRefused/4 {
 		t.Errorf("keys that do not exist have %d refusals", table.total)
+	}
+	for key := range maxRefused {
+		table.add(config.NewKey("", "copied", fmt.Sprint(key)), false, refusal{address: "a", at: now, hasCopy: true})
+	}
+	if table.total != maxRefused/2 {
+		t.Errorf("with those of which a client has a copy, they have %d", table.total)
 	}
 	fill("stored", true, 300)
 	first := table.of(config.NewKey("", "stored", "0"), now)

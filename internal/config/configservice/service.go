@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -48,8 +49,9 @@ type Options struct {
 	Disabled bool
 	// AwaitImport keeps the clients of a new cluster to their snapshots until the hold is released.
 	AwaitImport bool
-	// BeginHeld sets the hold in a new cluster without waiting for a listener, from command.LevelHeldReads on.
-	BeginHeld bool
+	// BeginHeld, unless nil, sets the hold without waiting for a listener, from command.LevelHeldReads on. It reports
+	// whether the cluster is new: a node that joins an older one must not change its reads.
+	BeginHeld func() bool
 	// Limits that are zero have their defaults.
 	Limits Limits
 	// CacheBytes bounds each cache of what is made from contents; 0 means DefaultCacheBytes.
@@ -64,7 +66,8 @@ type Service struct {
 	replica      Replica
 	disabled     bool
 	awaitImport  bool
-	beginHeld    bool
+	isNew        func() bool
+	beginHeld    atomic.Bool
 	limits       Limits
 	metrics      metrics
 	changes      changes
@@ -92,11 +95,12 @@ type Service struct {
 func New(o Options) *Service {
 	s := &Service{
 		replica: o.Replica, disabled: o.Disabled, limits: o.Limits.orDefaults(), changes: newChanges(),
-		awaitImport: o.AwaitImport && !o.Disabled, beginHeld: o.BeginHeld && !o.Disabled,
+		awaitImport: o.AwaitImport && !o.Disabled, isNew: o.BeginHeld,
 		small: newLane(smallLaneBytes), large: newLane(largeLaneBytes),
 		log: cmp.Or(o.Log, hclog.NewNullLogger()), holdDue: make(chan struct{}, 1),
 		listeners: make(map[*Listener]struct{}), watchers: make(map[config.Key]map[*watch]struct{}),
 	}
+	s.beginHeld.Store(o.BeginHeld != nil && !o.Disabled)
 	s.cacheBytes = cmp.Or(o.CacheBytes, DefaultCacheBytes)
 	s.parsed = parsecache.New(s.cacheBytes)
 	s.metrics = newMetrics(o.Metrics, s)

@@ -68,6 +68,7 @@ func (s *Service) confirmSign(ctx context.Context, pending *sign) error {
 // weigh makes this node act as under the hold at once, if a watch calls for that in a confirmed state. It needs the service's lock.
 func (s *Service) weigh(w Watch, v *config.View) {
 	if !s.wantsHold && w.callsForHold(v) {
+		s.log.Warn("a listener has a configuration that this cluster has never had", "key", w.Key().String())
 		s.wantsHold = true
 		s.holdChanged()
 	}

@@ -15,14 +15,14 @@ const maxNamed = 10
 func (s Set) Refusal(c command.NamespaceDelete) error {
 	spared := s
 	if !c.Cautious {
-		spared = Set{Drafts: s.Drafts, Fallbacks: s.Fallbacks}
+		spared.Histories, spared.Permissions = nil, nil
 	}
 	items := spared.Items()
 	if c.Confirmed || len(items) == 0 {
 		return nil
 	}
 	return registry.ErrNamespaceNotEmpty.Because(fmt.Sprintf(
-		"namespace has dependents: %s. To delete it all the same, run rollcall namespaces delete %s, or pass allow=dependents to DELETE /api/v1/namespace",
+		"namespace has dependents: %s. To delete it all the same, run rollcall namespaces delete %s --allow dependents, or pass allow=dependents to DELETE /api/v1/namespace",
 		someOf(items), s.Namespace))
 }
 

@@ -15,6 +15,8 @@ type NamespaceDependent struct {
 type NamespacePlan struct {
 	Dependents []NamespaceDependent `json:"dependents,omitempty"`
 	Stops      []Stop               `json:"stops" doc:"Empty while services, configurations, standing drains or its own fallback prevent the deletion."`
+	// KeepsAccess is for a rolling upgrade.
+	KeepsAccess bool `json:"keepsAccess,omitempty" doc:"The feature level is below 27, so any permission, token or fallback among the dependents prevents the deletion."`
 }
 
 // maxNamedDependents bounds the names in one stop.

@@ -5,10 +5,12 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
+	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
@@ -181,5 +183,23 @@ func TestHold_FromTheStartTakesPublishes(t *testing.T) {
 		s.keepTheirCopies()
 		s.areToldAfter(func() { s.native("DELETE", "/configs/hold", "").has(200, "") })
 		s.lacks("db")
+	})
+}
+
+func TestHold_ANodeThatJoinsAnOlderClusterDoesNotBeginIt(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		joins := false
+		c := start(t, 1, func(o *server.Options) {
+			cluster.Idle(o)
+			o.ProtectNewCluster = joins
+		})
+		time.Sleep(11 * time.Minute)
+		joins = true
+		m := c.Leader()
+		m.Stop()
+		m.Start()
+		c.WaitReady()
+		time.Sleep(time.Second)
+		survive(t, m, m).lacks("db")
 	})
 }

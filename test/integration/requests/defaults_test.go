@@ -76,6 +76,23 @@ func TestPut_WithoutAFieldRegistersOnlyWhatIsAbsent(t *testing.T) {
 	})
 }
 
+func TestPut_AMistypedUpdateRegistersNothing(t *testing.T) {
+	withDefaults(t, func(t *testing.T, m *cluster.Member) {
+		for _, slip := range []string{"&wieght=0", "&Enabled=false", "&enabled="} {
+			wantStatus(t, m, http.StatusNotFound, http.MethodPut, v1Instance+ofOrders+slip)
+		}
+		a, err := m.Call(http.MethodPut, v1Instance+ofOrders, `{"enabled":false}`, "Content-Type: application/json")
+		if err != nil || a.Status != http.StatusNotFound {
+			t.Errorf("a JSON body: %d %s, %v", a.Status, a.Body, err)
+		}
+		m.MustRegister("orders", "127.0.0.9", 80, "clusterName=east")
+		wantStatus(t, m, http.StatusNotFound, http.MethodPut, v1Instance+ofOrders)
+		wantStatus(t, m, http.StatusOK, http.MethodPatch, v1Instance+ofOrders+"&clusterName=east&enable=false")
+		wantStatus(t, m, http.StatusOK, http.MethodPut, v1Instance+ofOrders+"&clusterName=east&weight=2", "User-Agent: Nacos-Java-Client")
+		wantListed(t, m, "")
+	})
+}
+
 func TestPut_IsTheRegistrationOfTheOldestSDKs(t *testing.T) {
 	for _, version := range []string{"Nacos-Client-0.1", "Nacos-Java-Client:v0.2.1"} {
 		withDefaults(t, func(t *testing.T, m *cluster.Member) {

@@ -106,6 +106,7 @@ func TestRestore_NamesWhatItRevivesOrKeepsTheAccounts(t *testing.T) {
 		if _, found := m.Node.State().Accounts().User("mallory"); found {
 			t.Error("a deleted user is back")
 		}
+		s.Fails("backup verify --live $DIR/a", 0, "the backup's accounts differ")
 		s.Fails("backup restore $DIR/a --yes --undo-file $DIR/2 --keep-accounts=false", 0, "user  mallory")
 	})
 }

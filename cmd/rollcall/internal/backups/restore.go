@@ -256,7 +256,7 @@ func (r *restorer) warn(s *cli.Session, now archive.Manifest, b loaded, changes 
 		s.Note("this exact restore ends %s and brings back %d, as listed above", output.Count(len(changes.EndedDrains), "drain"), len(changes.RevivedDrains))
 	}
 	if changes.EndsHold {
-		s.Note("listeners have cached configurations that this cluster has never had: they take the backup's contents, even if theirs " +
+		s.Note("this ends empty-cluster protection: clients that have cached configurations take the backup's contents, even if theirs " +
 			"are newer, and they delete those that the backup lacks. No undo brings these back; `rollcall configs hold` names them")
 	}
 	if changes.KeepsHold && len(changes.Deleted) > 0 {
@@ -265,11 +265,19 @@ func (r *restorer) warn(s *cli.Session, now archive.Manifest, b loaded, changes 
 	if now.Level < command.LevelRestore {
 		s.Note("below feature level %d a restore must be repeated if the leader fails during it; finish an upgrade first if you can", command.LevelRestore)
 	}
+	noteSkippedAccounts(s, changes)
 	if changes.ReplacesAccounts {
 		s.Note("accounts are replaced too, which undoes revocations since the backup; --keep-accounts avoids that")
 	}
 	if now.Configs > 0 && b.Level < command.LevelConfigs {
 		s.Note("the backup is older than the configuration service, so the cluster keeps its configurations")
+	}
+}
+
+func noteSkippedAccounts(s *cli.Session, changes outline.Changes) {
+	if changes.SkipsAccounts {
+		s.Note("the backup's accounts differ from the present ones, which a restore keeps: access that has ended does not return, " +
+			"and newer access applies to the restored data. Check `rollcall accounts` and `rollcall tokens`, or pass --keep-accounts=false")
 	}
 }
 

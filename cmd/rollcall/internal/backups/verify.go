@@ -64,6 +64,7 @@ func (v *verifier) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 		if changes.Refusal != nil {
 			return cli.Exitf(cli.ExitDiffers, "%s is intact, but the cluster would refuse it: %v", b.File, changes.Refusal)
 		}
+		noteSkippedAccounts(s, changes)
 		if changes.None() {
 			if changes.Skips() {
 				fmt.Fprintln(s.Cmd.ErrOrStderr(), listChanges(changes))

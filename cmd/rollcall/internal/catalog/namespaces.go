@@ -59,6 +59,9 @@ or a fallback that names other namespaces too keeps those.`,
 		if err != nil {
 			return err
 		}
+		if err := deletion.Check(deletion.Dependents); err != nil {
+			return err
+		}
 		if err := plans.PassDeletions(s, deletion.Stops); err != nil {
 			return err
 		}

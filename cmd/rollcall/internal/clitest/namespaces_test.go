@@ -103,17 +103,19 @@ func TestNamespaceDelete_NamesNothingToOtherUsers(t *testing.T) {
 	})
 }
 
-func TestNamespaceDelete_OfNacosEndsAccessButSparesDraftsAndFallbacks(t *testing.T) {
+func TestNamespaceDelete_OfNacosEndsAccessButSparesDraftsFallbacksAndTokens(t *testing.T) {
 	atSite(t, nil, func(s *site) {
 		for _, route := range nacosNamespaceRoutes {
 			target := route + "?namespaceId=old"
-			s.makeOld("history", "permission", "token", "draft")
+			s.makeOld("history", "permission", "draft")
 			s.deleteAs("admin", target, http.StatusBadRequest, "rollcall namespaces delete old")
 			s.Must("configs discard " + draftID(s.Shell) + " -n old --yes")
 			s.makeOld("fallback")
 			s.deleteAs("admin", target, http.StatusBadRequest, "rollcall namespaces delete old")
-			s.wantTokens("team")
 			s.Must("namespaces set lab --fallback prod --yes")
+			s.makeOld("token")
+			s.deleteAs("admin", target, http.StatusBadRequest, "token team")
+			s.Must("tokens revoke team --yes")
 			s.deleteAs("admin", target, http.StatusOK, "true")
 			s.wantNothingOfOld()
 		}
@@ -123,8 +125,11 @@ func TestNamespaceDelete_OfNacosEndsAccessButSparesDraftsAndFallbacks(t *testing
 
 func TestNamespaceDelete_DuringAnUpgradeRefusesToLeaveAccessBehind(t *testing.T) {
 	atSite(t, func(o *server.Options) { o.MaxFeatureLevel = command.LevelNamespaceAccess - 1 }, func(s *site) {
+		exportsThen()(s)
 		s.makeOld("token")
-		s.says("namespaces delete old --allow dependents", cli.ExitFailure, "finish the upgrade.*team")
+		for _, line := range []string{"namespaces delete old", "apply -f all.yaml --prune --dry-run"} {
+			s.says(line+" --allow dependents", cli.ExitFailure, "team.*finish the upgrade")
+		}
 		for _, route := range nacosNamespaceRoutes {
 			s.deleteAs("admin", route+"?namespaceId=old", http.StatusBadRequest, "finish the upgrade")
 		}

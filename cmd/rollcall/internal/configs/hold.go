@@ -73,7 +73,7 @@ func renderHold(t *output.Text, hold apiv1.ConfigHold) {
 
 func releaseHold(ctx context.Context, s *cli.Session, hold apiv1.ConfigHold) error {
 	fmt.Fprintln(s.Cmd.ErrOrStderr(), strings.TrimSpace(output.Render(func(t *output.Text) { renderHold(t, hold) })))
-	if err := s.Pass(cli.ExitFailure, hold.Stops); err != nil {
+	if err := s.Pass(cli.ExitDiffers, hold.Stops); err != nil {
 		return err
 	}
 	if err := s.Confirm("Let clients delete their copies of configurations that the cluster lacks, now and later?"); err != nil {

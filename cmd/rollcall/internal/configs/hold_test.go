@@ -48,7 +48,7 @@ func TestHold_NamesRefusedListenersAndStopsTheRelease(t *testing.T) {
 		grpcclient.Dial(t, m.Node.GRPC().Addr().String()).Call("ConfigBatchListenRequest", listen)
 
 		s.prints("configs hold", 0, "protection is on", "public/shop/db", "are refused", "10.1.2.3")
-		s.prints("configs hold --release --yes", cli.ExitFailure, "Stop refused-client", "10.1.2.3", "--allow refused-client")
+		s.prints("configs hold --release --yes", cli.ExitDiffers, "Stop refused-client", "10.1.2.3", "--allow refused-client")
 		s.prints("configs hold", 0, "protection is on")
 		s.Must("configs hold --release --yes --allow refused-client")
 		s.prints("configs hold", 0, "protection is off")

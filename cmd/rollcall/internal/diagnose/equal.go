@@ -38,7 +38,7 @@ var equalSettings = []equalSetting{
 	{flag: "grpc-tls-client-ca-file", form: setOrNot, effect: "only some members ask gRPC clients for a certificate"},
 	{flag: "grpc-max-list-size", key: "grpc_max_list_mib", form: zeroIs("10"), effect: "only some members send a large list"},
 	{flag: "context-path", result: failed, effect: "clients get 404 from some members"},
-	{flag: "v1-compat", form: zeroIs("1.4"), effect: "members respond differently to the v1 API"},
+	{flag: "v1-compat", form: zeroIs("1.4"), effect: "members respond differently to the v1 API"}, // only 1.4.0 reports an empty value
 	{flag: "config-service", want: "true", check: "configurations", effect: "its clients use their local copies"},
 	{flag: "python-negotiation", effect: "Python clients get MCP servers and agents only from some members"},
 	{flag: "java-short-connections", effect: "the death of some members delays the heartbeats of Java 1.x"},

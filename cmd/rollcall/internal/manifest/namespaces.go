@@ -24,8 +24,12 @@ func passDependents(ctx context.Context, s *cli.Session, changes []change) error
 		if err != nil {
 			return err
 		}
+		remaining := dependentsAfter(changes[:i], d)
+		if err := d.Check(remaining); err != nil {
+			return err
+		}
 		if !d.Unknown {
-			d.Stops = apiv1.DependentStops(c.Name, dependentsAfter(changes[:i], d))
+			d.Stops = apiv1.DependentStops(c.Name, remaining)
 		}
 		deletions[i] = d
 		stops = append(stops, d.Stops...)

@@ -35,8 +35,10 @@ func (m *migration) skipEarlierUsers(ctx context.Context, a *accounts) error {
 	imported, err := m.importedEarlier(ctx, "user.")
 	for _, name := range a.theirs.Users() {
 		entry := a.record.Entries[userEntry(name)]
-		deleted := !a.ours.Has(name) && (entry != "" || imported[name])
-		if deleted || entry == userComplete {
+		wasCopied := entry != "" || imported[name]
+		deleted := wasCopied && !a.ours.Has(name)
+		complete := entry == userComplete || wasCopied && accountsync.HasPassword(a.theirs, a.ours, name) // which a copy sets last
+		if deleted || complete {
 			a.skip[accountsync.ID(accountsync.KindUser, name)] = true
 		}
 	}
@@ -49,7 +51,8 @@ func (m *migration) importedEarlier(ctx context.Context, actions ...string) (map
 	names := map[string]bool{}
 	for _, action := range actions {
 		writes, err := api.List[apiv1.AuditRecord](ctx, m.API, api.Path("audit"), api.Query("action", action, "q", accountsync.ReasonPrefix))
-		if api.IsDenied(err) { // only an administrator may read it
+		if api.IsDenied(err) {
+			m.Note("only an administrator may read the audit log, so this copy can bring back what was deleted in rollcall: --skip-copy prevents that")
 			return names, nil
 		}
 		if err != nil {

@@ -65,6 +65,25 @@ func TestFollow_ARestartLeavesOutWhatWasDeletedInRollcall(t *testing.T) {
 	}
 }
 
+func TestFollow_WithoutRecordsARestartMakesNobodyAnAdministratorAgain(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours, node, sh := startGuardedNode(t)
+		var nacos listedAccounts
+		nacos.set("users boss "+hashOf("old"), "roles boss ROLE_ADMIN")
+		flags := "--accounts --admin boss " + nacos.before(theirs) + fast
+		bridgeOnce(sh, flags)
+		if !ours.as("boss", "old").may(administer) {
+			t.Fatal("the copy has made no administrator")
+		}
+		if _, err := node.Node.Raft().Propose(t.Context(), command.AdminSet{User: "boss"}); err != nil {
+			t.Fatal(err)
+		}
+		if out := bridgeOnce(sh, flags); ours.as("boss", "old").may(administer) {
+			t.Error(out)
+		}
+	})
+}
+
 func TestFollow_ARestartCompletesAccountsAndRestoresNoAccess(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		theirs, ours, node, sh := startGuardedNode(t)

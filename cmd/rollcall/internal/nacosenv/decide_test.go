@@ -75,7 +75,7 @@ func TestDecide(t *testing.T) {
 		"the chart":               {chart, empty, "refuse", "Helm chart"},
 		"the chart, one replica":  {chart + "NACOS_REPLICAS=1", empty, "", ""},
 		"in lower case":           {"nacos_core_auth_enabled=true", empty, "auth save", "nacos_core_auth_enabled"},
-		"one server":              {"NACOS_SERVERS= a:8848  a:8848", empty, "", ""},
+		"one server":              {"NACOS_SERVERS= a:8848  a:8848", empty, "refuse", "MODE=standalone"},
 		"standalone":              {servers + "MODE=standalone", empty, "save", "NACOS_SERVERS is ignored"},
 		"database":                {database, empty, "wait save", "unavailable"},
 		"platform":                {"SPRING_DATASOURCE_PLATFORM=postgresql", empty, "wait save", "unavailable"},

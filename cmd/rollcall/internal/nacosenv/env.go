@@ -132,6 +132,8 @@ func (e Env) clusterHint() string {
 	case mode == "standalone" || e.standaloneOption():
 	case mode == "cluster":
 		return "MODE=cluster"
+	case e.value("NACOS_SERVERS") != "": // without MODE, Nacos' image runs as a cluster
+		return "NACOS_SERVERS"
 	case e.value("SERVICE_NAME") != "" && e.value("DOMAIN_NAME") != "" &&
 		e.first("POD_NAMESPACE", "PREFER_HOST_MODE", "NACOS_SERVER_PORT", "NACOS_APPLICATION_PORT") != "":
 		return "SERVICE_NAME with DOMAIN_NAME, as in Nacos' Helm chart,"

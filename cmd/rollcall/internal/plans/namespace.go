@@ -2,6 +2,7 @@ package plans
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
@@ -28,6 +29,16 @@ func AskDeletion(ctx context.Context, s *cli.Session, namespace string) (Deletio
 	d.Stops = []apiv1.Stop{{Name: apiv1.StopDependents, Message: "the node is too old to name what depends on namespace " + namespace +
 		". It drops drafts and histories, and leaves permissions, API tokens and fallbacks in force"}}
 	return d, nil
+}
+
+// Check fails if the node would refuse the deletion for one of some dependents, whatever is allowed.
+func (d Deletion) Check(dependents []apiv1.NamespaceDependent) error {
+	for _, one := range dependents {
+		if d.KeepsAccess && one.Kind != "draft" && one.Kind != "history" {
+			return fmt.Errorf("%s %s would outlive namespace %s: finish the upgrade of all members, or remove that first", one.Kind, one.Name, d.Namespace)
+		}
+	}
+	return nil
 }
 
 // PassDeletions is Session.Pass for the stops of deletions. It also shows those that --allow passes, since they name what is lost.

@@ -114,7 +114,7 @@ func (in *instance) settle(ctx context.Context, change judge.Change) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	for {
-		// A v1 PUT creates what is absent, so an edit during a gap would make a new instance.
+		// An edit during a gap finds no instance.
 		for change.Op == judge.Edit && (in.inGap() || !in.log.working(gate.Any)) && sleep(ctx, attemptPause) {
 		}
 		call := judge.Call{Change: change, Span: judge.Span{From: time.Now()}}

@@ -77,7 +77,7 @@ func emptyAccounts(r *emptyRun) {
 	r.check("read and listen", r.readsAndListens)
 	r.loseDisks()
 	r.awaitCopies()
-	r.operator.run(r.t, "configs hold --release --yes").want(r.t, 1, "Stop refused-client")
+	r.operator.run(r.t, "configs hold --release --yes").want(r.t, 7, "Stop refused-client")
 	r.check("keep the copy while refused", func(k *configsSDK) {
 		_, _ = k.app.Read(k.ctx, k.app.dataID) // SDKs differ in whether they fail or use the copy
 		k.hasSnapshot(k.app, configsPlain)

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/backup/archive"
-	"github.com/rollcall-io/rollcall/internal/codec/lineage"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
@@ -30,6 +29,8 @@ type Restore struct {
 type Changes struct {
 	// KeepsAccounts says that the cluster's accounts stay. ReplacesAccounts says that the backup's take their place, and differ.
 	KeepsAccounts, ReplacesAccounts bool
+	// SkipsAccounts says that the cluster's accounts stay, although the backup's differ.
+	SkipsAccounts bool
 	// Refusal, unless nil, is why the cluster would not take the backup.
 	Refusal error
 	// Changed, Deleted and Created are configurations.
@@ -99,7 +100,7 @@ type comparison struct {
 // running clients have registered.
 func Compare(live, backup *Outline, r Restore) Changes {
 	c := comparison{Restore: r, live: live, backup: backup, foreign: live.globals.ClusterID != backup.globals.ClusterID}
-	c.sameOrigin = lineage.Of(live.globals.ClusterID).Origin == lineage.Of(backup.globals.ClusterID).Origin
+	c.sameOrigin = archive.IsOwn(backup.globals.ClusterID, live.globals.ClusterID)
 	if backup.globals.Level >= command.LevelConfigs {
 		c.configs()
 		hold := live.globals.ConfigHold
@@ -107,6 +108,7 @@ func Compare(live, backup *Outline, r Restore) Changes {
 		c.EndsHold = hold.On() && !c.KeepsHold
 	}
 	c.KeepsAccounts = archive.KeepsAccounts(backup.side(), live.side(), r.Asked)
+	c.SkipsAccounts = c.KeepsAccounts && c.sameOrigin && live.accounts != backup.accounts
 	if saved := backup.credentials.OrFirstUserOf(&live.credentials); !c.KeepsAccounts && saved.Key != "" {
 		c.ReplacesAccounts = live.accounts != backup.accounts
 		c.accounts(saved)

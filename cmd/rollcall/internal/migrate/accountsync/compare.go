@@ -71,6 +71,11 @@ func Copied(from *Source, to *Target) []string {
 	})
 }
 
+// HasPassword reports whether a user of Nacos is in rollcall with the same password.
+func HasPassword(from *Source, to *Target, name string) bool {
+	return to.Has(name) && pair{from, to}.samePassword(name)
+}
+
 // settling is the remedy for a user with other rights.
 func (p pair) settling(name string) Remedy {
 	if p.to.IsAdmin(name) {

@@ -72,11 +72,11 @@ func (o *Operator) allLost(ctx context.Context, twist string) error {
 				o.expect(func(context.Context) error { return o.Clients.AwaitRestored() })))
 	}
 	return inTurn(ctx, do(func() { o.Clients.KeepAway(all...) }),
-		o.newSecret(all...), setFlags([]string{"--config-service=false"}, all...), o.start(all...), o.ready(all...),
+		o.newSecret(all...), setFlags([]string{"--await-import"}, all...), o.start(all...), o.ready(all...),
 		when(twist == oldMachine, o.start(old), o.moment()),
 		when(twist == usualFlags, setFlags(nil, one), o.restart(syscall.SIGKILL, one)),
 		o.restoring(o.command("backup", "restore", backupFile, "--yes"),
 			o.expect(o.command("backup", "verify", "--live", backupFile)),
-			setFlags(nil, all...), o.restart(syscall.SIGTERM, all...), do(o.Clients.LetIn), o.over(),
+			setFlags(nil, all...), do(o.Clients.LetIn), o.over(),
 			o.expect(func(context.Context) error { return o.Clients.AwaitRestored() })))
 }

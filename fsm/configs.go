@@ -36,7 +36,7 @@ func (f *FSM) publishConfigs() {
 	for _, o := range f.configObservers {
 		switch {
 		case before == view, before != nil && view != nil && before.SameButForDrafts(view):
-		case before == nil || len(changed) == 0 || before.Hold != view.Hold: // a new level, state or hold
+		case before == nil || len(changed) == 0 || before.Hold != view.Hold || before.Level != view.Level: // a new level, state or hold
 			o.ConfigsReset()
 		default:
 			o.ConfigsChanged(changed)

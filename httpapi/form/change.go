@@ -35,11 +35,8 @@ var identifying = []string{
 }
 
 // OnlyIdentifies reports whether a v1 request has nothing but an instance's identity. An empty or misspelled field is
-// more than that, and so is a JSON body, which v1 ignores: their sender has meant to change something.
-func OnlyIdentifies(r *request.Context) bool {
-	hasJSON := r.Gin.ContentType() == "application/json" && r.Gin.Request.ContentLength != 0
-	return !hasJSON && r.Params.HasOnly(identifying)
-}
+// more than that, and so is a body that is no form, which v1 ignores: their sender has meant to change something.
+func OnlyIdentifies(r *request.Context) bool { return r.Params.HasOnly(identifying) }
 
 // Update is the command for a PUT on v1 or v2. It has only the fields that the request names, with the values of spec.
 func Update(r *request.Context, key registry.ServiceKey, spec registry.Spec) command.Patch {

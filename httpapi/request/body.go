@@ -67,7 +67,8 @@ func (r *Context) readSources() error {
 	case contentType == "application/json" && r.V2:
 		return r.parseBody(r.bodyLimit(), r.Params.parseJSON)
 	}
-	_, err := r.ReadBody()
+	ignored, err := r.ReadBody()
+	r.Params.ignoresBody = ignored != ""
 	return err
 }
 

@@ -19,13 +19,18 @@ const maxRawObjects = 8
 
 // Params are the parameters of a request, query before body. The zero value is empty
 // and reset makes it so again, keeping its memory.
-type Params struct{ list []param }
+type Params struct {
+	list []param
+	// ignoresBody says that the request has a body whose type holds no parameters.
+	ignoresBody bool
+}
 
 type param struct{ key, value string }
 
 func (p *Params) reset() {
 	clear(p.list)
 	p.list = p.list[:0]
+	p.ignoresBody = false
 }
 
 // Get is the value of key: the first of several, so that the query wins over the
@@ -39,9 +44,10 @@ func (p *Params) Get(key string) (string, bool) {
 	return "", false
 }
 
-// HasOnly reports whether every parameter has one of some names.
+// HasOnly reports whether every parameter has one of some names, and the request has no body that was ignored.
 func (p *Params) HasOnly(names []string) bool {
-	return !slices.ContainsFunc(p.list, func(one param) bool { return !slices.Contains(names, one.key) })
+	other := func(one param) bool { return !slices.Contains(names, one.key) }
+	return !p.ignoresBody && !slices.ContainsFunc(p.list, other)
 }
 
 // parse adds the pairs of a query string or form body. It is lenient, since clients

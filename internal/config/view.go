@@ -25,7 +25,7 @@ type View struct {
 
 // SameButForDrafts reports whether two views of one state show their clients the same.
 func (v *View) SameButForDrafts(o *View) bool {
-	return v.keys == o.keys && v.Hold == o.Hold && v.Unused == o.Unused
+	return v.keys == o.keys && v.Hold == o.Hold && v.Unused == o.Unused && v.Level == o.Level
 }
 
 // Get is what is stored under a key, nil for nothing. It may be only a history; see Config.Live.

@@ -50,8 +50,9 @@ func (t *refusals) add(k config.Key, stored bool, r refusal) bool {
 	if r.hasCopy {
 		ofUnknownKeys = maxRefused / 2
 	}
+	firstCopy := r.hasCopy && !slices.ContainsFunc(known, func(other refusal) bool { return other.hasCopy })
 	switch {
-	case len(known) >= maxRefusedOfKey, len(known) > 0 && t.total >= maxRefused, !stored && t.total >= ofUnknownKeys:
+	case len(known) >= maxRefusedOfKey && !firstCopy, len(known) > 0 && t.total >= maxRefused, !stored && t.total >= ofUnknownKeys:
 		return false
 	}
 	if t.byKey == nil {

@@ -22,6 +22,9 @@ func TestRefusals_AreBoundedAndKeepOneClientOfEachStoredKey(t *testing.T) {
 	if table.total != maxRefused/4 {
 		t.Errorf("keys that do not exist have %d refusals", table.total)
 	}
+	if !table.add(config.NewKey("", "absent", "0"), false, refusal{address: "late", at: now, hasCopy: true}) {
+		t.Error("the only client with a copy has found no room")
+	}
 	for key := range maxRefused {
 		table.add(config.NewKey("", "copied", fmt.Sprint(key)), false, refusal{address: "a", at: now, hasCopy: true})
 	}

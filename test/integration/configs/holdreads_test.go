@@ -186,20 +186,26 @@ func TestHold_FromTheStartTakesPublishes(t *testing.T) {
 	})
 }
 
+// The restart stands for the replacement of a container, which in an upgrade also lets the level rise.
 func TestHold_ANodeThatJoinsAnOlderClusterDoesNotBeginIt(t *testing.T) {
-	memnet.Test(t, func(t *testing.T) {
-		joins := false
-		c := start(t, 1, func(o *server.Options) {
-			cluster.Idle(o)
-			o.ProtectNewCluster = joins
+	for _, level := range []uint32{command.LevelHeldReads - 1, command.LevelHeldReads} {
+		memnet.Test(t, func(t *testing.T) {
+			replaced := false
+			c := start(t, 1, func(o *server.Options) {
+				cluster.Idle(o)
+				o.ProtectNewCluster = replaced
+				if !replaced {
+					o.MaxFeatureLevel = level
+				}
+			})
+			time.Sleep(11 * time.Minute)
+			replaced = true
+			m := c.Leader()
+			m.Stop()
+			m.Start()
+			c.Until("the new level", func() bool { return m.Node.State().FeatureLevel() >= command.LevelHeldReads })
+			time.Sleep(time.Second)
+			survive(t, m, m).lacks("db")
 		})
-		time.Sleep(11 * time.Minute)
-		joins = true
-		m := c.Leader()
-		m.Stop()
-		m.Start()
-		c.WaitReady()
-		time.Sleep(time.Second)
-		survive(t, m, m).lacks("db")
-	})
+	}
 }

@@ -81,9 +81,11 @@ func TestPut_AMistypedUpdateRegistersNothing(t *testing.T) {
 		for _, slip := range []string{"&wieght=0", "&Enabled=false", "&enabled="} {
 			wantStatus(t, m, http.StatusNotFound, http.MethodPut, v1Instance+ofOrders+slip)
 		}
-		a, err := m.Call(http.MethodPut, v1Instance+ofOrders, `{"enabled":false}`, "Content-Type: application/json")
-		if err != nil || a.Status != http.StatusNotFound {
-			t.Errorf("a JSON body: %d %s, %v", a.Status, a.Body, err)
+		for kind, body := range map[string]string{"Application/JSON": `{"enabled":false}`, "text/plain": "enabled=false"} {
+			a, err := m.Call(http.MethodPut, v1Instance+ofOrders, body, "Content-Type: "+kind)
+			if err != nil || a.Status != http.StatusNotFound {
+				t.Errorf("a body of %s: %d %s, %v", kind, a.Status, a.Body, err)
+			}
 		}
 		m.MustRegister("orders", "127.0.0.9", 80, "clusterName=east")
 		wantStatus(t, m, http.StatusNotFound, http.MethodPut, v1Instance+ofOrders)

@@ -103,6 +103,7 @@ func TestRestore_NamesWhatItRevivesOrKeepsTheAccounts(t *testing.T) {
 		commit(command.UserDelete{Name: "mallory"})
 
 		s.Fails("backup restore $DIR/a --yes --undo-file $DIR/1", 0, "the cluster kept its accounts")
+		s.Fails("backup restore $DIR/a --yes --undo-file $DIR/again", 0, "the backup's accounts differ")
 		if _, found := m.Node.State().Accounts().User("mallory"); found {
 			t.Error("a deleted user is back")
 		}

@@ -59,7 +59,8 @@ or a fallback that names other namespaces too keeps those.`,
 		if err != nil {
 			return err
 		}
-		if err := deletion.Check(deletion.Dependents); err != nil {
+		inUse := len(deletion.Stops) == 0 // or without dependents; the node then has the better message
+		if err := deletion.Check(deletion.Dependents); err != nil && !inUse {
 			return err
 		}
 		if err := plans.PassDeletions(s, deletion.Stops); err != nil {

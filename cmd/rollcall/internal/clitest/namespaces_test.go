@@ -125,6 +125,7 @@ func TestNamespaceDelete_OfNacosEndsAccessButSparesDraftsFallbacksAndTokens(t *t
 
 func TestNamespaceDelete_DuringAnUpgradeRefusesToLeaveAccessBehind(t *testing.T) {
 	atSite(t, func(o *server.Options) { o.MaxFeatureLevel = command.LevelNamespaceAccess - 1 }, func(s *site) {
+		s.says("namespaces delete prod", cli.ExitFailure, "namespace holds 1 services")
 		exportsThen()(s)
 		s.makeOld("token")
 		for _, line := range []string{"namespaces delete old", "apply -f all.yaml --prune --dry-run"} {

@@ -93,7 +93,7 @@ func (a *accounts) recordCopied() {
 }
 
 func (a *accounts) recordUser(name string) {
-	a.record.Entries[userEntry(name)] = cmp.Or(a.record.Entries[userEntry(name)], userCopied)
+	a.record.Entries[userEntry(name)] = cmp.Or(a.record.Entries[userEntry(name)], userBegun)
 }
 
 func (m *migration) copyAccounts(ctx context.Context, a *accounts, admins []string, r *copied) error {

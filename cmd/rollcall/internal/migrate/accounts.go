@@ -24,8 +24,9 @@ type accounts struct {
 	skip map[string]bool
 }
 
-// The values of a user's entry: rollcall has had the user, or also all that --accounts gives it.
-const userCopied, userComplete = "copied", "complete"
+// The values of a user's entry: rollcall has had the user, or also all that --accounts gives it. Entries
+// of 1.4.0 have a third value, which does not tell these apart.
+const userBegun, userComplete = "begun", "complete"
 
 func userEntry(name string) string { return plan.ShortHash(accountsync.ID(accountsync.KindUser, name)) }
 

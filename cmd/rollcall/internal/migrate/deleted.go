@@ -37,8 +37,8 @@ func (m *migration) skipEarlierUsers(ctx context.Context, a *accounts) error {
 		entry := a.record.Entries[userEntry(name)]
 		wasCopied := entry != "" || imported[name]
 		deleted := wasCopied && !a.ours.Has(name)
-		complete := entry == userComplete || wasCopied && accountsync.HasPassword(a.theirs, a.ours, name) // which a copy sets last
-		if deleted || complete {
+		seemsComplete := wasCopied && entry != userBegun && accountsync.CanLogIn(a.theirs, a.ours, name)
+		if deleted || seemsComplete || entry == userComplete {
 			a.skip[accountsync.ID(accountsync.KindUser, name)] = true
 		}
 	}

@@ -108,7 +108,8 @@ func Compare(live, backup *Outline, r Restore) Changes {
 		c.EndsHold = hold.On() && !c.KeepsHold
 	}
 	c.KeepsAccounts = archive.KeepsAccounts(backup.side(), live.side(), r.Asked)
-	c.SkipsAccounts = c.KeepsAccounts && c.sameOrigin && live.accounts != backup.accounts
+	replaceable := !archive.KeepsAccounts(backup.side(), live.side(), apiv1.RestoreOptions{KeepAccounts: new(false)})
+	c.SkipsAccounts = c.KeepsAccounts && c.sameOrigin && replaceable && live.accounts != backup.accounts
 	if saved := backup.credentials.OrFirstUserOf(&live.credentials); !c.KeepsAccounts && saved.Key != "" {
 		c.ReplacesAccounts = live.accounts != backup.accounts
 		c.accounts(saved)

@@ -71,9 +71,10 @@ func Copied(from *Source, to *Target) []string {
 	})
 }
 
-// HasPassword reports whether a user of Nacos is in rollcall with the same password.
-func HasPassword(from *Source, to *Target, name string) bool {
-	return to.Has(name) && pair{from, to}.samePassword(name)
+// CanLogIn reports whether a user of Nacos can log in to rollcall, with the same password or through the directory.
+func CanLogIn(from *Source, to *Target, name string) bool {
+	p := pair{from, to}
+	return to.Has(name) && (p.samePassword(name) || p.signsIn(name))
 }
 
 // settling is the remedy for a user with other rights.

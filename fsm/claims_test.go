@@ -122,7 +122,7 @@ func TestClaims_BelowTheirLevelTheOldRulesHold(t *testing.T) {
 	}
 }
 
-func TestServiceSettings_ThatOnlyStartProtectionAreAChange(t *testing.T) {
+func TestServiceSettings_ThatOnlyMakeItManualAreAChangeButProtectNothing(t *testing.T) {
 	for _, c := range []command.Command{
 		command.ServiceUpdate{Key: key("a")},
 		command.ClusterUpdate{Key: key("a"), Cluster: registry.NewCluster(registry.DefaultCluster)},
@@ -134,8 +134,8 @@ func TestServiceSettings_ThatOnlyStartProtectionAreAChange(t *testing.T) {
 		before := n.Service(key("a"))
 		n.ok(c)
 		after := n.Service(key("a"))
-		if !registry.SelectV2(after, registry.Query{}).Protected || after.Stamp <= before.Stamp {
-			t.Errorf("%T: the protected list has stamp %d, the one before %d", c, after.Stamp, before.Stamp)
+		if registry.SelectV2(after, registry.Query{}).Protected || after.Stamp <= before.Stamp {
+			t.Errorf("%T: the list is protected, or has stamp %d, the one before %d", c, after.Stamp, before.Stamp)
 		}
 		if n.ok(c).Changed {
 			t.Errorf("%T changes something when it is repeated", c)

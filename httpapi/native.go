@@ -71,7 +71,7 @@ func (s *Server) audited(rt request.Route) func(*request.Context) error {
 	}
 	path := s.root.Served(rt.Path)
 	return func(r *request.Context) error {
-		who := audit.Request{Origin: r.Origin, Method: rt.Method, Path: path, Reason: r.Optional("reason", ""), Policy: rt.Audit}
+		who := audit.Request{Origin: r.Origin, Method: rt.Method, Path: path, Reason: r.Optional("reason", ""), Policy: rt.Audit, Memory: r}
 		r.Base = audit.WithRequest(r.Base, who)
 		return rt.Handler(r)
 	}

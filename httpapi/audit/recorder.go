@@ -30,7 +30,12 @@ type Request struct {
 	Reason       string
 	// Policy is that of the route.
 	Policy request.Audit
+	// Memory, unless nil, reserves what the record of an instance takes.
+	Memory interface{ Reserve(bytes int) error }
 }
+
+// perMetadataPair is the memory that a pair takes in a record's old and new value, and in their JSON.
+const perMetadataPair = 192
 
 // grpcRequest stands for method and path in the records of the gRPC port.
 const grpcRequest = "gRPC"
@@ -110,6 +115,9 @@ func (w *Recorder) commit(ctx context.Context, req Request, c command.Command) (
 		req.Reason = cmp.Or(req.Reason, drain.Reason)
 		return w.commitEach(ctx, req, c, w.hostSubjects(drain))
 	}
+	if err := w.reserve(req, inner); err != nil {
+		return command.Result{}, err
+	}
 	s := w.subjectOf(inner)
 	record := apiv1.AuditRecord{Action: s.action, Target: s.target, Old: s.value()}
 	switch set := inner.(type) {
@@ -130,6 +138,19 @@ func (w *Recorder) commit(ctx context.Context, req Request, c command.Command) (
 	}
 	w.finish(req, record, err)
 	return result, err
+}
+
+// reserve counts the metadata of a command's instance, which may be far larger than the request.
+func (w *Recorder) reserve(req Request, c command.Command) error {
+	key, ofInstance := command.KeyOf(c)
+	if !ofInstance || req.Memory == nil {
+		return nil
+	}
+	in := w.State.Instance(key)
+	if in == nil {
+		return nil
+	}
+	return req.Memory.Reserve(perMetadataPair * len(in.Metadata))
 }
 
 // commitEach is commit for a command with several targets, each of which gets a record.

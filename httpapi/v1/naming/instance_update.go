@@ -30,29 +30,50 @@ func (h *Instances) update(r *request.Context) error {
 		return err
 	}
 	update := form.Update(r, key, spec)
-	if create := h.creation(r, key, spec, update.Named); create != nil {
-		err := r.Commit(h.Writer, command.IfRevision(create, 0))
-		if !errors.Is(err, registry.ErrGuardFailed) { // which says that the instance exists
-			return h.updateError(err, key, spec)
+	err = h.updateOrCreate(r, update, h.creation(r, key, spec, update.Named))
+	return h.updateError(err, key, spec)
+}
+
+// updateOrCreate commits create in place of update if the instance is absent. create may be nil. This node's
+// state only says which to try first.
+func (h *Instances) updateOrCreate(r *request.Context, update command.Patch, create command.Command) error {
+	if create == nil {
+		return r.Commit(h.Writer, update)
+	}
+	if h.Reader.Service(update.Key.Service).Holds(update.Key.Address()) {
+		if err := r.Commit(h.Writer, update); !form.IsAbsent(err) {
+			return err
 		}
 	}
-	return h.updateError(r.Commit(h.Writer, update), key, spec)
+	err := r.Commit(h.Writer, command.IfRevision(create, 0))
+	if errors.Is(err, registry.ErrGuardFailed) { // it exists
+		return r.Commit(h.Writer, update)
+	}
+	return err
 }
 
 // creation is the command by which a PUT registers an instance that is absent, or nil if it must not.
 func (h *Instances) creation(r *request.Context, key registry.ServiceKey, spec registry.Spec, named command.Fields) command.Command {
-	asNacos14, java, bare := !r.V1Compat2, r.Agent().Grouped(), form.OnlyIdentifies(r)
-	switch {
-	case asNacos14 && java && bare: // which needs the address in some cluster
-		return command.Update{Service: key, Spec: spec}
-	case asNacos14 && java:
+	if !r.V1Compat2 {
+		return creationAsNacos14(r, key, spec, named)
+	}
+	if !form.OnlyIdentifies(r) || omitsItsCluster(r, h.Reader.Service(key), spec.Address) {
 		return nil
-	case asNacos14 && !bare:
-		return command.Register{Service: key, Spec: spec, Named: named}
-	case asNacos14, bare && !omitsItsCluster(r, h.Reader.Service(key), spec.Address):
+	}
+	return command.Register{Service: key, Spec: spec}
+}
+
+func creationAsNacos14(r *request.Context, key registry.ServiceKey, spec registry.Spec, named command.Fields) command.Command {
+	java, bare := r.Agent().Grouped(), named == command.FieldAddress
+	switch {
+	case java && bare: // which needs the address in some cluster
+		return command.Update{Service: key, Spec: spec}
+	case java:
+		return nil
+	case bare:
 		return command.Register{Service: key, Spec: spec}
 	}
-	return nil
+	return command.Register{Service: key, Spec: spec, Named: named}
 }
 
 // omitsItsCluster reports whether a request names no cluster for an address that its service, which may be nil, has in

@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
+	"github.com/rollcall-io/rollcall/server"
 )
 
 const (
@@ -24,12 +25,12 @@ const (
 )
 
 // withFailover lets each site fall back to the other.
-func withFailover(t *testing.T, test func(*testing.T, twoSites)) {
+func withFailover(t *testing.T, test func(*testing.T, twoSites), tweaks ...func(*server.Options)) {
 	inTwoSites(t, func(t *testing.T, s twoSites) {
 		s.Must("namespaces set public --fallback west -y")
 		s.Must("namespaces set public --fallback east -y --context west")
 		test(t, s)
-	})
+	}, tweaks...)
 }
 
 // withTwoNetworks has the service shop in namespace prod, with an instance in each of two networks.
@@ -414,6 +415,9 @@ func (s twoSites) wantHosts(query string, want int) {
 	}
 }
 
+// asNacos14 makes v1 lists show the instances of a service as healthy if none is.
+func asNacos14(o *server.Options) { o.V1Compat = "1.4" }
+
 func TestRequireServing_KeepsTheUnhealthyInstancesThatConsumersStillGet(t *testing.T) {
 	inTwoSites(t, func(t *testing.T, s twoSites) {
 		for _, instance := range []string{"db 127.1.0.7:1", "db 127.1.0.8:1", "unused 127.1.0.9:1", "pay 127.1.0.9:1 --cluster B"} {
@@ -435,7 +439,7 @@ func TestRequireServing_KeepsTheUnhealthyInstancesThatConsumersStillGet(t *testi
 		s.says("drain db 127.1.0.8 --yes", cli.ExitFailure, refused)
 		s.says("drain db 127.1.0.8 --allow outage", 0, "protect threshold")
 		s.wantHosts("db", 0)
-	})
+	}, asNacos14)
 }
 
 func TestRequireServing_CountsTheUnhealthyInstancesOfASource(t *testing.T) {
@@ -446,5 +450,5 @@ func TestRequireServing_CountsTheUnhealthyInstancesOfASource(t *testing.T) {
 		s.wantHosts("tax&clusters=B", 1)
 		s.says("drain tax 127.1.0.9 --cluster B"+guarded, 0, "Drained")
 		s.wantHosts("tax&clusters=B", 1)
-	})
+	}, asNacos14)
 }

@@ -24,6 +24,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/manifest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/bridge"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -39,10 +40,10 @@ type twoSites struct {
 	east, west *cluster.Member
 }
 
-func inTwoSites(t *testing.T, test func(*testing.T, twoSites)) {
+func inTwoSites(t *testing.T, test func(*testing.T, twoSites), tweaks ...func(*server.Options)) {
 	t.Chdir(t.TempDir())
 	memnet.Test(t, func(t *testing.T) {
-		s, east, west := clitest.Sites(t, commands)
+		s, east, west := clitest.Sites(t, commands, tweaks...)
 		for _, instance := range []string{"pay 127.1.0.1:80", "pay 127.2.0.1:80 --context west", "tax 127.2.0.2:80 --context west"} {
 			s.Must("register " + instance + withoutBeats)
 		}

@@ -31,7 +31,7 @@ type Request struct {
 	// Policy is that of the route.
 	Policy request.Audit
 	// Memory, unless nil, reserves what the record of an instance takes.
-	Memory interface{ Reserve(bytes int) error }
+	Memory interface{ ReserveNow(bytes int) error }
 }
 
 // perMetadataPair is the memory that a pair takes in a record's old and new value, and in their JSON.
@@ -115,9 +115,7 @@ func (w *Recorder) commit(ctx context.Context, req Request, c command.Command) (
 		req.Reason = cmp.Or(req.Reason, drain.Reason)
 		return w.commitEach(ctx, req, c, w.hostSubjects(drain))
 	}
-	if err := w.reserve(req, inner); err != nil {
-		return command.Result{}, err
-	}
+	w.reserve(req, inner)
 	s := w.subjectOf(inner)
 	record := apiv1.AuditRecord{Action: s.action, Target: s.target, Old: s.value()}
 	switch set := inner.(type) {
@@ -140,17 +138,16 @@ func (w *Recorder) commit(ctx context.Context, req Request, c command.Command) (
 	return result, err
 }
 
-// reserve counts the metadata of a command's instance, which may be far larger than the request.
-func (w *Recorder) reserve(req Request, c command.Command) error {
+// reserve counts the metadata of a command's instance, which may be far larger than the request, so that large requests
+// give way. It refuses nothing: an instance must be able to leave a node whose memory is used up.
+func (w *Recorder) reserve(req Request, c command.Command) {
 	key, ofInstance := command.KeyOf(c)
 	if !ofInstance || req.Memory == nil {
-		return nil
+		return
 	}
-	in := w.State.Instance(key)
-	if in == nil {
-		return nil
+	if in := w.State.Instance(key); in != nil {
+		_ = req.Memory.ReserveNow(perMetadataPair * len(in.Metadata))
 	}
-	return req.Memory.Reserve(perMetadataPair * len(in.Metadata))
 }
 
 // commitEach is commit for a command with several targets, each of which gets a record.

@@ -14,8 +14,8 @@ const (
 	// slowest SDK reconnects after 11 s, and listens within 5 s more.
 	comeBack = 20 * time.Second
 	// Anybody can be refused, so the refusals have these bounds. The first client of a stored key always fits, and keys that
-	// have never existed get only half of the room. Clients without a copy get half of that, so that they hide no last copy.
-	maxRefusedOfKey, maxRefused = 100, 20_000
+	// have never existed get only half of the room. The first client with a copy of a key has room of its own.
+	maxRefusedOfKey, maxRefused, maxRefusedCopies = 100, 20_000, 10_000
 )
 
 // refusal is a client that wants to listen to a key and may not, so that it keeps whatever text it has.
@@ -31,8 +31,9 @@ type refusal struct {
 // refusals are guarded by the service's lock.
 type refusals struct {
 	byKey map[config.Key][]refusal
-	total int
-	swept time.Time
+	// total counts all, and copies those with hasCopy.
+	total, copies int
+	swept         time.Time
 }
 
 // add reports whether the refusal is new, and has found room.
@@ -42,17 +43,17 @@ func (t *refusals) add(k config.Key, stored bool, r refusal) bool {
 	for i, other := range known {
 		if other.address == r.address && other.claimed == r.claimed && other.connection == r.connection {
 			known[i].at = r.at
-			known[i].hasCopy = other.hasCopy || r.hasCopy // the clients of one host look the same
+			if r.hasCopy && !other.hasCopy { // the clients of one host look the same
+				known[i].hasCopy = true
+				t.copies++
+			}
 			return false
 		}
 	}
-	ofUnknownKeys := maxRefused / 4
-	if r.hasCopy {
-		ofUnknownKeys = maxRefused / 2
-	}
-	firstCopy := r.hasCopy && !slices.ContainsFunc(known, func(other refusal) bool { return other.hasCopy })
+	firstCopy := r.hasCopy && countCopies(known) == 0
 	switch {
-	case len(known) >= maxRefusedOfKey && !firstCopy, len(known) > 0 && t.total >= maxRefused, !stored && t.total >= ofUnknownKeys:
+	case firstCopy && t.copies < maxRefusedCopies:
+	case len(known) >= maxRefusedOfKey, len(known) > 0 && t.total >= maxRefused, !stored && t.total >= maxRefused/2:
 		return false
 	}
 	if t.byKey == nil {
@@ -60,12 +61,26 @@ func (t *refusals) add(k config.Key, stored bool, r refusal) bool {
 	}
 	t.byKey[k] = append(known, r)
 	t.total++
+	if r.hasCopy {
+		t.copies++
+	}
 	return true
+}
+
+func countCopies(all []refusal) (n int) {
+	for _, r := range all {
+		if r.hasCopy {
+			n++
+		}
+	}
+	return n
 }
 
 func (t *refusals) drop(k config.Key, ended func(refusal) bool) {
 	known := t.byKey[k]
+	t.copies -= countCopies(known)
 	kept := slices.DeleteFunc(known, ended)
+	t.copies += countCopies(kept)
 	t.total -= len(known) - len(kept)
 	if len(kept) == 0 {
 		delete(t.byKey, k)

@@ -88,12 +88,17 @@ func (a *accounts) unwanted() map[string]bool {
 
 func (a *accounts) recordCopied() {
 	for _, name := range accountsync.Copied(a.theirs, a.ours) {
-		a.recordUser(name)
+		if accountsync.SeemsFinished(a.theirs, a.ours, name) {
+			a.recordUser(name, userCopied)
+		} else {
+			a.recordUser(name, userBegun)
+		}
 	}
 }
 
-func (a *accounts) recordUser(name string) {
-	a.record.Entries[userEntry(name)] = cmp.Or(a.record.Entries[userEntry(name)], userBegun)
+// recordUser leaves an entry that the user has.
+func (a *accounts) recordUser(name, value string) {
+	a.record.Entries[userEntry(name)] = cmp.Or(a.record.Entries[userEntry(name)], value)
 }
 
 func (m *migration) copyAccounts(ctx context.Context, a *accounts, admins []string, r *copied) error {
@@ -136,7 +141,7 @@ func (m *migration) writeAccounts(ctx context.Context, a *accounts, choices acco
 			bar.step()
 		}
 		if s.Kind == accountsync.KindUser && a.theirs.Has(s.Name) {
-			a.recordUser(s.Name)
+			a.recordUser(s.Name, userBegun)
 		}
 		r.Changes = append(r.Changes, manifest.NewStep(s.Kind, s.Name, s.Request))
 	}
@@ -183,7 +188,7 @@ func (m *migration) copyNames(ctx context.Context, a *accounts, r *copied) error
 			return fmt.Errorf("user %s: %w\nImported %s so far: run the import again to continue", s.Name, err, output.Count(len(r.Changes), "item"))
 		}
 		if a != nil && len(r.Changes) > before {
-			a.recordUser(s.Name)
+			a.recordUser(s.Name, userBegun)
 		}
 	}
 	return nil

@@ -24,9 +24,12 @@ type accounts struct {
 	skip map[string]bool
 }
 
-// The values of a user's entry: rollcall has had the user, or also all that --accounts gives it. Entries
-// of 1.4.0 have a third value, which does not tell these apart.
-const userBegun, userComplete = "begun", "complete"
+// The values of a user's entry.
+const (
+	userBegun    = "begun"    // a copy has yet to finish it
+	userComplete = "complete" // it has had all that --accounts gives it
+	userCopied   = "copied"   // it came from Nacos, by a copy whose end is not known
+)
 
 func userEntry(name string) string { return plan.ShortHash(accountsync.ID(accountsync.KindUser, name)) }
 

@@ -37,7 +37,7 @@ func (m *migration) skipEarlierUsers(ctx context.Context, a *accounts) error {
 		entry := a.record.Entries[userEntry(name)]
 		wasCopied := entry != "" || imported[name]
 		deleted := wasCopied && !a.ours.Has(name)
-		seemsComplete := wasCopied && entry != userBegun && accountsync.CanLogIn(a.theirs, a.ours, name)
+		seemsComplete := wasCopied && entry != userBegun && accountsync.SeemsFinished(a.theirs, a.ours, name)
 		if deleted || seemsComplete || entry == userComplete {
 			a.skip[accountsync.ID(accountsync.KindUser, name)] = true
 		}

@@ -81,6 +81,24 @@ func TestFollow_WithoutRecordsARestartMakesNobodyAnAdministratorAgain(t *testing
 		if out := bridgeOnce(sh, flags); ours.as("boss", "old").may(administer) {
 			t.Error(out)
 		}
+		theirs.publish("a", "1")
+		sh.Must("import --configs " + nacos.before(theirs)) // which begins the records
+		if out := bridgeOnce(sh, flags); ours.as("boss", "old").may(administer) {
+			t.Error("with a later record:", out)
+		}
+	})
+}
+
+func TestFollow_GivesADirectoryUserItsRolesAfterAnImportOfNames(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours, node, sh := startGuardedNode(t)
+		var nacos listedAccounts
+		nacos.set(append(shopRows(), "users LDAP_eve "+hashOf("x"), "roles LDAP_eve sellers")...)
+		source := nacos.before(theirs) + " --addr " + ours.front(withDirectory)
+		sh.Must("import --configs=false " + source)
+		if out := bridgeOnce(sh, "--accounts "+source+fast); !node.Node.State().Accounts().Has("LDAP_eve", "sellers") {
+			t.Error(out)
+		}
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -26,7 +27,7 @@ func badInput() []bad {
 		return bad{"beat " + text, http.MethodPut, "/instance/beat", url.Values{"serviceName": {"svc"}, "beat": {text}}.Encode(), says}
 	}
 	return []bad{
-		register("port", "70000", "70000"), register("port", "abc", "abc"), register("port", "-1", "-1"), register("port", "", "port"),
+		register("port", "70000", "70000"), register("port", "abc", "'port' is illegal"), register("port", "-1", "-1"), register("port", "", "port"),
 		register("weight", "abc", "abc"), register("weight", "NaN", "NaN"), register("weight", "-1", "weight"), register("weight", "1e309", "weight"),
 		register("ip", "", "ip"), register("ip", "999.1.1.1", "999.1.1.1"), register("ip", "10.0.0.1:80", "10.0.0.1:80"),
 		register("serviceName", "", "serviceName"), register("serviceName", "g@@", "serviceName"), register("serviceName", "a b", "a b"),
@@ -39,6 +40,8 @@ func badInput() []bad {
 		beat(`{}`, "ip"), beat(`[]`, "beat"), beat(`{"ip":"10.0.0.1","port":80,"weight":"NaN"}`, "NaN"),
 	}
 }
+
+var timestamp = regexp.MustCompile(`"timestamp":"[^"]*"`)
 
 func TestBadInput_IsNamedAndChangesNothingOnLeaderAndFollower(t *testing.T) {
 	c := nodes.Start(t, binary, 3, unhurried...)
@@ -58,6 +61,7 @@ func TestBadInput_IsNamedAndChangesNothingOnLeaderAndFollower(t *testing.T) {
 			if a.Status/100 != 4 && !caused || !strings.Contains(a.Body, b.says) {
 				t.Errorf("%s on %s: %d %q, want a refusal that says %q", b.name, n.ID, a.Status, a.Body, b.says)
 			}
+			a.Body = timestamp.ReplaceAllString(a.Body, "")
 			if first, seen := answers[b.name+b.body]; seen && first != a.Body {
 				t.Errorf("%s: %q on the leader, %q on a follower", b.name, first, a.Body)
 			}

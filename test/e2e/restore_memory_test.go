@@ -69,6 +69,6 @@ func TestRestore_ThatDoesNotFitOneMemberIsRefused(t *testing.T) {
 		}
 	}
 
-	exits(t, c, roomy, 0, ".rcbak --ignore-memory", append(restore, "--ignore-memory")...)
+	exits(t, c, roomy, 0, ".rcbak --keep-accounts=false --ignore-memory", append(restore, "--ignore-memory")...)
 	exits(t, c, roomy, 0, "xxx", "configs", "get", "large0")
 }

@@ -37,6 +37,12 @@ type step struct {
 	keys []config.Key
 }
 
+func (f *follower) show(v *config.View) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.view = v
+}
+
 func (f *follower) Configs() *config.View {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -181,9 +187,9 @@ func TestRead_SaysAbsentOnlyWithAMajority(t *testing.T) {
 func TestService_OffOrBelowItsLevelRefusesReadsAndKeepsListenersWaiting(t *testing.T) {
 	for _, disabled := range []bool{true, false} {
 		run(t, Options{Disabled: disabled}, func(t *testing.T, f *follower, s *Service) {
-			view := f.view
+			view := f.Configs()
 			if !disabled {
-				f.view = nil
+				f.show(nil)
 			}
 			_, _, err := opened(s, nameA.Key()).Read(t.Context(), &config.Client{})
 			if _, written := s.write(t.Context(), f, config.Write{Ops: []config.Op{put("a", "1")}}); !Unavailable(err) || !Unavailable(written) {
@@ -191,7 +197,7 @@ func TestService_OffOrBelowItsLevelRefusesReadsAndKeepsListenersWaiting(t *testi
 			}
 			heard := listen(t, s, nameA, "held")
 			heard.want(t)
-			f.view = view
+			f.show(view)
 			if s.ConfigsReset(); disabled {
 				heard.want(t)
 			} else {

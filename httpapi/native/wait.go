@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 const maxWait = 5 * time.Minute
@@ -74,6 +75,7 @@ func (a *API) newWait(c *rest.Call, ignore []string, limit int) (*waiting.Wait, 
 	node := waiting.Node{
 		State: a.State, Reach: a.Waits, Links: a.Links,
 		Events: a.Inspector.Events, Standing: a.standingDrains, Fallbacks: a.fallbacks, Now: a.Now,
+		PutRegisters: !a.V1Compat2 || !a.hasLevel(command.LevelLateEviction), // a member of 1.4.0 follows Nacos 1.4 by default
 	}
 	r := waits.Request{Ignore: rules, Caller: cmp.Or(c.Request.Caller.Name, c.Request.ClientAddress()), MayRead: c.MayRead}
 	return &waiting.Wait{Node: node, Call: c, Names: a.view(c), Request: r, Ignore: ignore, Limit: limit}, nil

@@ -33,11 +33,11 @@ func (s *Services) unknown(w *Wait) string {
 }
 
 // remembers finds the providers that no recent list shows: one that is drained, and one that has left long ago.
-// An instance that is only disabled is no sign, because a PUT with a wrong address can create one.
+// An instance that is only disabled is no sign where a PUT with a wrong address can create one.
 func (w *Wait) remembers(key registry.ServiceKey, targets waits.Targets) bool {
 	for _, in := range instancesOf(w.State.Service(key)) {
 		if targets.Has(in.Address) {
-			return in.Override() != nil || in.IsWithheld()
+			return !w.PutRegisters || in.Override() != nil || in.IsWithheld()
 		}
 	}
 	history := w.history(key)

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/server"
 )
 
 const rust = "Nacos-Rust-Client:0.8.0"
@@ -43,11 +45,23 @@ func TestWait_KnowsThatRustIgnoresTheLastWeightOfZero(t *testing.T) {
 	})
 }
 
-func TestRemoval_FailsForAnInstanceThatNeverServed(t *testing.T) {
+func TestRemoval_KnowsADisabledInstanceAfterARestart(t *testing.T) {
 	inShop(t, 1, func(t *testing.T, s *shop) {
+		s.via.Must(t, http.MethodPut, "/nacos/v1/ns/instance", "serviceName=shop&enabled=false&ip=10.0.0.1&port=80")
+		s.via.Stop()
+		s.via.Start()
+		s.WaitReady()
+		time.Sleep(2 * time.Minute)
+		s.wait("2s", toggled, "done 0/0")
+	})
+}
+
+func TestRemoval_FailsForAnInstanceThatNeverServed(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		s := openShop(t, 1, func(o *server.Options) { o.V1Compat = "1.4" }) // where a PUT registers what is absent
 		s.subscribe(java2, 0, "")
 		hook := func(ip, port, more, want string) apiv1.Rollout {
-			s.via.Must(t, http.MethodPost, "/nacos/v1/ns/instance", "serviceName=shop&enabled=false&ip="+ip+"&port="+port)
+			s.via.Must(t, http.MethodPut, "/nacos/v1/ns/instance", "serviceName=shop&enabled=false&ip="+ip+"&port="+port)
 			return s.wait("2s", "&instance="+ip+":"+port+more, want)
 		}
 		for range 2 {
@@ -58,7 +72,8 @@ func TestRemoval_FailsForAnInstanceThatNeverServed(t *testing.T) {
 			}
 		}
 		mentions(t, "10.9.9.9:80", hook("10.9.9.9", "80", toggled, "failed 1/1").Failure)
-		time.Sleep(time.Minute) // what the hooks have created expires
+		s.via.MustRegister("shop", "10.0.0.1", 80, "enabled=false") // with the default timeouts
+		time.Sleep(time.Minute)                                     // it expires, like what the hooks have created
 		mentions(t, "No such instance", s.wait("2s", "&instance=10.9.9.9", "failed 1/1").Failure)
 		if r := s.wait("2s", toggled, "done 1/1"); len(r.Warnings) > 0 {
 			t.Errorf("a provider that has left: %q", r.Warnings)

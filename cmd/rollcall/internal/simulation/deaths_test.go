@@ -46,9 +46,20 @@ func (w *world) restarting(gaps []judge.Span) []judge.Span {
 // leadersTimeout is when a timeout has run out that passes from leader to leader.
 func (w *world) leadersTimeout(start time.Time, length time.Duration) time.Time {
 	if within(w.timeline.working(), after(start.Add(-time.Second), length+2*time.Second)) {
-		return start.Add(length + time.Second)
+		return start.Add(length + time.Second + w.overSlowLinks(start.Add(length)))
 	}
 	return runsOut(start, length+deadHostDelay, w.timeline.working(), w.restarting(w.timeline.outages()))
+}
+
+// overSlowLinks is how much longer a leader's decision may take at some time. It needs a round trip to confirm the
+// leader and one to commit, and then has to reach the followers.
+func (w *world) overSlowLinks(at time.Time) time.Duration {
+	for _, node := range w.everyNode() {
+		if meets(w.timeline.far[nodeHost(node)], after(at, time.Second)) {
+			return time.Second
+		}
+	}
+	return 0
 }
 
 // lastHeartbeat is the death, or later if a cut link or node may have held one back.

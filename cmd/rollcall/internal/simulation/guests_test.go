@@ -127,11 +127,10 @@ func (g *guest) publishOverGRPC(node int, e *entry, params url.Values) (w judge.
 	return w
 }
 
-// judgeGuests checks that a revocation holds on a node once that has applied it.
+// judgeGuests checks that a revocation holds on a node once that has applied it, also after a restore.
 func (w *world) judgeGuests(report *judge.Report, sound map[string][]judge.Span) {
 	const applied = time.Second
 	for _, g := range w.guests {
-		w.applyRestores(&g.access)
 		var judged []judge.Read
 		for _, read := range g.access.Reads {
 			if read.From = read.From.Add(-applied); g.revocation == "" || within(sound[read.Node], read.Span) {

@@ -161,5 +161,5 @@ func (q *quiet) hold(r *rand.Rand, f *fixture, node int) {
 
 func (q *quiet) setLane(f *fixture, node int, lane string) {
 	change := judge.Change{Op: judge.Edit, Metadata: map[string]string{"lane": lane}}
-	q.carryOut(f.offer, node, order{change, "set", []string{"--metadata", "lane=" + lane}})
+	q.carryOut(f.offer, node, order{change, "set", []string{"--metadata", "lane=" + lane, anyStop}})
 }

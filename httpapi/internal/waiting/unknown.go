@@ -45,5 +45,13 @@ func (w *Wait) remembers(key registry.ServiceKey, targets waits.Targets) bool {
 		inNoList := history.Service == nil || e.Index <= history.Oldest()
 		return targets.Has(e.Address) && (e.Kind == timeline.Deregistered || e.Kind.Removal() && inNoList)
 	}
-	return slices.ContainsFunc(w.Events(timeline.Query{Namespace: key.Namespace, Grouped: key.Grouped}), left)
+	events := w.Events(timeline.Query{Namespace: key.Namespace, Grouped: key.Grouped})
+	return slices.ContainsFunc(events, left) || w.hasOutlasted(events)
+}
+
+// hasOutlasted reports whether a wait has gone on for so long that a service has dropped all events up to its revision.
+// Its first request would have failed for a wrong address. The newest event comes first.
+func (w *Wait) hasOutlasted(events []*timeline.Event) bool {
+	revision := w.Request.Revision
+	return revision != 0 && len(events) >= timeline.PerService && events[len(events)-1].Index > revision
 }

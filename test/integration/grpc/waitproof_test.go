@@ -1,6 +1,7 @@
 package grpc
 
 import (
+	"fmt"
 	"net/http"
 	"net/url"
 	"testing"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/registry/timeline"
 	"github.com/rollcall-io/rollcall/server"
 )
 
@@ -53,6 +55,25 @@ func TestRemoval_KnowsADisabledInstanceAfterARestart(t *testing.T) {
 		s.WaitReady()
 		time.Sleep(2 * time.Minute)
 		s.wait("2s", toggled, "done 0/0")
+	})
+}
+
+func TestRemoval_GoesOnAfterTheServiceHasDroppedTheEvent(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		s := openShop(t, 1, func(o *server.Options) { o.SnapshotEntries, o.SnapshotInterval = 10, 100*time.Millisecond })
+		s.via.Must(t, http.MethodDelete, "/nacos/v1/ns/instance", "serviceName=shop&ip=10.0.0.1&port=80")
+		first := s.wait("2s", toggled, "done 0/0")
+		for port := range 2 * timeline.PerService {
+			s.via.MustRegister("shop", "10.0.0.2", 81+port, lastingMetadata)
+		}
+		time.Sleep(time.Second) // for a snapshot, so that the restart replays no list with the instance
+		s.via.Stop()
+		s.via.Start()
+		s.WaitReady()
+		time.Sleep(2 * time.Minute)
+		s.wait("2s", fmt.Sprint(toggled, "&revision=", first.Revision), "done 0/0")
+		wrong := s.wait("2s", "&instance=10.9.9.9", "failed 0/0")
+		s.wait("2s", fmt.Sprint("&instance=10.9.9.9&revision=", wrong.Revision), "failed 0/0")
 	})
 }
 

@@ -184,7 +184,11 @@ func (op *operator) askAt(target string, w *wait, node int, timeout time.Duratio
 	if w.ignoresLinks {
 		target += "&ignore=links"
 	}
-	for ; ; timeout = 0 {
+	for continues := false; ; timeout = 0 {
+		if !continues && w.result.Revision != 0 && strings.Contains(target, "&instance=") {
+			continues = true
+			target += fmt.Sprint("&revision=", w.result.Revision)
+		}
 		w.result = apiv1.Rollout{}
 		status, body, err := request(op.ctx, op.hooks, http.MethodGet, op.nodes[node%len(op.nodes)], fmt.Sprint(target, "&timeout=", timeout))
 		if err != nil || status != http.StatusOK || json.Unmarshal([]byte(body), &w.result) != nil {

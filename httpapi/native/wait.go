@@ -13,7 +13,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 const maxWait = 5 * time.Minute
@@ -31,6 +30,7 @@ type waitQuery struct {
 	Services  []string `query:"service,explode" required:"true" minItems:"1" maxItems:"256" example:"orders" doc:"NAME or GROUP@@NAME. Repeat it for several."`
 	Instances []string `query:"instance,explode" maxItems:"64" doc:"IP:PORT, or an IP for all its ports: wait until nobody can call it. Without it, the check covers all changes so far."`
 	Cluster   string   `query:"cluster" doc:"That of the instances; any by default."`
+	Known     bool     `header:"X-Rollcall-Wait-Known" doc:"Send it when you ask again after a response with a revision and no failure. A busy service may have forgotten an instance that has left."`
 	apiv1.WaitQuery
 	// The authorizer reads an SDK's signature.
 	AccessKey string `query:"ak" hidden:"true"`
@@ -40,7 +40,7 @@ type waitQuery struct {
 
 // change parses the services and instances.
 func (q *waitQuery) change() (*waiting.Services, error) {
-	s := &waiting.Services{}
+	s := &waiting.Services{Found: q.Known}
 	for _, name := range q.Services {
 		key := registry.NewServiceKey(q.Namespace, q.Group, name)
 		if err := registry.ValidateServiceKey(key); err != nil {
@@ -75,7 +75,6 @@ func (a *API) newWait(c *rest.Call, ignore []string, limit int) (*waiting.Wait, 
 	node := waiting.Node{
 		State: a.State, Reach: a.Waits, Links: a.Links,
 		Events: a.Inspector.Events, Standing: a.standingDrains, Fallbacks: a.fallbacks, Now: a.Now,
-		PutRegisters: !a.V1Compat2 || !a.hasLevel(command.LevelLateEviction), // a member of 1.4.0 follows Nacos 1.4 by default
 	}
 	r := waits.Request{Ignore: rules, Caller: cmp.Or(c.Request.Caller.Name, c.Request.ClientAddress()), MayRead: c.MayRead}
 	return &waiting.Wait{Node: node, Call: c, Names: a.view(c), Request: r, Ignore: ignore, Limit: limit}, nil

@@ -25,7 +25,7 @@ type Services struct {
 	Keys []registry.ServiceKey
 	// Instances, unless empty, were drained or deregistered. They have the same cluster.
 	Instances waits.Targets
-	// Found says that the same request has found the instances registered.
+	// Found says that this request, or an earlier one of the same wait, has found the instances.
 	Found bool
 }
 

@@ -33,11 +33,11 @@ func (s *Services) unknown(w *Wait) string {
 }
 
 // remembers finds the providers that no recent list shows: one that is drained, and one that has left long ago.
-// An instance that is only disabled is no sign where a PUT with a wrong address can create one.
+// An instance that is only disabled is no sign, because a hook with a wrong address can create one.
 func (w *Wait) remembers(key registry.ServiceKey, targets waits.Targets) bool {
 	for _, in := range instancesOf(w.State.Service(key)) {
 		if targets.Has(in.Address) {
-			return !w.PutRegisters || in.Override() != nil || in.IsWithheld()
+			return in.Override() != nil || in.IsWithheld()
 		}
 	}
 	history := w.history(key)
@@ -45,13 +45,5 @@ func (w *Wait) remembers(key registry.ServiceKey, targets waits.Targets) bool {
 		inNoList := history.Service == nil || e.Index <= history.Oldest()
 		return targets.Has(e.Address) && (e.Kind == timeline.Deregistered || e.Kind.Removal() && inNoList)
 	}
-	events := w.Events(timeline.Query{Namespace: key.Namespace, Grouped: key.Grouped})
-	return slices.ContainsFunc(events, left) || w.hasOutlasted(events)
-}
-
-// hasOutlasted reports whether a wait has gone on for so long that a service has dropped all events up to its revision.
-// Its first request would have failed for a wrong address. The newest event comes first.
-func (w *Wait) hasOutlasted(events []*timeline.Event) bool {
-	revision := w.Request.Revision
-	return revision != 0 && len(events) >= timeline.PerService && events[len(events)-1].Index > revision
+	return slices.ContainsFunc(w.Events(timeline.Query{Namespace: key.Namespace, Grouped: key.Grouped}), left)
 }

@@ -63,8 +63,6 @@ type Node struct {
 	Standing  func() standing.Rules
 	Fallbacks func() fallback.Rules
 	Now       func() time.Time
-	// PutRegisters says that an update with a wrong address may have registered an instance.
-	PutRegisters bool
 }
 
 // Wait is one request, which is run once.

@@ -31,7 +31,7 @@ type refusal struct {
 // refusals are guarded by the service's lock.
 type refusals struct {
 	byKey map[config.Key][]refusal
-	// total counts all, and copies those with hasCopy.
+	// total counts the refusals, and copies the keys of which a refused client has a copy.
 	total, copies int
 	swept         time.Time
 }
@@ -40,17 +40,17 @@ type refusals struct {
 func (t *refusals) add(k config.Key, stored bool, r refusal) bool {
 	t.sweep(r.at)
 	known := t.byKey[k]
+	firstCopy := r.hasCopy && !anyCopy(known)
 	for i, other := range known {
 		if other.address == r.address && other.claimed == r.claimed && other.connection == r.connection {
 			known[i].at = r.at
-			if r.hasCopy && !other.hasCopy { // the clients of one host look the same
-				known[i].hasCopy = true
+			known[i].hasCopy = other.hasCopy || r.hasCopy // the clients of one host look the same
+			if firstCopy {
 				t.copies++
 			}
 			return false
 		}
 	}
-	firstCopy := r.hasCopy && countCopies(known) == 0
 	switch {
 	case firstCopy && t.copies < maxRefusedCopies:
 	case len(known) >= maxRefusedOfKey, len(known) > 0 && t.total >= maxRefused, !stored && t.total >= maxRefused/2:
@@ -61,26 +61,23 @@ func (t *refusals) add(k config.Key, stored bool, r refusal) bool {
 	}
 	t.byKey[k] = append(known, r)
 	t.total++
-	if r.hasCopy {
+	if firstCopy {
 		t.copies++
 	}
 	return true
 }
 
-func countCopies(all []refusal) (n int) {
-	for _, r := range all {
-		if r.hasCopy {
-			n++
-		}
-	}
-	return n
+func anyCopy(all []refusal) bool {
+	return slices.ContainsFunc(all, func(r refusal) bool { return r.hasCopy })
 }
 
 func (t *refusals) drop(k config.Key, ended func(refusal) bool) {
 	known := t.byKey[k]
-	t.copies -= countCopies(known)
+	hadCopy := anyCopy(known)
 	kept := slices.DeleteFunc(known, ended)
-	t.copies += countCopies(kept)
+	if hadCopy && !anyCopy(kept) {
+		t.copies--
+	}
 	t.total -= len(known) - len(kept)
 	if len(kept) == 0 {
 		delete(t.byKey, k)

@@ -44,3 +44,16 @@ func TestRefusals_AreBoundedAndKeepOneClientOfEachStoredKey(t *testing.T) {
 		t.Errorf("%d refusals of %d keys have not expired", table.total, len(table.byKey))
 	}
 }
+
+func TestRefusals_ManyCopiesOfFewKeysHideNoOtherKey(t *testing.T) {
+	var table refusals
+	now := time.Now()
+	for key := range maxRefusedCopies / maxRefusedOfKey {
+		for client := range maxRefusedOfKey {
+			table.add(config.NewKey("", "shared", fmt.Sprint(key)), false, refusal{address: fmt.Sprint(client), at: now, hasCopy: true})
+		}
+	}
+	if !table.add(config.NewKey("", "own", "db"), false, refusal{address: "late", at: now, hasCopy: true}) {
+		t.Error("the only client with a copy has found no room")
+	}
+}

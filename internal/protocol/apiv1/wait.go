@@ -4,6 +4,9 @@ package apiv1
 // nodes refuse unknown parameters.
 const WholeTimeoutHeader = "X-Rollcall-Wait-Timeout"
 
+// KnownHeader is "true" if an earlier response of a wait has known its instances. A busy service forgets one that has left.
+const KnownHeader = "X-Rollcall-Wait-Known"
+
 // BridgeAgent is the User-Agent of the bridge to Nacos. Nothing else shows a node that Nacos gets its instances.
 const BridgeAgent = "rollcall-bridge"
 

@@ -1,9 +1,9 @@
 package grpc
 
 import (
-	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 	"testing"
 	"time"
 
@@ -47,22 +47,11 @@ func TestWait_KnowsThatRustIgnoresTheLastWeightOfZero(t *testing.T) {
 	})
 }
 
-func TestRemoval_KnowsADisabledInstanceAfterARestart(t *testing.T) {
-	inShop(t, 1, func(t *testing.T, s *shop) {
-		s.via.Must(t, http.MethodPut, "/nacos/v1/ns/instance", "serviceName=shop&enabled=false&ip=10.0.0.1&port=80")
-		s.via.Stop()
-		s.via.Start()
-		s.WaitReady()
-		time.Sleep(2 * time.Minute)
-		s.wait("2s", toggled, "done 0/0")
-	})
-}
-
 func TestRemoval_GoesOnAfterTheServiceHasDroppedTheEvent(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		s := openShop(t, 1, func(o *server.Options) { o.SnapshotEntries, o.SnapshotInterval = 10, 100*time.Millisecond })
 		s.via.Must(t, http.MethodDelete, "/nacos/v1/ns/instance", "serviceName=shop&ip=10.0.0.1&port=80")
-		first := s.wait("2s", toggled, "done 0/0")
+		s.wait("2s", toggled, "done 0/0")
 		for port := range 2 * timeline.PerService {
 			s.via.MustRegister("shop", "10.0.0.2", 81+port, lastingMetadata)
 		}
@@ -71,18 +60,19 @@ func TestRemoval_GoesOnAfterTheServiceHasDroppedTheEvent(t *testing.T) {
 		s.via.Start()
 		s.WaitReady()
 		time.Sleep(2 * time.Minute)
-		s.wait("2s", fmt.Sprint(toggled, "&revision=", first.Revision), "done 0/0")
-		wrong := s.wait("2s", "&instance=10.9.9.9", "failed 0/0")
-		s.wait("2s", fmt.Sprint("&instance=10.9.9.9&revision=", wrong.Revision), "failed 0/0")
+		s.wait("2s", toggled, "failed 0/0")
+		a, err := s.via.Call(http.MethodGet, "/api/v1/subscribers/wait?service=shop"+toggled, "", apiv1.KnownHeader+": true")
+		if err != nil || !strings.Contains(a.Body, `"done":true`) {
+			t.Errorf("a wait that has known the instance: %d %s, %v", a.Status, a.Body, err)
+		}
 	})
 }
 
 func TestRemoval_FailsForAnInstanceThatNeverServed(t *testing.T) {
-	memnet.Test(t, func(t *testing.T) {
-		s := openShop(t, 1, func(o *server.Options) { o.V1Compat = "1.4" }) // where a PUT registers what is absent
+	inShop(t, 1, func(t *testing.T, s *shop) {
 		s.subscribe(java2, 0, "")
 		hook := func(ip, port, more, want string) apiv1.Rollout {
-			s.via.Must(t, http.MethodPut, "/nacos/v1/ns/instance", "serviceName=shop&enabled=false&ip="+ip+"&port="+port)
+			s.via.Must(t, http.MethodPost, "/nacos/v1/ns/instance", "serviceName=shop&enabled=false&ip="+ip+"&port="+port)
 			return s.wait("2s", "&instance="+ip+":"+port+more, want)
 		}
 		for range 2 {
@@ -93,8 +83,7 @@ func TestRemoval_FailsForAnInstanceThatNeverServed(t *testing.T) {
 			}
 		}
 		mentions(t, "10.9.9.9:80", hook("10.9.9.9", "80", toggled, "failed 1/1").Failure)
-		s.via.MustRegister("shop", "10.0.0.1", 80, "enabled=false") // with the default timeouts
-		time.Sleep(time.Minute)                                     // it expires, like what the hooks have created
+		time.Sleep(time.Minute) // what the hooks have created expires
 		mentions(t, "No such instance", s.wait("2s", "&instance=10.9.9.9", "failed 1/1").Failure)
 		if r := s.wait("2s", toggled, "done 1/1"); len(r.Warnings) > 0 {
 			t.Errorf("a provider that has left: %q", r.Warnings)

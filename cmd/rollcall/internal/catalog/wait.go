@@ -199,10 +199,11 @@ func (w wait) recheck(ctx context.Context, rollouts []apiv1.Rollout) {
 
 // follow asks until the wait ends, and leaves the last response in last. A revision in last is the one to wait for.
 func (w wait) follow(ctx context.Context, last *apiv1.Rollout, path string, query url.Values) error {
-	revision := last.Revision
+	revision, known := last.Revision, false
 	for hold := firstHold; ; hold = longestHold {
-		r, err := w.ask(ctx, path, query, revision, hold)
+		r, err := w.ask(ctx, path, query, revision, known, hold)
 		if err == nil {
+			known = known || r.Revision != 0 // a failure ends the loop
 			*last = r
 			revision = cmp.Or(revision, r.Revision)
 		}
@@ -238,12 +239,12 @@ func (w wait) terms(did intent, keys []apiv1.InstanceKey) url.Values {
 	return terms
 }
 
-func (w wait) ask(ctx context.Context, path string, query url.Values, revision uint64, hold time.Duration) (r apiv1.Rollout, err error) {
+func (w wait) ask(ctx context.Context, path string, query url.Values, revision uint64, known bool, hold time.Duration) (r apiv1.Rollout, err error) {
 	hold = min(max(time.Until(w.deadline), 0), hold)
 	query.Set("timeout", hold.Round(time.Millisecond).String())
 	query.Set("revision", strconv.FormatUint(revision, 10))
 	query.Set("limit", strconv.Itoa(mostNamed))
-	header := http.Header{apiv1.WholeTimeoutHeader: {w.timeout.String()}}
+	header := http.Header{apiv1.WholeTimeoutHeader: {w.timeout.String()}, apiv1.KnownHeader: {strconv.FormatBool(known)}}
 	// Beyond the hold, a node may need two looks of 2 s at a member that does not respond.
 	err = w.API.Do(ctx, api.Request{Path: path, Query: query, Header: header, Hold: hold + 4*time.Second, Local: true}, &r)
 	return r, err

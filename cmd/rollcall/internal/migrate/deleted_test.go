@@ -95,8 +95,25 @@ func TestFollow_GivesADirectoryUserItsRolesAfterAnImportOfNames(t *testing.T) {
 		var nacos listedAccounts
 		nacos.set(append(shopRows(), "users LDAP_eve "+hashOf("x"), "roles LDAP_eve sellers")...)
 		source := nacos.before(theirs) + " --addr " + ours.front(withDirectory)
-		sh.Must("import --configs=false " + source)
+		theirs.publish("a", "1")
+		sh.Must("import --configs " + source)
 		if out := bridgeOnce(sh, "--accounts "+source+fast); !node.Node.State().Accounts().Has("LDAP_eve", "sellers") {
+			t.Error(out)
+		}
+	})
+}
+
+func TestFollow_WithoutRecordsARestartGivesADirectoryUserNoRoleBack(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		theirs, ours, node, sh := startGuardedNode(t)
+		var nacos listedAccounts
+		nacos.set(append(shopRows(), "users LDAP_eve "+hashOf("x"), "roles LDAP_eve sellers")...)
+		flags := "--accounts " + nacos.before(theirs) + " --addr " + ours.front(withDirectory) + fast
+		if out := bridgeOnce(sh, flags); !node.Node.State().Accounts().Has("LDAP_eve", "sellers") {
+			t.Fatal(out)
+		}
+		ours.must("DELETE", "/auth/roles?role=sellers&username=LDAP_eve")
+		if out := bridgeOnce(sh, flags); node.Node.State().Accounts().Has("LDAP_eve", "sellers") {
 			t.Error(out)
 		}
 	})

@@ -150,10 +150,13 @@ func (rs *readers) stayedInTouch(node int, s judge.Span) bool {
 	return false
 }
 
-func request(ctx context.Context, client *http.Client, method string, node int, target string) (status int, body string, err error) {
+func request(ctx context.Context, client *http.Client, method string, node int, target string, flags ...string) (status int, body string, err error) {
 	req, err := http.NewRequestWithContext(ctx, method, "http://"+httpAddr(node)+target, nil)
 	if err != nil {
 		return 0, "", err
+	}
+	for _, header := range flags {
+		req.Header.Set(header, "true")
 	}
 	req.Header.Set("User-Agent", "Nacos-Java-Client:v2.5.1")
 	authorize(req)

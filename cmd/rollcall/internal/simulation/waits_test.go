@@ -184,13 +184,13 @@ func (op *operator) askAt(target string, w *wait, node int, timeout time.Duratio
 	if w.ignoresLinks {
 		target += "&ignore=links"
 	}
-	for continues := false; ; timeout = 0 {
-		if !continues && w.result.Revision != 0 && strings.Contains(target, "&instance=") {
-			continues = true
-			target += fmt.Sprint("&revision=", w.result.Revision)
+	var flags []string
+	for ; ; timeout = 0 {
+		if w.result.Revision != 0 && w.result.Failure == "" {
+			flags = []string{apiv1.KnownHeader}
 		}
 		w.result = apiv1.Rollout{}
-		status, body, err := request(op.ctx, op.hooks, http.MethodGet, op.nodes[node%len(op.nodes)], fmt.Sprint(target, "&timeout=", timeout))
+		status, body, err := request(op.ctx, op.hooks, http.MethodGet, op.nodes[node%len(op.nodes)], fmt.Sprint(target, "&timeout=", timeout), flags...)
 		if err != nil || status != http.StatusOK || json.Unmarshal([]byte(body), &w.result) != nil {
 			node, body = node+1, fmt.Sprint(body, err)
 		}

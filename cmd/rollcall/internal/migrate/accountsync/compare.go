@@ -71,11 +71,11 @@ func Copied(from *Source, to *Target) []string {
 	})
 }
 
-// SeemsFinished reports whether a user of Nacos has what a copy gives it last, apart from an administrator's right: its
-// password, or for a person from the directory a role.
+// SeemsFinished reports whether a user of Nacos can log in to rollcall, with the same password or through the directory.
+// A right that it lacks may then have been revoked.
 func SeemsFinished(from *Source, to *Target, name string) bool {
 	p := pair{from, to}
-	return to.Has(name) && (p.samePassword(name) || p.signsIn(name) && len(to.users[name].roles) > 0)
+	return to.Has(name) && (p.samePassword(name) || p.signsIn(name))
 }
 
 // settling is the remedy for a user with other rights.

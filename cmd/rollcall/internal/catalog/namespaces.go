@@ -59,9 +59,10 @@ or a fallback that names other namespaces too keeps those.`,
 		if err != nil {
 			return err
 		}
-		inUse := len(deletion.Stops) == 0 // or without dependents; the node then has the better message
-		if err := deletion.Check(deletion.Dependents); err != nil && !inUse {
-			return err
+		if len(deletion.Stops) > 0 { // a namespace in use has none, and the node's refusal says what uses it
+			if err := deletion.Check(deletion.Dependents); err != nil {
+				return err
+			}
 		}
 		if err := plans.PassDeletions(s, deletion.Stops); err != nil {
 			return err

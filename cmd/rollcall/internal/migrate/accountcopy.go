@@ -96,7 +96,7 @@ func (a *accounts) recordCopied() {
 	}
 }
 
-// recordUser leaves an entry that the user has.
+// recordUser gives a user an entry, unless it has one.
 func (a *accounts) recordUser(name, value string) {
 	a.record.Entries[userEntry(name)] = cmp.Or(a.record.Entries[userEntry(name)], value)
 }

@@ -4,9 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/server"
 )
 
 func TestAgent_AcceptsEachGenerationOfCards(t *testing.T) {
@@ -60,13 +57,5 @@ func TestVersions_TheHighestBySemVerSucceedsADeletedLatest(t *testing.T) {
 		}
 		w.want("200/0", "DELETE", "a2a", "agentName", "a", "version", "3.0.0")
 		has(t, w.agent("a", "", ""), "version", "2.0.0-rc1")
-	})
-}
-
-func TestAgent_RefusesKeysThatAnOlderMemberCannotFind(t *testing.T) {
-	run(t, 1, func(o *server.Options) { o.MaxFeatureLevel = command.LevelStandingDrains - 1 }, func(t *testing.T, w world) {
-		w.refused(400, "feature level 18", releaseAgent, releaseCard(card("a", "1+b"), true))
-		w.want("400/20002", "POST", "a2a", "agentCard", card(strings.Repeat("天", 20), "1"))
-		w.OK(releaseAgent, releaseCard(card("plan 2", "1"), true))
 	})
 }

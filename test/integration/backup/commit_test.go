@@ -17,7 +17,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/backup"
-	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/raftnode"
@@ -146,13 +145,9 @@ func TestRestore_EveryIndexShownOrAcceptedHasTheOffset(t *testing.T) {
 }
 
 func TestRestore_ListsWhatItRevivesOrKeepsTheAccounts(t *testing.T) {
-	for _, level := range []uint32{command.LevelRestore - 1, fsm.Level} {
-		t.Run(fmt.Sprint("level ", level), func(t *testing.T) {
-			memnet.Test(t, func(t *testing.T) {
-				accountsAfterRestore(t, startAt(t, level, 1, func(o *server.Options) { o.Auth, o.Stdout = true, io.Discard }))
-			})
-		})
-	}
+	memnet.Test(t, func(t *testing.T) {
+		accountsAfterRestore(t, start(t, 1, func(o *server.Options) { o.Auth, o.Stdout = true, io.Discard }))
+	})
 }
 
 func accountsAfterRestore(t *testing.T, r *rig) {

@@ -21,35 +21,21 @@ type rig struct {
 	*cluster.Cluster
 	t     *testing.T
 	token string
-	level uint32
 }
 
 func start(t *testing.T, nodes int, tweak func(*server.Options)) *rig {
 	return &rig{t: t, Cluster: cluster.Start(t, nodes, tweak)}
 }
 
-// onEachLogStore runs a test on three nodes below the level of restores through the log. There a
-// restore empties the WAL, and leaves a gap in bolt.
+// onEachLogStore runs a test on three nodes that keep a short log.
 func onEachLogStore(t *testing.T, test func(*testing.T, *rig)) {
 	for _, store := range []string{"wal", "bolt"} {
 		t.Run(store, func(t *testing.T) {
 			memnet.Test(t, func(t *testing.T) {
-				test(t, startAt(t, command.LevelRestore-1, 3, func(o *server.Options) { o.LogStore, o.TrailingLogs = store, 64 }))
+				test(t, start(t, 3, func(o *server.Options) { o.LogStore, o.TrailingLogs = store, 64 }))
 			})
 		})
 	}
-}
-
-// startAt starts a cluster that stays at a feature level until r.level is raised and it restarts.
-func startAt(t *testing.T, level uint32, nodes int, tweak func(*server.Options)) *rig {
-	r := &rig{t: t, level: level}
-	r.Cluster = cluster.Start(t, nodes, func(o *server.Options) {
-		if o.MaxFeatureLevel = r.level; tweak != nil {
-			tweak(o)
-		}
-	})
-	r.Until("the feature level", func() bool { return r.Leader().Node.State().FeatureLevel() == level })
-	return r
 }
 
 // once sends one request. The status is 0 after an error, which is then the body.

@@ -14,7 +14,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/backup"
 	"github.com/rollcall-io/rollcall/backup/archive"
-	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/raftnode/store"
 	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/cluster"
@@ -59,16 +58,14 @@ func (r *rig) lists(m *cluster.Member, service string, want int) {
 	}
 }
 
-func TestLoneRestore_AcknowledgesNothingUntilItIsRepaired(t *testing.T) {
+func TestLoneRestore_AcknowledgesNothingUntilItIsWiped(t *testing.T) {
 	onEachLogStore(t, func(t *testing.T, r *rig) {
 		r.add("orders", "10.0.0.1")
 		lone := r.Leader()
-		file := r.save(lone)
-		plan := planOn(lone, file)
+		plan := planOn(lone, r.save(lone))
 		lone.Stop()
 		r.add("orders", "10.0.0.2")
 		r.leaveSnapshot(lone, plan)
-		r.level = fsm.Level // an upgrade must not take the repair away
 		lone.Start()
 		for _, m := range r.Others(lone) {
 			m.Stop()
@@ -91,9 +88,12 @@ func TestLoneRestore_AcknowledgesNothingUntilItIsRepaired(t *testing.T) {
 		third.Start()
 		r.lists(third, "orders", 3)
 
-		r.restore(r.Leader(), file)
-		r.holds(file)
-		r.Until("the level rises after the repair", func() bool { return lone.Node.State().FeatureLevel() == fsm.Level })
+		lone.Stop()
+		lone.Wipe()
+		lone.Start()
+		r.WaitReady()
+		r.lists(lone, "orders", 3)
+		r.holds(r.save(third))
 	})
 }
 

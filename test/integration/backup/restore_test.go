@@ -24,11 +24,6 @@ import (
 
 func TestRestore_ThroughAFollowerReachesEveryNodeAndLasts(t *testing.T) {
 	onEachLogStore(t, restoreAndUndo)
-	t.Run("through the log", func(t *testing.T) {
-		memnet.Test(t, func(t *testing.T) {
-			restoreAndUndo(t, start(t, 3, nil))
-		})
-	})
 }
 
 func restoreAndUndo(t *testing.T, r *rig) {
@@ -61,7 +56,7 @@ func restoreAndUndo(t *testing.T, r *rig) {
 	r.add("orders", "10.0.0.4")
 	last := r.save(via)
 	for _, m := range r.Members() {
-		m.Stop() // takes a snapshot, and compacts the log across its gaps
+		m.Stop() // takes a snapshot, and compacts the log
 	}
 	for _, m := range r.Members() {
 		m.Start()

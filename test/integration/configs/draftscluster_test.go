@@ -13,7 +13,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/internal/webhook"
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
@@ -108,25 +107,6 @@ func TestDrafts_OutlastARestartFromSnapshots(t *testing.T) {
 	})
 }
 
-func TestDrafts_AreRefusedBelowTheirLevel(t *testing.T) {
-	memnet.Test(t, func(t *testing.T) {
-		hook, _ := receiver(t, "config.drafted") // which must not hold up writes
-		m := startTeam(t, 1, func(o *server.Options) {
-			o.MaxFeatureLevel, o.Webhooks.Hooks = command.LevelDrafts-1, []webhook.Hook{hook}
-		})
-		m.hire("dev", "r")
-		m.grant("dev", shop, "rd").has(409, "feature level 23")
-		m.grant("dev", shop, "rda").has(409, "feature level 23")
-		if r := m.admin.do("POST", "/v1/auth/permissions?role=dev&action=rd&resource="+shop, ""); r.Status == 200 || !strings.Contains(r.Body, "feature level 23") {
-			r.fail("a refusal with the level")
-		}
-		m.admin.propose(setting("a", "x")).has(409, "feature level 23")
-		m.admin.lacks("a")
-		m.admin.hasDrafts()
-		m.admin.approve("1").has(404, "no draft")
-	})
-}
-
 func TestDrafts_CountAgainstTheStateBudget(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		c := newClient(t, start(t, 1, func(o *server.Options) { o.StateBudget = "2MiB" }).Leader())
@@ -196,22 +176,5 @@ func TestDrafts_WebhooksTellOfADiscardOnce(t *testing.T) {
 		}
 		response{cluster.Answer{Status: 200, Body: lines[2]}, t, "message"}.shows("type", "config.discarded", "data.draft", id,
 			"data.dataId", "a.yaml", "data.draftedBy", "dev", "data.user", "lead", "data.reason", "too large")
-	})
-}
-
-func TestDrafts_ADiscardMakesNoEventBelowItsLevel(t *testing.T) {
-	memnet.Test(t, func(t *testing.T) {
-		only, discards := receiver(t, "config.discarded")
-		both, decisions := receiver(t, "config.drafted", "config.discarded")
-		m := teamOf(t, 1, func(o *server.Options) {
-			o.MaxFeatureLevel = command.LevelDrafts
-			o.Webhooks.Hooks = []webhook.Hook{only, both}
-		})
-		m.lead.discard(m.dev.draft(setting("first", "x"))+"&reason=no").shows("changed", "true")
-		m.dev.draft(setting("last", "x"))
-		m.nodes.Until("the last message", func() bool { return strings.Contains(decisions.String(), `"last"`) })
-		if strings.Count(decisions.String(), "\n") != 2 || discards.String() != "" {
-			t.Errorf("the webhooks got %s and %s", decisions, discards)
-		}
 	})
 }

@@ -5,8 +5,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
@@ -52,16 +50,5 @@ func TestDrafts_StayReadyAfterRepeats(t *testing.T) {
 			c.approve(id).shows("steps.0.outcome", "updated")
 			c.read("a.yaml").is(200, "pool: 2").header("isBeta", "")
 		}
-	})
-}
-
-func TestDrafts_AreStaleAfterARepeatBelowItsLevel(t *testing.T) {
-	memnet.Test(t, func(t *testing.T) {
-		m := teamOf(t, 1, func(o *server.Options) { o.MaxFeatureLevel = command.LevelDrafts })
-		id := m.dev.draft(setting("a.yaml", "pool: 2"))
-		m.admin.put("a.yaml", "pool: 1")
-		m.lead.review(id).shows("stale", "true")
-		m.lead.approve(id).has(412, "is stale")
-		m.lead.approve(m.dev.draft(setting("a.yaml", "pool: 2"))).has(200, "")
 	})
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
@@ -178,24 +177,18 @@ func TestHTTP_WithoutAMajorityAndAfterARestart(t *testing.T) {
 }
 
 func TestHTTP_WithoutTheServiceClientsKeepTheirSnapshots(t *testing.T) {
-	for reason, tweak := range map[string]func(*server.Options){
-		"--config-service=false": func(o *server.Options) { o.NoConfigService = true },
-		"feature level":          func(o *server.Options) { o.MaxFeatureLevel = command.LevelConfigs - 1 },
-	} {
-		t.Run(reason, func(t *testing.T) {
-			memnet.Test(t, func(t *testing.T) {
-				c := newClient(t, cluster.Start(t, 1, tweak).Leader())
-				c.saysNothingOf("a")
-				c.read("a").has(503, reason)
-				c.publish("a", "x").has(503, reason)
-				c.delete(v1+c.key("a")).has(503, reason)
-				c.upload(v1+"?import=true", pack("g/a", "x")).has(503, reason)
-				c.get("/v1/cs/health").has(503, "DOWN")
-				c.get("/v1/console/namespaces").shows("data.0.configCount", "0")
-				result := c.park(c.line("a", "held"))
-				c.node.Stop()
-				result().is(200, "")
-			})
-		})
-	}
+	memnet.Test(t, func(t *testing.T) {
+		const reason = "--config-service=false"
+		c := newClient(t, cluster.Start(t, 1, func(o *server.Options) { o.NoConfigService = true }).Leader())
+		c.saysNothingOf("a")
+		c.read("a").has(503, reason)
+		c.publish("a", "x").has(503, reason)
+		c.delete(v1+c.key("a")).has(503, reason)
+		c.upload(v1+"?import=true", pack("g/a", "x")).has(503, reason)
+		c.get("/v1/cs/health").has(503, "DOWN")
+		c.get("/v1/console/namespaces").shows("data.0.configCount", "0")
+		result := c.park(c.line("a", "held"))
+		c.node.Stop()
+		result().is(200, "")
+	})
 }

@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
@@ -97,22 +96,15 @@ func TestCutOffFollower_KeepsSnapshotsAndCatchesUp(t *testing.T) {
 }
 
 func TestWithoutTheService_ClientsKeepTheirSnapshots(t *testing.T) {
-	for cause, tweak := range map[string]func(*server.Options){
-		"--config-service=false": func(o *server.Options) { o.NoConfigService = true },
-		"feature level":          func(o *server.Options) { o.MaxFeatureLevel = command.LevelConfigs - 1 },
-	} {
-		t.Run(cause, func(t *testing.T) {
-			memnet.Test(t, func(t *testing.T) {
-				c := dial(t, cluster.Start(t, 1, tweak).Leader(), nil)
-				for kind, want := range map[string]int{query: 400, publish: 500, remove: 500} {
-					code, got := c.Code(kind, shop.With(object{"content": "v1"}))
-					if code != want || !strings.Contains(got["message"].(string), cause) {
-						t.Errorf("%s: %v", kind, got)
-					}
-				}
-				expect(t, "changed", len(c.ListenConfigs(shop.Holding("v1"))), 0)
-				c.OK("ConfigFuzzyWatchRequest", object{"groupKeyPattern": "dev>>*>>*", "watchType": "WATCH"})
-			})
-		})
-	}
+	memnet.Test(t, func(t *testing.T) {
+		c := dial(t, cluster.Start(t, 1, func(o *server.Options) { o.NoConfigService = true }).Leader(), nil)
+		for kind, want := range map[string]int{query: 400, publish: 500, remove: 500} {
+			code, got := c.Code(kind, shop.With(object{"content": "v1"}))
+			if code != want || !strings.Contains(got["message"].(string), "--config-service=false") {
+				t.Errorf("%s: %v", kind, got)
+			}
+		}
+		expect(t, "changed", len(c.ListenConfigs(shop.Holding("v1"))), 0)
+		c.OK("ConfigFuzzyWatchRequest", object{"groupKeyPattern": "dev>>*>>*", "watchType": "WATCH"})
+	})
 }

@@ -1,13 +1,11 @@
 package consensus
 
 import (
-	"fmt"
 	"net/http"
 	"testing"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -27,11 +25,11 @@ func (r race) drain() {
 }
 
 // inRace plays a race over each protocol, and compares whether the provider gets traffic once it has registered again.
-func inRace(t *testing.T, level uint32, over []string, served bool, play func(race)) {
+func inRace(t *testing.T, over []string, served bool, play func(race)) {
 	for _, protocol := range over {
-		t.Run(fmt.Sprint(protocol, " at level ", level), func(t *testing.T) {
+		t.Run(protocol, func(t *testing.T) {
 			memnet.Test(t, func(t *testing.T) {
-				c, leader, follower := forwarding(t, level)
+				c, leader, follower := forwarding(t)
 				r := race{c, t, leader, follower, providerAt(t, follower, protocol)}
 				succeeds(t, r.register())
 				play(r)
@@ -42,10 +40,8 @@ func inRace(t *testing.T, level uint32, over []string, served bool, play func(ra
 	}
 }
 
-// drainSurvives also shows that the race ends the drain below the level.
 func drainSurvives(t *testing.T, over []string, play func(race)) {
-	inRace(t, command.LevelCalls-1, over, true, play)
-	inRace(t, command.LevelCalls, over, false, play)
+	inRace(t, over, false, play)
 }
 
 func (r race) drainUnseen() {
@@ -68,7 +64,7 @@ func (r race) drainDuringForward() {
 }
 
 func TestDeregistration_EndsAnEarlierDrainThatItsNodeHasNotSeen(t *testing.T) {
-	inRace(t, command.LevelCalls, protocols, true, race.drainUnseen)
+	inRace(t, protocols, true, race.drainUnseen)
 }
 
 func TestDeregistration_LeavesADrainThatOvertookIt(t *testing.T) {
@@ -107,7 +103,7 @@ func TestDeregistration_RepeatedWithTheNextRegistrationLeavesADrain(t *testing.T
 }
 
 func TestDeregistration_CalledAgainEndsTheDrainInBetween(t *testing.T) {
-	inRace(t, command.LevelCalls, []string{"HTTP", "gRPC"}, true, func(r race) {
+	inRace(t, []string{"HTTP", "gRPC"}, true, func(r race) {
 		r.Link(r.follower, r.leader, cluster.Fault{Drop: true})
 		first := inFlight(r.deregister)
 		r.drain()
@@ -128,6 +124,6 @@ func TestDeregistration_FindsItsCallAfterARestore(t *testing.T) {
 			play(r)
 		}
 	}
-	inRace(t, command.LevelCalls, []string{"HTTP"}, true, restored(race.drainUnseen))
+	inRace(t, []string{"HTTP"}, true, restored(race.drainUnseen))
 	drainSurvives(t, []string{"HTTP"}, restored(race.drainDuringForward))
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
@@ -85,10 +84,9 @@ func inFlight(call func() error) <-chan error {
 }
 
 // forwarding is a cluster in which a follower has a connection to the leader.
-func forwarding(t *testing.T, level uint32) (c *cluster.Cluster, leader, follower *cluster.Member) {
-	c = cluster.Start(t, 3, func(o *server.Options) { o.MaxFeatureLevel = level })
+func forwarding(t *testing.T) (c *cluster.Cluster, leader, follower *cluster.Member) {
+	c = cluster.Start(t, 3, nil)
 	leader, follower = c.Leader(), c.Followers()[0]
-	c.Until("the feature level", func() bool { return follower.Node.State().FeatureLevel() == level })
 	follower.MustRegister("warm", "127.0.0.1", 1, cluster.Lasting)
 	return c, leader, follower
 }
@@ -119,7 +117,7 @@ func TestRepeat_OverwritesNothingThatFollowedACommittedCopy(t *testing.T) {
 	} {
 		t.Run(row.name+" after "+row.protocol, func(t *testing.T) {
 			memnet.Test(t, func(t *testing.T) {
-				c, leader, follower := forwarding(t, command.LevelAttempts)
+				c, leader, follower := forwarding(t)
 				call := providerAt(t, follower, row.protocol)
 				succeeds(t, call("orders", !row.registers))
 				c.Link(leader, follower, cluster.Fault{Drop: true})
@@ -170,7 +168,7 @@ func TestRepeat_OverwritesNothingThatOvertookALostCopy(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			for at := range 2 { // either may lead next
 				memnet.Test(t, func(t *testing.T) {
-					c, leader, _ := forwarding(t, command.LevelAttempts)
+					c, leader, _ := forwarding(t)
 					follower := c.Followers()[at]
 					succeeds(t, post("port=8080")(follower))
 					for _, m := range c.Followers() { // so that the commit before the repeat takes time
@@ -211,7 +209,7 @@ func TestRepeat_OverwritesNothingThatOvertookALostCopy(t *testing.T) {
 
 func TestRepeat_PassesASilentLeaderWhoseCopyArrivesLate(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		c, leader, follower := forwarding(t, command.LevelAttempts)
+		c, leader, follower := forwarding(t)
 		call := providerAt(t, follower, "HTTP")
 		c.Isolate(leader, cluster.Fault{Drop: true})
 		succeeds(t, call("orders", true))
@@ -228,16 +226,14 @@ func TestRepeat_PassesASilentLeaderWhoseCopyArrivesLate(t *testing.T) {
 func TestRepeat_LeavesOtherOutcomesUnknown(t *testing.T) {
 	kill := func(_ *cluster.Cluster, leader, _ *cluster.Member) { leader.Kill() }
 	for name, row := range map[string]struct {
-		level uint32
 		path  string
 		fault func(c *cluster.Cluster, leader, follower *cluster.Member)
 	}{
-		"below the level": {command.LevelAttempts - 1, "/instance", kill},
-		"another write":   {command.LevelAttempts, "/service", kill},
-		"no majority": {command.LevelAttempts, "/instance", func(c *cluster.Cluster, _, follower *cluster.Member) {
+		"another write": {"/service", kill},
+		"no majority": {"/instance", func(c *cluster.Cluster, _, follower *cluster.Member) {
 			c.Isolate(follower, cluster.Fault{Reset: true})
 		}},
-		"the leader stays": {command.LevelAttempts, "/instance", func(c *cluster.Cluster, leader, follower *cluster.Member) {
+		"the leader stays": {"/instance", func(c *cluster.Cluster, leader, follower *cluster.Member) {
 			c.Link(follower, leader, cluster.Fault{Reset: true})
 			time.Sleep(time.Millisecond)
 			c.Heal()
@@ -245,7 +241,7 @@ func TestRepeat_LeavesOtherOutcomesUnknown(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			memnet.Test(t, func(t *testing.T) {
-				c, leader, follower := forwarding(t, row.level)
+				c, leader, follower := forwarding(t)
 				c.Link(follower, leader, cluster.Fault{Drop: true})
 				outcome := inFlight(func() error {
 					return refusalIn(follower.Do("POST", row.path, "serviceName=orders&ip=127.0.0.1&port=8080"))
@@ -261,7 +257,7 @@ func TestRepeat_LeavesOtherOutcomesUnknown(t *testing.T) {
 
 func TestRepeat_KillsOfTheLeaderFailNoRegistrationOrDeregistration(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		c, _, _ := forwarding(t, command.LevelAttempts)
+		c, _, _ := forwarding(t)
 		kills := 3
 		if cluster.LongForm() {
 			kills = 20

@@ -11,7 +11,6 @@ import (
 	"github.com/rollcall-io/rollcall/grpcapi/simclient"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/wait"
@@ -25,12 +24,12 @@ func budgetOf(t *testing.T, m *cluster.Member) (b apiv1.StateBudget) {
 	return b
 }
 
-// The cluster stays below the level of quotas, and only one follower has a budget.
+// Only one follower has a budget.
 func TestStateBudget_OfTheSmallestMemberStopsAFloodAndNobodyElse(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		limited, setting := "", "2MiB"
 		c := cluster.Start(t, 3, func(o *server.Options) {
-			o.MaxFeatureLevel, o.StateBudget = command.LevelQuotas-1, "off"
+			o.StateBudget = "off"
 			if o.NodeID == limited {
 				o.StateBudget = setting
 			}
@@ -77,11 +76,6 @@ func TestStateBudget_OfTheSmallestMemberStopsAFloodAndNobodyElse(t *testing.T) {
 		}
 		everywhere(c, "flood0")
 		everywhere(c, fmt.Sprint("flood", sent-1))
-
-		a, err := via.Call(http.MethodDelete, "/api/v1/quota?namespace=dev", "")
-		if err != nil || a.Status != http.StatusConflict || !strings.Contains(a.Body, "quotas need feature level 7") {
-			t.Errorf("a quota below its level: %+v, %v", a, err)
-		}
 	})
 }
 

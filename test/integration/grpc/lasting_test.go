@@ -14,7 +14,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
@@ -307,24 +306,31 @@ func TestWarmUp_EndsOnlyWithANewRegistration(t *testing.T) {
 	})
 }
 
-// The level before is what 1.0.0 stores.
-func TestOverrides_OfTheLevelBeforeKeepTheirMeaning(t *testing.T) {
+// Release 1.0.0 stored an update through the v3 API as an override, and a host's drain without terms of its own.
+func TestOverrides_OfAnOldReleaseKeepTheirMeaning(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		level := uint32(command.LevelLastingEdits - 1)
-		c := newest(t, 1, func(o *server.Options) { o.MaxFeatureLevel = level })
+		c := newest(t, 1, nil)
 		m, pod := c.Leader(), dial(t, c.Leader())
 		pod.Batch("shop", "10.0.0.1", "10.0.0.2")
-		m.Must(t, http.MethodPut, "/nacos/v3/admin/ns/instance", "serviceName=shop&ip=10.0.0.1&port=8080&enabled=false&weight=3")
-		native[apiv1.Result](t, m, http.MethodPut, "/drain?service=shop&ip=10.0.0.2&port=8080&host=true", "")
+		at := func(ip string) registry.InstanceKey {
+			return registry.Address{Cluster: registry.DefaultCluster, IP: ip, Port: 8080}.In(registry.NewServiceKey("", "", "shop"))
+		}
+		for _, stored := range []registry.Override{
+			{Key: at("10.0.0.1"), Enabled: new(false), Weight: new(3.0), Reason: "set through the Nacos v3 admin API"},
+			{Key: at("10.0.0.2"), Enabled: new(false)},
+		} {
+			if _, err := m.Node.Raft().Propose(t.Context(), command.OverrideSet{Override: stored}); err != nil {
+				t.Fatal(err)
+			}
+		}
 		pod.Close()
-		level++
 		m.Stop()
 		m.Start()
 		c.WaitReady()
 		time.Sleep(70 * time.Second)
 		pod = dial(t, m)
-		if pod.Batch("shop", "10.0.0.1", "10.0.0.2"); len(grpcclient.IPs(pod.Subscribe("shop", ""))) != 0 || m.Node.State().FeatureLevel() != level {
-			t.Fatal("a drain has ended with the upgrade")
+		if pod.Batch("shop", "10.0.0.1", "10.0.0.2"); len(grpcclient.IPs(pod.Subscribe("shop", ""))) != 0 {
+			t.Fatal("a drain has ended with the restart")
 		}
 		m.Must(t, http.MethodPut, "/nacos/v3/admin/ns/instance/partial", "serviceName=shop&ip=10.0.0.1&port=8080&enabled=true")
 		native[apiv1.Result](t, m, http.MethodDelete, "/drain?service=shop&ip=10.0.0.2&port=8080&host=true", "")

@@ -10,15 +10,11 @@ import (
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
-// newest starts a cluster, and waits until it has the highest feature level that its nodes allow.
+// newest starts a cluster, and waits until it has the highest feature level.
 func newest(t *testing.T, size int, tweak func(*server.Options)) *cluster.Cluster {
-	o := server.Options{MaxFeatureLevel: fsm.Level}
-	if tweak != nil {
-		tweak(&o)
-	}
 	c := cluster.Start(t, size, tweak)
 	for _, m := range c.Members() {
-		c.Until("the feature level", func() bool { return m.Node.State().FeatureLevel() == o.MaxFeatureLevel })
+		c.Until("the feature level", func() bool { return m.Node.State().FeatureLevel() == fsm.Level })
 	}
 	return c
 }

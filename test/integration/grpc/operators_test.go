@@ -7,7 +7,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi/simclient"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -49,17 +48,5 @@ func TestConnections_AreShownByEveryNode(t *testing.T) {
 		c.Until("one session", func() bool { return asked.Node.State().SessionCount() == 1 })
 		publish(t, again, "orders")
 		everywhere(c, "orders")
-	})
-}
-
-// Members of an older release refuse such a name in Apply, so the replicas would diverge.
-func TestNames_WithPunctuationWaitForFeatureLevel3(t *testing.T) {
-	memnet.Test(t, func(t *testing.T) {
-		c := cluster.Start(t, 1, func(o *server.Options) { o.MaxFeatureLevel = 2 })
-		client := connect(t, address(c.Leader()), nil)
-		c.Until("a refusal", func() bool {
-			err := client.Publish(t.Context(), "shop.Cart$Iface", simclient.Instance{IP: "10.0.0.1"})
-			return err != nil && strings.Contains(err.Error(), "may only have letters")
-		})
 	})
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
@@ -296,12 +295,11 @@ func TestProblems_AConsumerIsBehindAfterAMinute(t *testing.T) {
 
 func TestProblems_SayWhatCannotBeSeen(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		c := openCompany(t, 3, func(o *server.Options) { o.MaxFeatureLevel = command.LevelOutages - 1 })
-		const upgrade = "services that are down are found only from feature level 15 on: upgrade all members"
-		c.problems(upgrade)
+		c := openCompany(t, 3, nil)
+		c.problems("")
 		lost := c.Followers()[0]
 		lost.Stop()
-		found := c.problems("the clients of " + lost.ID + " are not known: no response, or a release that cannot report them; " + upgrade)
+		found := c.problems("the clients of " + lost.ID + " are not known: no response, or a release that cannot report them")
 		if len(found.Unheard) != 1 {
 			t.Errorf("unheard: %v", found.Unheard)
 		}

@@ -12,17 +12,12 @@ import (
 
 	"github.com/rollcall-io/rollcall/grpcapi/simclient"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
-// distantCluster has three nodes at a feature level. A commit takes some milliseconds, so calls meet.
-func distantCluster(t *testing.T, level uint32) *cluster.Cluster {
-	c := cluster.Start(t, 3, func(o *server.Options) { longTTL(o); o.MaxFeatureLevel = level })
-	for _, m := range c.Members() {
-		c.Until("the feature level", func() bool { return m.Node.State().FeatureLevel() == level })
-	}
+// distantCluster has three nodes. A commit takes some milliseconds, so calls meet.
+func distantCluster(t *testing.T) *cluster.Cluster {
+	c := cluster.Start(t, 3, longTTL)
 	delayLinks(c)
 	return c
 }
@@ -48,70 +43,68 @@ func hasBatches(t *testing.T, m *cluster.Member) bool {
 
 // Each thread registers in one new service after the other, and deregisters from every second.
 func TestThreads_OfOneConnectionLoseNothingThroughLeaderKills(t *testing.T) {
-	for _, level := range []uint32{command.LevelPublishBatch - 1, command.LevelPublishBatch} {
-		memnet.Test(t, func(t *testing.T) {
-			c := distantCluster(t, level)
-			in := simclient.Instance{IP: "10.0.0.1", Port: 1}
-			var acknowledged sync.Map // the ips of each service, if its last call succeeded
-			for kill := range 3 {
-				leader, via := c.Agreed(), c.Followers()[0]
-				client := connect(t, address(via), nil)
-				var threads sync.WaitGroup
-				var calls, most atomic.Int64
-				most.Store(1000)
-				for thread := range 24 {
-					threads.Go(func() {
-						for i := 0; calls.Add(1) < most.Load(); i++ {
-							service := fmt.Sprint("s", kill, "-", thread, "-", i)
-							err := client.Register(t.Context(), service, in)
-							if keeps := (thread+i)%2 == 0; keeps && err == nil {
-								acknowledged.Store(service, []string{in.IP})
-							} else if !keeps && client.Deregister(t.Context(), service, in) == nil {
-								acknowledged.Store(service, []string{})
-							}
-						}
-					})
-				}
-				c.Until("some calls", func() bool { return calls.Load() > 48 })
-				// A stop alone would finish what is in flight. Here the last command is lost, or its response.
-				if kill%2 == 0 {
-					c.Link(via, leader, cluster.Fault{Drop: true})
-				} else {
-					c.Link(leader, via, cluster.Fault{Drop: true})
-				}
-				time.Sleep(100 * time.Millisecond)
-				c.Isolate(leader, cluster.Fault{Drop: true})
-				most.Store(calls.Load() + 48)
-				leader.Stop()
-				threads.Wait()
-				delayLinks(c)
-				leader.Start()
-				c.WaitReady()
-				c.Sync()
-				if batches := hasBatches(t, via); batches != (level == command.LevelPublishBatch) {
-					t.Errorf("batches at level %d: %v", level, batches)
-				}
-				checked := 0
-				for service, want := range acknowledged.Range {
-					for _, m := range c.Members() {
-						if got := shown(m, service.(string)); !slices.Equal(got, want.([]string)) {
-							t.Errorf("level %d: %s lists %v in %s, want %v", level, m.ID, got, service, want)
+	memnet.Test(t, func(t *testing.T) {
+		c := distantCluster(t)
+		in := simclient.Instance{IP: "10.0.0.1", Port: 1}
+		var acknowledged sync.Map // the ips of each service, if its last call succeeded
+		for kill := range 3 {
+			leader, via := c.Agreed(), c.Followers()[0]
+			client := connect(t, address(via), nil)
+			var threads sync.WaitGroup
+			var calls, most atomic.Int64
+			most.Store(1000)
+			for thread := range 24 {
+				threads.Go(func() {
+					for i := 0; calls.Add(1) < most.Load(); i++ {
+						service := fmt.Sprint("s", kill, "-", thread, "-", i)
+						err := client.Register(t.Context(), service, in)
+						if keeps := (thread+i)%2 == 0; keeps && err == nil {
+							acknowledged.Store(service, []string{in.IP})
+						} else if !keeps && client.Deregister(t.Context(), service, in) == nil {
+							acknowledged.Store(service, []string{})
 						}
 					}
-					checked++
-				}
-				if checked < 72 {
-					t.Fatalf("only %d calls succeeded", checked)
-				}
-				acknowledged.Clear() // their connection is on the node that may be killed next
+				})
 			}
-		})
-	}
+			c.Until("some calls", func() bool { return calls.Load() > 48 })
+			// A stop alone would finish what is in flight. Here the last command is lost, or its response.
+			if kill%2 == 0 {
+				c.Link(via, leader, cluster.Fault{Drop: true})
+			} else {
+				c.Link(leader, via, cluster.Fault{Drop: true})
+			}
+			time.Sleep(100 * time.Millisecond)
+			c.Isolate(leader, cluster.Fault{Drop: true})
+			most.Store(calls.Load() + 48)
+			leader.Stop()
+			threads.Wait()
+			delayLinks(c)
+			leader.Start()
+			c.WaitReady()
+			c.Sync()
+			if !hasBatches(t, via) {
+				t.Error("no call shared a command")
+			}
+			checked := 0
+			for service, want := range acknowledged.Range {
+				for _, m := range c.Members() {
+					if got := shown(m, service.(string)); !slices.Equal(got, want.([]string)) {
+						t.Errorf("%s lists %v in %s, want %v", m.ID, got, service, want)
+					}
+				}
+				checked++
+			}
+			if checked < 72 {
+				t.Fatalf("only %d calls succeeded", checked)
+			}
+			acknowledged.Clear() // their connection is on the node that may be killed next
+		}
+	})
 }
 
 func TestThreads_OfOneConnectionEachGetTheirOwnAnswer(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		c := distantCluster(t, command.LevelPublishBatch)
+		c := distantCluster(t)
 		leader := c.Agreed()
 		if a, err := leader.Call(http.MethodPut, "/api/v1/quota?namespace=public", `{"instances":100}`, "Content-Type: application/json"); err != nil || a.Status != http.StatusOK {
 			t.Fatalf("set the quota: %+v, %v", a, err)

@@ -2,12 +2,14 @@ package members
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/registry/command"
@@ -173,7 +175,7 @@ func TestCleanUp_ADeadNodeGoesOnceItIsReplacedAndMayReturn(t *testing.T) {
 
 func TestLevel_IsHeldByOneMemberAndRisesWithItsRemoval(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		hold := uint32(command.LevelSessions)
+		hold := uint32(command.LevelDiscards)
 		c, n1, n2, n3 := startThree(t, func(o *server.Options) { o.MaxFeatureLevel = hold })
 		hold = 0
 		for _, m := range []*cluster.Member{n1, n2} {
@@ -183,14 +185,14 @@ func TestLevel_IsHeldByOneMemberAndRisesWithItsRemoval(t *testing.T) {
 		}
 		c.Until("the status names n3", func() bool {
 			a, err := n1.Call(http.MethodGet, "/api/v1/status", "")
-			return err == nil && strings.Contains(a.Body, `"featureLevel":2,"levelWaitsFor":["n3"]`)
+			return err == nil && strings.Contains(a.Body, fmt.Sprintf(`"featureLevel":%d,"levelWaitsFor":["n3"]`, command.LevelDiscards))
 		})
-		refused(t, n1, roster.Change{Action: roster.Demote, ID: "n3"}, "below feature level 3")
 		n3.Stop()
 		c.Until("the removal", func() bool {
 			_, err := n1.Node.Raft().Membership().Change(t.Context(), roster.Change{Action: roster.Remove, ID: "n3"})
 			return err == nil || errors.Is(err, registry.ErrMemberNotFound)
 		})
-		settled(t, "n1:voter n2:voter", n1, n2)
+		settled(t, "n1:voter n2:voter n3:removed", n1, n2)
+		c.Until("the newest feature level", func() bool { return n1.Node.State().FeatureLevel() == fsm.Level })
 	})
 }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
@@ -27,21 +26,16 @@ type company struct {
 }
 
 func start(t *testing.T, nodes int, tweak func(*server.Options)) *company {
-	level := uint32(command.LevelSignIn)
 	c := &company{t: t, Cluster: cluster.StartCalm(t, nodes, func(o *server.Options) {
 		o.Auth, o.Stdout, o.ExternalURL = true, io.Discard, "https://rollcall.example.com/tools/"
-		if tweak(o); o.MaxFeatureLevel != 0 {
-			level = o.MaxFeatureLevel
-		}
+		tweak(o)
 	})}
 	state := c.Leader().Node.State()
-	c.Until("the first account and the level", func() bool { return state.Accounts().Key != "" && state.FeatureLevel() >= level })
+	c.Until("the first account", func() bool { return state.Accounts().Key != "" })
 	c.Sync()
 	admin, _ := state.Accounts().User("admin")
 	c.admin = auth.New(auth.Options{Accounts: state.Accounts}).Token(admin)
-	if level >= command.LevelSignIn {
-		c.expect(c.call(0, c.admin, "PUT /permission?role=dev&resource=staging:*:*&action=rw", nil), 200, "")
-	}
+	c.expect(c.call(0, c.admin, "PUT /permission?role=dev&resource=staging:*:*&action=rw", nil), 200, "")
 	return c
 }
 

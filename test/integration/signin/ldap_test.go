@@ -9,7 +9,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/security/signin/signintest"
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
@@ -133,12 +132,6 @@ func TestLDAP_LocalLoginsGoOnWhileTheDirectoryHangs(t *testing.T) {
 			t.Errorf("an outage is answered %d", status)
 		}
 	}
-}
-
-func TestLDAP_BelowItsLevelSaysWhy(t *testing.T) {
-	directory := signintest.StartSlapd(t)
-	c := start(t, 1, func(o *server.Options) { o.LDAP, o.MaxFeatureLevel = directory.Settings(), command.LevelSignIn-1 })
-	c.expect(c.login(0, "ann", "ann-secret"), 503, "needs feature level 12")
 }
 
 func TestLDAP_AnUnchangedLoginNeedsNoMajority(t *testing.T) {

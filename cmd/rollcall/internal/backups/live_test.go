@@ -140,18 +140,6 @@ func TestRestore_AnExactOneIsUndoneExactly(t *testing.T) {
 	})
 }
 
-func TestRestore_BelowItsLevelSaysThatItIsExact(t *testing.T) {
-	memnet.Test(t, func(t *testing.T) {
-		s := newSite(t, func(o *server.Options) { o.MaxFeatureLevel = command.LevelLiveClients - 1 })
-		s.Must("backup save $DIR/a")
-		s.node.MustRegister("orders", "127.0.0.1", 80, cluster.Lasting)
-		s.Fails("backup restore $DIR/a", cli.ExitFailure, "below 9 every restore is exact")
-		s.Fails("backup verify --live $DIR/a", cli.ExitDiffers, "the cluster differs")
-		s.Fails("backup restore $DIR/a --yes --undo-file $DIR/undo", 0, "/undo --exact")
-		s.Must("backup verify --live --exact $DIR/a")
-	})
-}
-
 func TestVerify_TellsANewClusterFromARestoredOne(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		lost := newSite(t, nil)

@@ -11,8 +11,6 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
@@ -122,14 +120,6 @@ func TestStandingDrain_ChangesNothingIfOneNamespaceIsFull(t *testing.T) {
 		if out := s.Must("instances -A --health disabled"); out != "" {
 			t.Error(out)
 		}
-	})
-}
-
-func TestStandingDrain_NeedsItsFeatureLevel(t *testing.T) {
-	memnet.Test(t, func(t *testing.T) {
-		s, _ := clitest.Live(t, Commands, func(o *server.Options) { o.MaxFeatureLevel = command.LevelStandingDrains - 1 })
-		s.Fails("drain --all --yes", cli.ExitFailure, "need feature level 18")
-		s.Must("overrides")
 	})
 }
 

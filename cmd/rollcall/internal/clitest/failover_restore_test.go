@@ -7,10 +7,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
-	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
@@ -109,24 +105,6 @@ func TestRestore_IsVerifiedWhenTheSourceIsPersistent(t *testing.T) {
 		s.Must("deregister pay 127.1.0.1")
 		s.says("backup restore east.rcbak -y", 0, "not restore +the ephemeral instances of public/DEFAULT_GROUP@@pay(?s:.*)"+leftOut)
 		s.gets(s.east, "pay", "127.1.0.9")
-		s.Must("backup verify --live east.rcbak")
-	})
-}
-
-// The command line cannot tell such a node from one of 1.2.0, so its plan and verify expect the instances back.
-func TestRestore_LeavesNothingOutBelowLevel21(t *testing.T) {
-	t.Chdir(t.TempDir())
-	memnet.Test(t, func(t *testing.T) {
-		node := cluster.Start(t, 1, func(o *server.Options) { o.MaxFeatureLevel = command.LevelCalls - 1 }).Members()[0]
-		s := twoSites{Shell: clitest.New(t, commands), east: node}
-		t.Setenv(cli.EnvName("addr"), node.HTTP)
-		time.Sleep(time.Second)
-		s.Must("register pay 127.1.0.1:80" + withoutBeats)
-		s.Must("register pay 127.1.0.9:80 -n spare" + withoutBeats)
-		s.Must("namespaces set public --fallback spare -y")
-		s.Must("backup save east.rcbak")
-		s.Must("deregister pay 127.1.0.1")
-		s.neverSays("backup restore east.rcbak -y", "fallback has available instances")
 		s.Must("backup verify --live east.rcbak")
 	})
 }

@@ -6,9 +6,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
-	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/server"
 )
 
 const keepWest = "namespaces set west --keep-for "
@@ -76,13 +73,5 @@ func TestKeepFor_NamesWhatIsWrong(t *testing.T) {
 		}
 		s.neverSays("namespaces", "wets")
 		s.neverSays("status", "kept")
-	})
-}
-
-func TestKeepFor_NeedsItsFeatureLevel(t *testing.T) {
-	memnet.Test(t, func(t *testing.T) {
-		shell, _, _ := clitest.Sites(t, commands, func(o *server.Options) { o.MaxFeatureLevel = command.LevelKeptMirrors - 1 })
-		shell.Until("status", clitest.Prints("live"))
-		twoSites{Shell: shell}.says(keepWest+"4h", cli.ExitFailure, "need feature level 22.*rollcall members")
 	})
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/internal/security/keyring"
 	"github.com/rollcall-io/rollcall/internal/security/rotation"
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 	"github.com/rollcall-io/rollcall/test/cluster"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
@@ -141,25 +140,6 @@ func TestRotateKey_TwoPlansReplaceOneKeyAndShowNone(t *testing.T) {
 				t.Errorf("a key is shown: %s", printed)
 			}
 		}
-	})
-}
-
-func TestRotateKey_IsRefusedBelowItsLevel(t *testing.T) {
-	held := true
-	older := func(o *server.Options) {
-		if held && o.NodeID == "n2" {
-			o.MaxFeatureLevel = command.LevelKeyRotation - 1
-			o.Auth = false
-		}
-	}
-	inKeySite(t, older, func(t *testing.T, s keySite) {
-		token, secret := s.login(s.nodes.Members()[0], adminSecret), s.Must("tokens create shop public r --access-key")
-		s.says("accounts rotate-key --yes", 1, `needs feature level 23, and the cluster is at 22 because of n2`)
-		held = false
-		s.restart()
-		s.Until("accounts rotate-key --yes", clitest.Succeeds)
-		s.everywhere("a token from below the level", bearer(token), true)
-		s.everywhere("an access key from below the level", signed("shop", secret), true)
 	})
 }
 

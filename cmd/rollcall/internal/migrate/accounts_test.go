@@ -267,17 +267,6 @@ INSERT INTO permissions VALUES ('sellers','public:*:*','r');`, hashOf("old"))
 	})
 }
 
-func TestImport_SaysWhichLevelAdministratorsNeed(t *testing.T) {
-	memnet.Test(t, func(t *testing.T) {
-		node := cluster.Start(t, 1, func(o *server.Options) { o.MaxFeatureLevel = command.LevelAdmins - 1 }).Leader()
-		sh := side{base: node.HTTP}.shell(t)
-		sh.Stdin = "INSERT users VALUES ('boss','" + hashOf("old") + "',1); INSERT roles VALUES ('boss','ROLE_ADMIN');"
-		if r := sh.Exec("import - --accounts --admin boss"); r.Code == cli.ExitOK || !strings.Contains(r.Stderr, "level 11 on: upgrade all members") {
-			t.Errorf("%+v", r)
-		}
-	})
-}
-
 func TestImport_OfNamesRecordsUsersAndHonoursKeep(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		theirs, ours, sh := startGuarded(t)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // allowance is a wrong or late result that the judge accepts. The function that counts one says when it applies.
@@ -117,7 +116,7 @@ func (w *world) history(a *app, o *offer) judge.Instance {
 	}
 	drained := false
 	for _, c := range o.calls {
-		if c.Op == judge.Deregister && drained && w.mayKeepDrain(a, o, c, in.Excuses) {
+		if c.Op == judge.Deregister && drained && mayKeepDrain(c, in.Excuses) {
 			in.Calls = append(in.Calls, judge.Call{Change: drain.change, Span: c.Span, Error: string(judge.Cut)}) // the judge sorts them
 			continue
 		}
@@ -126,13 +125,9 @@ func (w *world) history(a *app, o *offer) judge.Instance {
 	return in
 }
 
-// mayKeepDrain reports whether another claim may have kept a deregistration from ending a drain. That is the claim of an old
-// connection, or below command.LevelEndedClaims one that the SDK repeats before the verdict on an old claim.
-func (w *world) mayKeepDrain(a *app, o *offer, deregistration judge.Call, excuses []judge.Excuse) bool {
-	oldClaim := slices.ContainsFunc(excuses, func(e judge.Excuse) bool { return e.Version != "" && overlap(e.Span, deregistration.Span) })
-	oldRules := w.setup.heldLevel != 0 && w.setup.heldLevel < command.LevelEndedClaims
-	repeated := slices.ContainsFunc(a.repeats, func(r repeat) bool { return r.service == o.service.name && overlap(r.Span, deregistration.Span) })
-	return oldClaim || oldRules && repeated
+// mayKeepDrain reports whether the claim of an old connection may have kept a deregistration from ending a drain.
+func mayKeepDrain(deregistration judge.Call, excuses []judge.Excuse) bool {
+	return slices.ContainsFunc(excuses, func(e judge.Excuse) bool { return e.Version != "" && overlap(e.Span, deregistration.Span) })
 }
 
 func (w *world) excuses(a *app, o *offer) (all []judge.Excuse) {

@@ -49,9 +49,7 @@ func (a *app) events() []string {
 	if a.sdk == sdkmodel.Java && a.steady {
 		events = append(events, unsubscribed)
 	}
-	if a.setup.hasStandingDrains() {
-		events = append(events, heldByRule)
-	}
+	events = append(events, heldByRule)
 	if len(a.offers) > 1 {
 		events = append(events, hostDrained, paused)
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/fsm"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 const (
@@ -13,13 +14,12 @@ const (
 	levelRaised      = "a held feature level rises"
 )
 
-// anyHeldLevel is 0 in two thirds of the calls, and otherwise a level from least on that is not the newest.
-func anyHeldLevel(r *rand.Rand, least uint32) uint32 {
-	level := least + r.Uint32N(3*(fsm.Level-least))
-	if level >= fsm.Level {
+// anyHeldLevel is 0 in two thirds of the calls, and otherwise the lowest level at which a node serves.
+func anyHeldLevel(r *rand.Rand) uint32 {
+	if r.IntN(3) > 0 {
 		return 0
 	}
-	return level
+	return command.LevelDiscards
 }
 
 // withUpgrades adds the operation that lets a held level rise.

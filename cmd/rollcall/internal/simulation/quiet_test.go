@@ -49,8 +49,8 @@ type fixture struct {
 // Only the director may call its methods, except change.
 type quiet struct {
 	*operator
-	restores, holds bool
-	running         sync.WaitGroup
+	restores bool
+	running  sync.WaitGroup
 	// The changing fixtures take turns. The others keep the lists from being empty, except that of the last service.
 	changing, others []*fixture
 	next             atomic.Int32
@@ -61,7 +61,7 @@ type quiet struct {
 }
 
 func startQuiet(op *operator, s setup, r *rand.Rand) *quiet {
-	q := &quiet{operator: op, restores: s.restores(), holds: s.hasStandingDrains()}
+	q := &quiet{operator: op, restores: s.restores()}
 	add := func(to *[]*fixture, name string, persistent bool) *fixture {
 		addr := netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 2, 0, byte(1 + len(q.offers()))}), appPort)
 		f := &fixture{offer: &offer{service: service{s.namespace, name}, addr: addr, cluster: defaultCluster}, persistent: persistent}
@@ -220,7 +220,7 @@ func (q *quiet) alter(r *rand.Rand, f *fixture, node int) {
 		q.story.count(timedDrain)
 		f.timedFrom, f.timedEnd = time.Now(), undrain.change
 		q.carryOut(f.offer, node, order{drain.change, drain.name, []string{"--yes", anyStop, "--for", drainFor.String()}})
-	case choice > 8 && q.holds:
+	case choice > 8:
 		q.hold(r, f, node)
 	default:
 		q.drain(r, f, node)

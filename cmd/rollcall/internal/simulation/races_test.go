@@ -61,7 +61,7 @@ type race struct {
 // startRaces adds races to the odd seeds. It has its own random numbers, and so leaves the seed's other choices alone.
 func (w *world) startRaces(changes context.Context, seed uint64) *racers {
 	rs := &racers{world: w}
-	if seed%2 == 0 || w.setup.heldLevel != 0 {
+	if seed%2 == 0 {
 		return rs
 	}
 	r := rand.New(rand.NewPCG(seed, 1))

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
 )
 
@@ -47,7 +46,7 @@ func newSetup(r *rand.Rand) setup {
 	s := setup{size: pick(r, 1, 3, 3, 3, 3, 3, 3, 3, 3, 5), latency: between(r, 200*time.Microsecond, 5*time.Millisecond), settings: settings{
 		logStore: pick(r, "wal", "wal", "wal", "bolt"), snapshotInterval: d.SnapshotInterval, snapshotEntries: d.SnapshotEntries, trailingLogs: d.TrailingLogs,
 		sessionTTL: pick(r, d.SessionTTL, d.SessionTTL, 45*time.Second), pauseLimit: pick(r, d.ClientPauseLimit, d.ClientPauseLimit, 20*time.Second),
-		staleRestartWindow: pick(r, d.StaleRestartWindow, d.StaleRestartWindow, 0), heldLevel: anyHeldLevel(r, command.LevelStandingDrains), fastPath: r.IntN(4) > 0,
+		staleRestartWindow: pick(r, d.StaleRestartWindow, d.StaleRestartWindow, 0), heldLevel: anyHeldLevel(r), fastPath: r.IntN(4) > 0,
 	}}
 	if r.IntN(4) > 0 { // a node that was away for seconds then needs a snapshot
 		s.snapshotInterval, s.snapshotEntries, s.trailingLogs = between(r, 2*time.Second, 8*time.Second), 10+r.Uint64N(30), 16+r.Uint64N(16)

@@ -11,7 +11,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Each seed with two sites has one crisis, besides the short faults in and between them.
@@ -75,7 +74,7 @@ func newPlot(r *rand.Rand, seed uint64) plot {
 	}
 	p.ttls[patient] = pick(r, ttl, ttl, link.DefaultTTL)
 	for i := range p.heldLevels {
-		p.heldLevels[i] = anyHeldLevel(r, command.LevelLinks)
+		p.heldLevels[i] = anyHeldLevel(r)
 	}
 	switch p.length {
 	case withinTTL:

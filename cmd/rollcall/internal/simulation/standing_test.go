@@ -10,7 +10,6 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 const (
@@ -21,10 +20,6 @@ const (
 	versionSpared = "an application leaves and enters a standing drain by its metadata"
 	laneChanged   = "an operator moves an instance out of a standing drain and back"
 )
-
-func (s setup) hasStandingDrains() bool {
-	return s.heldLevel == 0 || s.heldLevel >= command.LevelStandingDrains
-}
 
 // rule is a standing drain of some hosts, which one goroutine owns. Without a service's name it covers the namespace.
 type rule struct {

@@ -23,7 +23,7 @@ const (
 	withWatches         traffic = "watches"
 	withOwnClient       traffic = "rollcall's Go client"
 
-	// withFallback is in the even seeds whose feature level allows it.
+	// withFallback is in the even seeds.
 	withFallback traffic = "fallbacks"
 )
 

@@ -1,7 +1,6 @@
 package simulation
 
 import (
-	"cmp"
 	"context"
 	"math/rand/v2"
 	"net/netip"
@@ -11,7 +10,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
@@ -43,7 +41,7 @@ func play(t *testing.T, seed uint64, story *story) {
 	r := rand.New(rand.NewPCG(seed, 0))
 	w := &world{t: t, setup: newSetup(r), story: story, readers: &readers{story: story}}
 	w.readers.services = servicesIn(w.setup.namespace, busyServices...)
-	if seed%2 == 0 && cmp.Or(w.setup.heldLevel, command.LevelFallbacks) >= command.LevelFallbacks {
+	if seed%2 == 0 {
 		w.setup.traffic, w.readers.services = append(w.setup.traffic, withFallback), append(w.readers.services, service{w.setup.namespace, switchingService})
 	}
 	story.tell("%v", w.setup)

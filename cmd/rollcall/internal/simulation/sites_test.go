@@ -67,7 +67,7 @@ func playSites(t *testing.T, seed uint64, story *story) {
 		op := &operator{ctx: ctx, changes: changes, story: story, nodes: s.everyNode(), hooks: httpFrom(s.network.newHost(), 10*time.Second),
 			waiting: make(chan struct{}, 2), lastWait: end.Add(s.setup.memory() + rest), linked: true}
 		s.fleet = &fleet{operator: op, setup: s.setup, readers: s.readers, network: s.network}
-		s.quiet = &quiet{operator: op, holds: true}
+		s.quiet = &quiet{operator: op}
 		s.fallBack()
 	}
 	stop := sync.OnceFunc(inOrder(endChanges, cancel, east.endRecords, west.endRecords, east.closeApps, west.closeApps))

@@ -96,10 +96,8 @@ robustness: ## faults during operations; needs root; DURATION=10m
 power-cuts: ## a power cut after every system call; needs strace; FLAGS=node
 	test/powercut/run $(FLAGS)
 
-upgrade-test: FORM ?= long
-upgrade-test: ## upgrades, data directories and backups from each release; FORM=short
-	for version in $$(cut -d ' ' -f 1 .ci/releases); do ROLLCALL_E2E=$(FORM) test/upgrade/run $$version || exit; done
-	test/upgrade/run oldest
+upgrade-test: ## the upgrade from the baseline, with the tests that are too slow for CI
+	ROLLCALL_E2E=long test/upgrade/run
 
 flood: ## the costliest requests against full nodes; FLAGS='-for 45s -shapes grpc-*'
 	[ -n "$$ROLLCALL_BINARY" ] || scripts/build.sh bin/rollcall

@@ -1,17 +1,14 @@
 #!/usr/bin/env bash
 # Builds the commit in .ci/baseline, for tests and benchmarks that compare with it.
 #
-#   scripts/build-baseline.sh FILE            copies $ROLLCALL_PREVIOUS instead, if that is set
-#   scripts/build-baseline.sh FILE VERSION    builds that release in .ci/releases
+#   scripts/build-baseline.sh FILE    copies $ROLLCALL_PREVIOUS instead, if that is set
 set -euo pipefail
-[[ $# -eq 1 || $# -eq 2 ]] || { sed -n '2,5p' "$0" | cut -c3- >&2; exit 2; }
+[ $# -eq 1 ] || { sed -n '2,4p' "$0" | cut -c3- >&2; exit 2; }
 out=$(realpath -m "$1")
 mkdir -p "$(dirname "$out")"
-[[ $# -eq 2 || -z ${ROLLCALL_PREVIOUS:-} ]] || exec cp "$ROLLCALL_PREVIOUS" "$out"
+[ -z "${ROLLCALL_PREVIOUS:-}" ] || exec cp "$ROLLCALL_PREVIOUS" "$out"
 cd "$(dirname "$0")/.."
 commit=$(cat .ci/baseline)
-[ $# -eq 1 ] || commit=$(awk -v version="$2" '$1 == version { print $2 }' .ci/releases)
-[ -n "$commit" ] || { echo "no release $2 in .ci/releases" >&2; exit 2; }
 git cat-file -e "$commit" || { echo "no $commit here: run test/upgrade/run prepare" >&2; exit 1; }
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT

@@ -27,9 +27,9 @@ computing=(
 )
 # This runs in virtual time too, but can use only one core.
 one_core=("churn-test")
-# CI, upgrade-test or an entry below runs these proofs. One entry runs all others, and so also a new one.
-proofs_elsewhere='GRPC|AccessKey|Configs|ConfigsUpgrade|Directory|AI|AIQuick|AIReconnect|Rebalance|Refusals'
-# These two lanes mostly wait. In this order the second has built the earlier releases before the first needs much CPU.
+# CI or an entry below runs these proofs. One entry runs all others, and so also a new one.
+proofs_elsewhere='GRPC|AccessKey|Configs|Directory|AI|AIQuick|AIReconnect|Rebalance|Refusals'
+# These two lanes mostly wait.
 waiting_sdks=(
   "sdk-test RUN=. FLAGS='-skip \"^Test($proofs_elsewhere)\\b\"'"
   "proxy-test"
@@ -38,7 +38,7 @@ waiting_sdks=(
   "fleet-planted FLAGS=edit-takes-the-instance"
 )
 waiting_nodes=(
-  "upgrade-test FORM=short"
+  "upgrade-test" # CI has the short form
   "power-cuts FLAGS=node"
   "e2e-long FLAGS='-run TestClosed'" # CI has one of the two closed modes
   "s3-test"

@@ -16,7 +16,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
@@ -24,9 +23,6 @@ import (
 // Six gRPC applications provide and consume one service and listen to one configuration. The earlier version drains
 // three of them. No list may change until this build ends the drains, and each listener must get every content in order.
 func TestUpgrade_ClientsKeepTheirListsDrainsAndConfigurations(t *testing.T) {
-	if *previousLevel < command.LevelConfigs {
-		t.Skip("this earlier version has no configurations")
-	}
 	t.Parallel()
 	s := newShop(t)
 	s.start(1, "orders")
@@ -73,7 +69,7 @@ func (s *shop) start(firstPort int, services ...string) {
 		n.Start()
 		addrs = append(addrs, n.GRPC)
 	}
-	s.awaitLevel(s.c, *previousLevel)
+	s.reachLevel(*previousLevel)
 	s.publish(s.c.Leader())
 	var ports []int
 	for i, sdk := range slices.Repeat([]sdkmodel.SDK{sdkmodel.Java, sdkmodel.Go}, len(addrs)) {
@@ -100,7 +96,14 @@ func (s *shop) upgrade() {
 		s.c.WaitReady(s.c.Nodes()...)
 		s.awaitClients()
 	}
-	s.awaitLevel(s.c, fsm.Level)
+	s.reachLevel(fsm.Level)
+}
+
+func (s *shop) reachLevel(level int) {
+	s.c.WaitReady(s.c.Nodes()...)
+	for _, n := range s.c.Nodes() {
+		s.c.Until("the feature level on "+n.ID, func() bool { return featureLevel(s.t, n) == level })
+	}
 }
 
 func (s *shop) publish(n *nodes.Node) {

@@ -7,16 +7,12 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // The earlier version may report fewer settings. Doctor must find the one that differs and no other, through either version.
 func TestUpgrade_DoctorComparesTheSettingsOfBothVersions(t *testing.T) {
-	if *previousLevel < command.LevelTokens {
-		t.Skip("this earlier version has no doctor")
-	}
 	c := nodes.New(t, binary, 3)
 	for _, n := range c.Nodes() {
 		n.Command = append(previousCommand(t), "--empty-service-ttl=90s", "--trusted-proxies=10.0.0.0/8,192.0.2.1")

@@ -15,7 +15,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 	"github.com/rollcall-io/rollcall/test/freeport"
 	"github.com/rollcall-io/rollcall/test/wait"
@@ -23,9 +22,6 @@ import (
 
 // Each node gets config.discarded into its settings when it is upgraded, as CHANGELOG.md says.
 func TestUpgrade_DraftsAreDecidedAlikeByBothVersions(t *testing.T) {
-	if *previousLevel < command.LevelDrafts {
-		t.Skip("this earlier version has no drafts")
-	}
 	t.Parallel()
 	site := &hookSite{t: t, address: freeport.FreeAddress(t), signed: true}
 	site.start()
@@ -44,26 +40,26 @@ func TestUpgrade_DraftsAreDecidedAlikeByBothVersions(t *testing.T) {
 
 	order := rollOrder(c)
 	restartAtPreviousLevel(t, c, order[0], upgraded)
-	decideDrafts(t, c, "old-leader", *previousLevel)
+	decideDrafts(t, c, "old-leader")
 	restartAtPreviousLevel(t, c, order[1], upgraded)
 	if c.Leader() == order[2] {
 		restartAtPreviousLevel(t, c, order[2], old)
 	}
-	decideDrafts(t, c, "new-leader", *previousLevel)
+	decideDrafts(t, c, "new-leader")
 	restartAs(t, order[2], upgraded)
 	c.WaitReady(c.Nodes()...)
 	for _, n := range c.Nodes() {
 		c.Until("this build's feature level on "+n.ID, func() bool { return featureLevel(t, n) == fsm.Level })
 	}
-	decideDrafts(t, c, "upgraded", fsm.Level)
+	decideDrafts(t, c, "upgraded")
 
 	awaitNoBacklog(c, wait.Patience)
 	_, bodies := site.received()
-	for phase, level := range map[string]int{"old-leader": *previousLevel, "new-leader": *previousLevel, "upgraded": fsm.Level} {
+	for _, phase := range []string{"old-leader", "new-leader", "upgraded"} {
 		heard := func(kind string) bool {
 			return slices.ContainsFunc(bodies, func(body string) bool { return strings.Contains(body, kind) && strings.Contains(body, phase) })
 		}
-		wantDiscards := level >= command.LevelDiscards && phase != "old-leader"
+		wantDiscards := phase != "old-leader"
 		if !heard("config.drafted") || heard("config.discarded") != wantDiscards {
 			t.Errorf("%s: the webhook got %s", phase, bodies)
 		}
@@ -83,17 +79,13 @@ func hookSettings(t *testing.T, site *hookSite, events string) (path string) {
 }
 
 // decideDrafts drafts, repeats, approves and discards through each node, and then compares the states.
-func decideDrafts(t *testing.T, c *nodes.Cluster, group string, level int) {
-	afterRepeat := http.StatusPreconditionFailed
-	if level >= command.LevelRepeats {
-		afterRepeat = http.StatusOK
-	}
+func decideDrafts(t *testing.T, c *nodes.Cluster, group string) {
 	for _, n := range c.Nodes() {
 		d := drafter{t, n, group}
 		d.publish("first")
 		id := d.draft("second")
 		d.publish("first")
-		d.call(http.MethodPost, "/configs/draft/approve?id="+id, "", afterRepeat)
+		d.call(http.MethodPost, "/configs/draft/approve?id="+id, "", http.StatusOK)
 		d.call(http.MethodPost, "/configs/draft/approve?id="+d.draft("third"), "", http.StatusOK)
 		d.call(http.MethodDelete, "/configs/draft?reason=no&id="+d.draft("fourth"), "", http.StatusOK)
 	}

@@ -115,9 +115,6 @@ overrides:
 `
 
 func TestUpgrade_InputKeepsItsMeaning(t *testing.T) {
-	if *previousLevel < manifestsLevel {
-		t.Skip("this earlier version has no manifests")
-	}
 	t.Parallel()
 	for name, settings := range map[string]string{
 		"numbers":        "node-id: 010\ndata-dir: 2026.10\n",
@@ -149,7 +146,7 @@ func TestUpgrade_InputKeepsItsMeaning(t *testing.T) {
 	}
 }
 
-// withoutAdditions removes what the exports of earlier releases lack: an empty section, and the admin that an upgrade makes.
+// withoutAdditions removes the admin that an upgrade makes.
 func withoutAdditions(export string) string {
-	return strings.NewReplacer("quotas: []\n", "", "users:\n  - name: admin\n", "users: []\n").Replace(export)
+	return strings.ReplaceAll(export, "users:\n  - name: admin\n", "users: []\n")
 }

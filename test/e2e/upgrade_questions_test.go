@@ -18,7 +18,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 	"github.com/rollcall-io/rollcall/test/grpcclient"
 	"github.com/rollcall-io/rollcall/test/internal/harness"
@@ -29,8 +28,8 @@ import (
 // No client can tell whether these topics were answered: silent, renewed, leader, past-index and address hints.
 // A leader that lacks the topic of quotas passes too, because the node then changes the quota itself.
 func TestUpgrade_NodesAnswerTheQuestionsOfTheOtherVersion(t *testing.T) {
-	if !long() || *previousLevel < command.LevelKeyRotation {
-		t.Skip("needs ROLLCALL_E2E=long, and an earlier version that knows all topics")
+	if !long() {
+		t.Skip("needs ROLLCALL_E2E=long")
 	}
 	for name, versions := range map[string][2]string{"new asks old": {binary, *previous}, "old asks new": {*previous, binary}} {
 		t.Run(name, func(t *testing.T) {
@@ -83,7 +82,6 @@ func startMixed(t *testing.T, asking, answering string) mixed {
 	}
 	m := mixed{t, c, c.Nodes()[0], c.Nodes()[1], c.Nodes()[2]}
 	m.n1.Command[0] = asking
-	m.n1.Command = append(m.n1.Command, "--max-feature-level="+strconv.Itoa(command.LevelRestore-1))
 	m.n2.Command = append(m.n2.Command, "--state-budget=77MiB")
 	m.n3.Command = append(m.n3.Command, "--state-budget=off") // so that its room cannot be guessed
 	for _, n := range c.Nodes() {
@@ -128,24 +126,16 @@ func (m mixed) prepare(n *nodes.Node, request string) {
 	m.expect("preparation", n, request)
 }
 
-// askAboutRestoresAndLevels restores below the level from which the log carries a backup, and then above it.
 func (m mixed) askAboutRestoresAndLevels() {
-	restore := func(topic string) {
-		file, err := m.n1.Backup(m.t.Context())
-		if err != nil {
-			m.t.Fatal(err)
-		}
-		a, err := m.n1.Restore(m.t.Context(), file)
-		if err != nil || a.Status != http.StatusOK || strings.Contains(a.Body, "memoryUnknown") || strings.Contains(a.Body, `"index":0`) {
-			m.t.Errorf("%s: a restore gives %d %s %v", topic, a.Status, a.Body, err)
-		}
-	}
-	m.expect("level", m.n1, "GET /status", fmt.Sprintf(`"featureLevel":%d\b`, command.LevelRestore-1))
-	restore("restore")
-	restartAs(m.t, m.n1, m.n1.Command[:len(m.n1.Command)-1])
-	m.c.WaitReady(m.n1)
 	m.expect("level", m.n1, "GET /status", fmt.Sprintf(`"featureLevel":%d\b`, *previousLevel), `"leader":"n3"`)
-	restore("state room")
+	file, err := m.n1.Backup(m.t.Context())
+	if err != nil {
+		m.t.Fatal(err)
+	}
+	a, err := m.n1.Restore(m.t.Context(), file)
+	if err != nil || a.Status != http.StatusOK || strings.Contains(a.Body, "memoryUnknown") || strings.Contains(a.Body, `"index":0`) {
+		m.t.Errorf("state room: a restore gives %d %s %v", a.Status, a.Body, err)
+	}
 }
 
 // askAboutHealth makes n2 the leader, which then has leases that it has never heard of.

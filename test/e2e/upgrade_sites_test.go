@@ -9,17 +9,12 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Both sites provide orders and stock. Standing drains make west borrow east's orders, and east west's stock. The sites
 // are upgraded one after the other. Lists may change only when the test drains, and a drain must cross the link between
 // the two versions in both directions.
 func TestUpgrade_LinkedSitesKeepTheirListsDrainsAndFallbacks(t *testing.T) {
-	if *previousLevel < command.LevelLinks {
-		t.Skip("this earlier version has no links")
-	}
 	t.Parallel()
 	east := newShop(t)
 	west := newShop(t)

@@ -3,7 +3,6 @@
 package e2e
 
 import (
-	"bytes"
 	"encoding/json"
 	"flag"
 	"net/http"
@@ -25,7 +24,7 @@ import (
 // test/upgrade/run builds the earlier binary and sets these.
 var (
 	previous      = flag.String("previous", "", "the binary of an earlier version")
-	previousLevel = flag.Int("previous-level", 1, "the highest feature level that it knows")
+	previousLevel = flag.Int("previous-level", command.LevelDiscards, "the highest feature level that it knows")
 )
 
 // Under writes and heartbeats: up with the feature level held, down again, then up without the
@@ -71,11 +70,8 @@ func TestUpgrade_RollingUpAndDownLosesNothing(t *testing.T) {
 }
 
 // relayConfig expects on every node the configuration of the step before, which the other version
-// stored, and publishes that of this step. It does nothing if the earlier version has none.
+// stored, and publishes that of this step.
 func relayConfig(t *testing.T, c *nodes.Cluster, step int) {
-	if *previousLevel < command.LevelConfigs {
-		return
-	}
 	const path = "/nacos/v1/cs/configs"
 	form := url.Values{"dataId": {"relayed"}, "group": {"upgrade"}, "consistency": {"linearizable"}}
 	for _, n := range c.Nodes() {
@@ -89,16 +85,13 @@ func relayConfig(t *testing.T, c *nodes.Cluster, step int) {
 	}
 }
 
-// previousCommand runs the earlier binary, without a gRPC port if it knows one.
+// previousCommand runs the earlier binary without a gRPC port.
 func previousCommand(t *testing.T) []string {
-	help, err := exec.Command(*previous, "serve", "--help").Output()
+	_, err := exec.LookPath(*previous)
 	if err != nil {
 		t.Fatalf("-previous %q: %v; use test/upgrade/run", *previous, err)
 	}
-	if bytes.Contains(help, []byte("--grpc-addr")) {
-		return []string{*previous, "--grpc-addr=off"}
-	}
-	return []string{*previous}
+	return []string{*previous, "--grpc-addr=off"}
 }
 
 // rollOrder has the leader second, so that each version may lead the other.
@@ -148,16 +141,12 @@ func restartAtPreviousLevel(t *testing.T, c *nodes.Cluster, n *nodes.Node, comma
 }
 
 func atPreviousLevel(t *testing.T, n *nodes.Node) bool {
-	level := featureLevel(t, n)
-	return level == *previousLevel || level == 0 && slices.Contains(n.Command, *previous)
+	return featureLevel(t, n) == *previousLevel
 }
 
-// featureLevel is the cluster's level as a node reports it, 0 if its version is too old to do so.
+// featureLevel is the cluster's level as a node reports it.
 func featureLevel(t *testing.T, n *nodes.Node) int {
 	a, err := n.Native(t.Context(), http.MethodGet, "/status", "")
-	if err == nil && a.Status == http.StatusNotFound {
-		return 0
-	}
 	var status struct{ FeatureLevel int }
 	if err != nil || a.Status != http.StatusOK || json.Unmarshal([]byte(a.Body), &status) != nil {
 		t.Fatalf("status of %s: %d %s %v", n.ID, a.Status, a.Body, err)

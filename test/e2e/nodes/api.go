@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"slices"
-	"strings"
 )
 
 // Get decodes the response of a route of /api/v1. Any status but 200 is an error.
@@ -60,10 +59,6 @@ func (n *Node) Backup(ctx context.Context) (string, error) {
 
 // Restore replaces the whole state with a backup, through the node. The error is that of the connection.
 func (n *Node) Restore(ctx context.Context, file string) (Answer, error) {
-	target := "http://" + n.HTTP + "/api/v1/backup/restore"
-	a, err := send(ctx, n.c.client, http.MethodPost, target+"?exact=true", "application/octet-stream", file, n.c.login...)
-	if a.Status == http.StatusBadRequest && strings.Contains(a.Body, "unknown parameter exact") { // before 1.0.0 every restore is exact
-		return send(ctx, n.c.client, http.MethodPost, target, "application/octet-stream", file, n.c.login...)
-	}
-	return a, err
+	target := "http://" + n.HTTP + "/api/v1/backup/restore?exact=true"
+	return send(ctx, n.c.client, http.MethodPost, target, "application/octet-stream", file, n.c.login...)
 }

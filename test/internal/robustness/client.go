@@ -156,7 +156,7 @@ func readState(ctx context.Context, n *nodes.Node, linearizable bool) (judge.Sta
 		}
 	}
 	switch value, err := readConfig(ctx, n, linearizable); {
-	case err != nil && !errors.Is(err, errNoConfigService):
+	case err != nil:
 		return nil, err
 	case value != 0:
 		state[judge.ConfigKey] = value

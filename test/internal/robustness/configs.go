@@ -5,7 +5,6 @@ package robustness
 import (
 	"context"
 	"crypto/md5"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -18,9 +17,6 @@ import (
 )
 
 const configsPath = "/nacos/v1/cs/configs"
-
-// errNoConfigService is the response of a release below feature level 8.
-var errNoConfigService = errors.New("no configuration service")
 
 func configForm() url.Values { return url.Values{"dataId": {"shared"}, "group": {"judged"}} }
 
@@ -36,12 +32,10 @@ func readConfig(ctx context.Context, n *nodes.Node, linearizable bool) (int, err
 	switch {
 	case err == nil && a.Status == http.StatusOK:
 		return strconv.Atoi(a.Body)
-	case err != nil || a.Status != http.StatusNotFound:
-		return 0, fmt.Errorf("configuration on %s: %s", n.ID, describe(a, err))
-	case strings.HasPrefix(a.Body, "config data not exist"):
+	case err == nil && a.Status == http.StatusNotFound && strings.HasPrefix(a.Body, "config data not exist"):
 		return 0, nil
 	}
-	return 0, errNoConfigService
+	return 0, fmt.Errorf("configuration on %s: %s", n.ID, describe(a, err))
 }
 
 // swapConfig reads the shared configuration and replaces what it read, as a Dubbo provider does.

@@ -44,7 +44,7 @@ func (c drillCounts) String() string {
 	if len(c.Apart) == 0 {
 		return text
 	}
-	return text + fmt.Sprintf("\n--- second clusters counted apart: %d with %s, %d with %s, %d with %s", c.Apart[census.OlderBinary], census.OlderBinary,
+	return text + fmt.Sprintf("\n--- second clusters counted apart: %d with %s, %d with %s",
 		c.Apart[census.NewSecret], census.NewSecret, c.Apart[census.Unreachable], census.Unreachable)
 }
 
@@ -150,7 +150,6 @@ func (t *drillTotals) print(took time.Duration) {
 	if t.runs > 1 {
 		fmt.Printf("--- total of %d drills in %s: %s\n", t.runs, took.Round(time.Second), t.counts)
 	}
-	fmt.Println("--- not covered: consumers that reach an empty cluster before its restore; a write that is under way when a site is lost; " +
-		"below feature level 5, a deregistration just after a restart")
+	fmt.Println("--- not covered: consumers that reach an empty cluster before its restore; a write that is under way when a site is lost")
 	fmt.Printf("%d passed, %d failed\n", t.runs-len(t.failed), len(t.failed))
 }

@@ -41,7 +41,7 @@ func runDrill(ctx context.Context, s drillSettings, book runbook.Drill) error {
 	d := &drill{world: &world{}, log: &faultLog{}, start: time.Now()}
 	defer d.world.close()
 	err := d.world.start(ctx, settings{binary: s.binary, sdks: []sdk{{drillSDK, s.java, profiles[drillSDK]}}}, s.dir,
-		func(c *cluster.Cluster) error { return book.Prepare(c, s.seed, s.releases) })
+		func(c *cluster.Cluster) error { return book.Prepare(c, s.seed, s.previous) })
 	if err != nil {
 		return err
 	}
@@ -66,10 +66,9 @@ func (d *drill) setUp(ctx context.Context, book runbook.Drill) error {
 	if err := d.drillServices.start(ctx); err != nil {
 		return err
 	}
-	if !book.LateConfigs {
-		if err := d.StartConfigs(ctx); err != nil {
-			return err
-		}
+	d.say("the publisher and its listeners start")
+	if err := d.drillConfigs.start(ctx); err != nil {
+		return err
 	}
 	if book.LateDubbo {
 		return nil
@@ -149,11 +148,6 @@ func (d *drill) KeepConsumersAway() {
 }
 
 func (d *drill) LetIn() { d.world.onGates((*gate.Gate).Unblock) }
-
-func (d *drill) StartConfigs(ctx context.Context) error {
-	d.say("the publisher and its listeners start")
-	return d.drillConfigs.start(ctx)
-}
 
 func (d *drill) StartDubbo(ctx context.Context) error {
 	d.say("the Dubbo provider and its consumer start")

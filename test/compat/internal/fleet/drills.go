@@ -22,7 +22,7 @@ import (
 
 // drillSettings are the command line of `fleet drills`.
 type drillSettings struct {
-	binary, releases, java string
+	binary, previous, java string
 	only                   string
 	seed                   uint64
 	seeds, sideBySide      int
@@ -35,7 +35,7 @@ func drillsMain(args []string) int {
 	var s drillSettings
 	flags := flag.NewFlagSet("drills", flag.ExitOnError)
 	flags.StringVar(&s.binary, "rollcall", "", "the rollcall `binary`")
-	flags.StringVar(&s.releases, "releases", "", "the `directory` with the binaries that -list-releases names")
+	flags.StringVar(&s.previous, "previous", "", "the `binary` of the baseline")
 	flags.StringVar(&s.java, "java", "", "the `command` of the Java agent with Dubbo")
 	flags.StringVar(&s.only, "only", "", "run only these `drills`, comma separated")
 	flags.Uint64Var(&s.seed, "seed", rand.Uint64N(1_000_000), "the first `seed`; random by default")
@@ -43,7 +43,7 @@ func drillsMain(args []string) int {
 	flags.IntVar(&s.sideBySide, "j", 3, "how many drills run side by side")
 	flags.BoolVar(&s.keep, "keep", false, "keep the logs of drills that pass, too")
 	flags.StringVar(&s.dir, "inside", "", "for the runner: run one drill in this `directory` and in the present namespaces")
-	listReleases := flags.Bool("list-releases", false, "for test/compat/run: only print the earlier releases that these drills need")
+	needsPrevious := flags.Bool("needs-previous", false, "for test/compat/run: only print whether these drills need -previous")
 	_ = flags.Parse(args) // exits on an error
 	drills, err := s.drills()
 	if err != nil {
@@ -53,12 +53,8 @@ func drillsMain(args []string) int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	switch {
-	case *listReleases:
-		for _, d := range drills {
-			if d.Release != "" {
-				fmt.Println(d.Release)
-			}
-		}
+	case *needsPrevious:
+		fmt.Println(slices.ContainsFunc(drills, func(d runbook.Drill) bool { return d.NeedsPrevious }))
 	case s.dir != "":
 		err = runDrill(ctx, s, drills[0])
 	default:

@@ -22,9 +22,7 @@ import (
 )
 
 const (
-	// lastOpenRelease is the last one that stored no decision on who needs a login.
-	lastOpenRelease = "1.4.0"
-	// decisionLevel is the feature level that stores it.
+	// decisionLevel is the feature level that stores who needs a login. The baseline must be below it.
 	decisionLevel = 25
 	// missedBeats is how long an instance of an HTTP SDK stays healthy without a heartbeat, and a little more.
 	missedBeats = 17 * time.Second
@@ -38,7 +36,7 @@ const (
 // closes its connections. Java and Go then repeat a call for only 300 ms, and Python 2 keeps dialing that node until its health check.
 var lostConnection = regexp.MustCompile(`(?i)client not connected|StatusCode\.UNAVAILABLE|CancelledError|Server is starting`)
 
-// accessCase is a way to run the lastOpenRelease.
+// accessCase is a way to run the baseline.
 type accessCase struct {
 	name               string
 	auth, passwordFile bool
@@ -60,9 +58,9 @@ var accessCases = []accessCase{
 func TestAccessUpgrade(t *testing.T) {
 	needRunner(t)
 	previous := filepath.Join(t.TempDir(), "previous")
-	build := exec.CommandContext(t.Context(), "../../../../scripts/build-baseline.sh", previous, lastOpenRelease)
+	build := exec.CommandContext(t.Context(), "../../../../scripts/build-baseline.sh", previous)
 	if output, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build release %s: %v\n%s", lastOpenRelease, err, output)
+		t.Fatalf("build the baseline: %v\n%s", err, output)
 	}
 	for _, c := range accessCases {
 		t.Run(c.name, func(t *testing.T) {

@@ -19,7 +19,6 @@ type Case string
 // The cases of "When the lost nodes return" in docs/runbooks.md. None is the absence of all of them.
 const (
 	None        Case = ""
-	OlderBinary Case = "older binaries"
 	NewSecret   Case = "a new secret"
 	Unreachable Case = "an old majority that nothing can reach"
 )

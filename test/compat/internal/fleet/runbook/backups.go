@@ -17,7 +17,7 @@ const (
 )
 
 // restore puts a backup into the running cluster, after the providers have changed.
-var restore = Drill{Name: "restore", LateDubbo: true, Twists: [3]string{crashBefore, crashAfter, allAfter}, run: (*Operator).restore}
+var restore = Drill{Name: "restore", LateDubbo: true, Twists: []string{crashBefore, crashAfter, allAfter}, run: (*Operator).restore}
 
 func (o *Operator) restore(ctx context.Context, twist string) error {
 	one, _ := o.pick()
@@ -48,7 +48,7 @@ const (
 )
 
 // allLost follows "All nodes lost" in docs/guide/recover.md.
-var allLost = Drill{Name: "all-lost", Twists: [3]string{oldMachine, usualFlags, unattended}, run: (*Operator).allLost}
+var allLost = Drill{Name: "all-lost", Twists: []string{oldMachine, usualFlags, unattended}, run: (*Operator).allLost}
 
 func (o *Operator) allLost(ctx context.Context, twist string) error {
 	all := o.Cluster.Nodes

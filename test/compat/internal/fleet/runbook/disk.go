@@ -23,7 +23,7 @@ const (
 
 // These two follow "A disk is full" in docs/runbooks.md. The space is freed only after a lost session would have expired.
 var (
-	diskTwists     = [3]string{followersRestart, followerCrashes, leaderCrashes}
+	diskTwists     = []string{followersRestart, followerCrashes, leaderCrashes}
 	diskOfLeader   = Drill{Name: "disk-leader", Twists: diskTwists, prepare: mountDisks, run: (*Operator).diskOfLeader}
 	diskEverywhere = Drill{Name: "disk-all", Twists: diskTwists, prepare: mountDisks, run: (*Operator).diskEverywhere}
 )

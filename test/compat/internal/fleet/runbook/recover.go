@@ -17,7 +17,7 @@ const (
 )
 
 // recovery follows docs/sites.md for two sites: the one with two nodes is lost.
-var recovery = Drill{Name: "recover", Twists: [3]string{returnsEarly, returnsLater, returnsLast}, run: (*Operator).recovery}
+var recovery = Drill{Name: "recover", Twists: []string{returnsEarly, returnsLater, returnsLast}, run: (*Operator).recovery}
 
 func (o *Operator) recovery(ctx context.Context, twist string) error {
 	kept, lost := o.pick()
@@ -68,16 +68,8 @@ func (o *Operator) rejoin(nodes ...*cluster.Node) step {
 }
 
 // beyondReach is the recovery in the cases in which the old cluster is documented to go on. The operator keeps
-// the clients from it, and the recovered cluster must not suffer. From 1.0.0 on a replaced node stops
-// serving, so the older binary is not the baseline.
-var beyondReach = Drill{Name: "recover-limits", Release: "0.3.0", run: (*Operator).beyondReach,
-	Twists: [3]string{string(census.Unreachable), string(census.OlderBinary), string(census.NewSecret)},
-	prepare: func(c *cluster.Cluster, twist, previous string) error {
-		if census.Case(twist) == census.OlderBinary {
-			c.Nodes[0].Binary, c.Nodes[1].Binary = previous, previous
-		}
-		return nil
-	}}
+// the clients from it, and the recovered cluster must not suffer.
+var beyondReach = Drill{Name: "recover-limits", Twists: []string{string(census.Unreachable), string(census.NewSecret)}, run: (*Operator).beyondReach}
 
 // secondClusterFor is how long the old cluster is left alone once it is ready.
 const secondClusterFor = 3 * time.Second
@@ -95,7 +87,7 @@ func (o *Operator) beyondReach(ctx context.Context, twist string) error {
 			o.refuses("replaced", lost...),
 			do(func() { o.Census.Declare(census.None, lost...); o.Clients.LetIn() }), o.moment()),
 		o.stop(syscall.SIGTERM, lost...),
-		forEach(lost, func(n *cluster.Node) error { n.Binary, n.Secret = kept.Binary, kept.Secret; return n.Wipe() }),
+		forEach(lost, func(n *cluster.Node) error { n.Secret = kept.Secret; return n.Wipe() }),
 		do(func() { o.Census.Declare(census.None, lost...); o.Clients.LetIn() }),
 		o.start(lost...), o.ready(lost...))
 }

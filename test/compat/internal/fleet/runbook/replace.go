@@ -12,7 +12,7 @@ const (
 )
 
 // replace follows "Replace a lost node" in docs/guide/recover.md.
-var replace = Drill{Name: "replace", Twists: [3]string{diskLost, returnsRemoved, returnsSucceeded}, run: (*Operator).replace}
+var replace = Drill{Name: "replace", Twists: []string{diskLost, returnsRemoved, returnsSucceeded}, run: (*Operator).replace}
 
 func (o *Operator) replace(ctx context.Context, twist string) error {
 	lost, others := o.pick()

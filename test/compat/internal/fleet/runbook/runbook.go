@@ -4,7 +4,6 @@ package runbook
 
 import (
 	"context"
-	"path/filepath"
 	"time"
 
 	"github.com/rollcall-io/rollcall/test/compat/cluster"
@@ -22,8 +21,6 @@ type Clients interface {
 
 	// Deploy replaces the providers of a service by others on new addresses. The first call also adds a service.
 	Deploy(ctx context.Context) error
-	// StartConfigs starts the publisher and its listeners. Only a drill with LateConfigs calls it.
-	StartConfigs(ctx context.Context) error
 	// StartDubbo starts the Dubbo provider and its consumer. Only a drill with LateDubbo calls it.
 	StartDubbo(ctx context.Context) error
 	// Arrive starts a consumer and a listener at each of these nodes, or without nodes a pair that chooses by itself.
@@ -47,13 +44,11 @@ type Clients interface {
 type Drill struct {
 	Name string
 	// Twists are the things that can happen. A seed picks one, so that three consecutive seeds have them all.
-	Twists [3]string
-	// Release names an earlier binary that the drill needs: "baseline", or a version in .ci/releases.
-	Release string
+	Twists []string
+	// NeedsPrevious is set if the drill also runs a binary of the baseline.
+	NeedsPrevious bool
 	// LateDubbo is set if the drill starts the Dubbo pair itself.
 	LateDubbo bool
-	// LateConfigs is set if it also starts the clients of configurations itself, before it publishes or starts Dubbo.
-	LateConfigs bool
 
 	prepare func(c *cluster.Cluster, twist, previous string) error
 	run     func(o *Operator, ctx context.Context, twist string) error
@@ -65,10 +60,10 @@ var All = []Drill{upgrade, allLost, recovery, beyondReach, survivor, diskEverywh
 // Twist is what happens with that seed.
 func (d Drill) Twist(seed uint64) string { return d.Twists[seed%uint64(len(d.Twists))] }
 
-// Prepare sets up the machines before their first start. The directory releases has a binary for each Release.
-func (d Drill) Prepare(c *cluster.Cluster, seed uint64, releases string) error {
+// Prepare sets up the machines before their first start. Only a drill with NeedsPrevious uses the binary previous.
+func (d Drill) Prepare(c *cluster.Cluster, seed uint64, previous string) error {
 	if d.prepare == nil {
 		return nil
 	}
-	return d.prepare(c, d.Twist(seed), filepath.Join(releases, d.Release))
+	return d.prepare(c, d.Twist(seed), previous)
 }

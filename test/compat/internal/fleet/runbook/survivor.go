@@ -17,7 +17,7 @@ const (
 )
 
 // survivor is "Without a majority" in docs/operations.md, with a restart of the only node that is left.
-var survivor = Drill{Name: "survivor", Twists: [3]string{killedWith, killedSoon, killedLater}, run: (*Operator).survivor}
+var survivor = Drill{Name: "survivor", Twists: []string{killedWith, killedSoon, killedLater}, run: (*Operator).survivor}
 
 func (o *Operator) survivor(ctx context.Context, twist string) error {
 	kept, lost := o.pick()

@@ -192,11 +192,19 @@ func (m mixed) askAboutSettings() {
 	m.expect("diagnostics", m.n1, "GET /verification", `"equal":true`, `"id":"n2","digest":"\w`)
 	m.expect("state budget", m.n1, "GET /budget", `"node":"n2"`, strconv.Itoa(77<<20))
 	m.expect("sign-in", m.n1, "GET /sign-in/checks", `"node":"n2"`, `"node":"n3"`)
-	m.expect("signing key", m.n1, "GET /signing-key", `\["n1","n2","n3"\]`, `!"unreachable"`)
+	m.expect("signing key", m.n1, "GET /signing-key", m.openMembers(), `!"unreachable"`)
 	m.expect("links", m.n1, "GET /links/check", `"links":\["far"\]`, `!"unanswered"`)
 	m.expect("change quota", m.n1, `PATCH /quota?namespace=dev {"instances":7}`, `"changed":true`)
 	m.expect("change quota", m.n1, `PATCH /quota?namespace=dev {"services":5}`, `"changed":true`)
 	m.expect("change quota", m.n1, "GET /quotas", `"instances":7,"services":5`)
+}
+
+// openMembers matches the list of the members that give anybody a backup, as only 1.4.0 does.
+func (m mixed) openMembers() string {
+	if m.n1.Command[0] == *previous {
+		return `"open":\["n1"\]`
+	}
+	return `"open":\["n2","n3"\]`
 }
 
 func (m mixed) askAboutWebhooks() {

@@ -26,6 +26,8 @@ type testNode struct {
 	fsm  *testFSM
 	opts Options
 	up   bool
+
+	storedLevel uint32 // see testFSM
 }
 
 // testCluster is a cluster with stores on disk, connections in memory and the default timeouts. Tests
@@ -97,10 +99,13 @@ func (c *testCluster) form() {
 func (c *testCluster) waitFormed() {
 	c.t.Helper()
 	c.waitReady()
-	eventually(c.t, wait.Patience, "the cluster's id is known to all", func() error {
+	eventually(c.t, wait.Patience, "the cluster's id and members are known to all", func() error {
 		for _, n := range c.nodes {
 			if n.identity.Cluster() == "" {
 				return fmt.Errorf("not to %s", n.opts.NodeID)
+			}
+			if len(n.fsm.Members()) == 0 {
+				return fmt.Errorf("%s has no member records", n.opts.NodeID)
 			}
 		}
 		return nil
@@ -111,6 +116,7 @@ func (c *testCluster) start(i int) *testNode {
 	c.t.Helper()
 	n := c.nodes[i]
 	n.fsm = newTestFSM()
+	n.fsm.storedLevel = n.storedLevel
 	var err error
 	if n.Node, err = Open(n.opts, n.fsm); err != nil {
 		c.t.Fatalf("open %s: %v", n.opts.NodeID, err)

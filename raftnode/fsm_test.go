@@ -1,6 +1,7 @@
 package raftnode
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"io"
@@ -25,12 +26,15 @@ type testFSM struct {
 	writing func()                        // runs while a snapshot is written
 	held    atomic.Pointer[chan struct{}] // holds up registrations until it is closed
 	removed atomic.Pointer[roster.Record]
-	level   atomic.Uint32
+	// storedLevel, if set, replaces the feature level of the snapshot that the node starts from.
+	storedLevel uint32
 }
 
 type testState struct {
 	Index     uint64
 	Cluster   string
+	Level     uint32
+	Members   roster.Roster
 	Instances map[string]int // "ip:port service" -> times registered
 }
 
@@ -65,25 +69,50 @@ func (f *testFSM) apply(l *raft.Log) []command.Result {
 	}
 	results := make([]command.Result, len(entry.Commands))
 	for i, c := range entry.Commands {
-		results[i] = command.Result{Index: l.Index}
-		switch c := c.(type) {
-		case command.TermStart:
-			f.terms = append(f.terms, c.Term)
-		case command.ClusterInit:
-			f.state.Cluster = c.ClusterID
-		case command.Register:
-			f.state.Instances[nameOf(c)]++
-			results[i].Changed = true
-		case command.ServiceDelete:
-			results[i].Err = registry.ErrServiceNotFound
-		}
+		results[i] = f.applyCommand(l, c)
 	}
 	return results
 }
 
+func (f *testFSM) applyCommand(l *raft.Log, c command.Command) command.Result {
+	result := command.Result{Index: l.Index}
+	switch c := c.(type) {
+	case command.Attempt:
+		if c.Term == l.Term {
+			result = f.applyCommand(l, c.Command)
+		} else {
+			result.Err = registry.ErrNotLeader
+		}
+		result.Attempt = c.ID
+	case command.TermStart:
+		f.terms = append(f.terms, c.Term)
+	case command.FeatureLevel:
+		f.state.Level = c.Level
+	case command.ClusterInit:
+		f.state.Cluster = c.ClusterID
+	case command.MembersSet:
+		members, refusal := f.state.Members.With(c.Records, l.Index, 0)
+		if refusal == nil {
+			f.state.Members = members
+		}
+		result.Err = refusal
+	case command.Register:
+		f.state.Instances[nameOf(c)]++
+		result.Changed = true
+	case command.ServiceDelete:
+		result.Err = registry.ErrServiceNotFound
+	}
+	return result
+}
+
 func registers(l *raft.Log) bool {
 	entry, _ := codec.DecodeEntry(l.Data)
-	return slices.ContainsFunc(entry.Commands, func(c command.Command) bool { return c.CommandKind() == command.KindRegister })
+	return slices.ContainsFunc(entry.Commands, func(c command.Command) bool {
+		if attempt, is := c.(command.Attempt); is {
+			c = attempt.Command
+		}
+		return c.CommandKind() == command.KindRegister
+	})
 }
 
 func nameOf(c command.Register) string {
@@ -123,6 +152,8 @@ func (f *testFSM) Restore(r io.ReadCloser) error {
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	state.Level = cmp.Or(f.storedLevel, state.Level)
+	f.storedLevel = 0
 	f.state = state
 	close(f.changed)
 	f.changed = make(chan struct{})
@@ -163,13 +194,19 @@ func (f *testFSM) Digest() (uint64, registry.Digest) {
 	return at, registry.Digest{byte(at), byte(at >> 8)}
 }
 
-func (f *testFSM) FeatureLevel() uint32 { return max(1, f.level.Load()) }
+func (f *testFSM) FeatureLevel() uint32 {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return max(1, f.state.Level)
+}
 
 func (f *testFSM) Members() roster.Roster {
 	if r := f.removed.Load(); r != nil {
 		return roster.Roster{*r}
 	}
-	return nil
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.state.Members
 }
 
 func (f *testFSM) count() int {

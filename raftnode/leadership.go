@@ -51,8 +51,11 @@ type leadership struct {
 	proposer *proposer.Proposer
 	transfer *maintenance.Transfer
 	visible  *visibility.Tracker
+	peers    *transport.Peers
 	jobs     []LeaderJob
 
+	level      func() uint32   // the cluster's feature level
+	movedAddrs func() []string // where members may be that are not at their addresses
 	now        func() time.Time
 	checkClock func(context.Context)
 
@@ -60,7 +63,8 @@ type leadership struct {
 	term *leaderTerm // the present leadership, nil without one
 }
 
-// newLeadership makes a leadership that knows when it leads; see assemble.
+// newLeadership makes a leadership without the parts that it works with. Some of those need its method leads, so
+// they are built next, and assemble then adds them.
 func newLeadership(n *Node) *leadership {
 	return &leadership{
 		opts: &n.opts, local: n.local, store: n.store, stopping: n.stopping.Load, faults: n.faults, log: n.log, terms: n.m.leaderships,
@@ -70,6 +74,9 @@ func newLeadership(n *Node) *leadership {
 // assemble gives a leadership the parts that it works with.
 func (l *leadership) assemble(n *Node) {
 	l.observer, l.proposer, l.transfer, l.visible = n.observer, n.proposer, n.transfer, n.visible
+	l.peers = n.peers
+	l.level = n.fsm.FeatureLevel
+	l.movedAddrs = n.core.fallback
 	l.now = n.Now
 	l.checkClock = n.readiness.CheckClock
 	digest := func(ctx context.Context, term uint64) {

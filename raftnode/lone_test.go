@@ -4,6 +4,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // startsAtOnce starts a cluster's first node, and reports whether it is ready before an election timeout could pass.
@@ -31,16 +33,20 @@ func TestLoneNode_IsReadyWithoutAnElectionTimeout(t *testing.T) {
 
 func TestLoneNode_IsNotReadyBeforeItHasItsFeatures(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := newTestCluster(t, 1, func(_ int, o *Options) { o.Level = 2 })
+		c := startCluster(t, 1, func(_ int, o *Options) { o.Level = command.MinServingLevel })
+		c.stop(0)
+		c.nodes[0].opts.Level = featureLevel
 		n := c.start(0)
 		time.Sleep(loneWait / 2)
 		if !n.local.IsRaftLeader() || n.Ready() == nil {
-			t.Errorf("at level 1 of 2: leads %v, readiness %v", n.local.IsRaftLeader(), n.Ready())
+			t.Errorf("below its own level: leads %v, readiness %v", n.local.IsRaftLeader(), n.Ready())
 		}
-		n.fsm.level.Store(2)
+		if _, err := n.Propose(t.Context(), command.FeatureLevel{Level: featureLevel}); err != nil {
+			t.Fatal(err)
+		}
 		time.Sleep(2 * lonePoll)
 		if err := n.Ready(); err != nil {
-			t.Errorf("at level 2: %v", err)
+			t.Errorf("at its own level: %v", err)
 		}
 	})
 }

@@ -124,7 +124,7 @@ func TestMembership_CopyOfARunningMemberDoesNotGetItsPlace(t *testing.T) {
 		defer duplicate.Stop(context.Background())
 		duplicate.group.Go(func() { duplicate.server.Serve(duplicate.mux.RPC()) })
 
-		request := &peerpb.JoinRequest{Node: duplicate.bootstrap.Hello().Node}
+		request := &peerpb.JoinRequest{Node: duplicate.bootstrap.Hello().Node, Level: featureLevel}
 		eventually(t, time.Minute, "a refusal", func() error {
 			leader := c.nodes[c.leader()]
 			if _, heard := leader.readiness.LastProgress(id.Node); heard.IsZero() && leader != original {

@@ -203,7 +203,7 @@ func (n *Node) assemble() (err error) {
 	}
 	n.transfer = maintenance.NewTransfer(n.local, max(2*o.ElectionTimeout, 5*time.Second), n.faults.stuck)
 	n.readiness = readiness.New(readiness.Options{
-		Local: n.local, Observer: n.observer, Peers: n.peers, Applied: n.fsm.Applied,
+		Local: n.local, Observer: n.observer, Peers: n.peers, Applied: n.fsm.Applied, Level: n.fsm.FeatureLevel, Warn: n.faults.warnOnce,
 		Members: n.fsm.Members, Removed: n.bootstrap.Removed, LoneRestore: n.HoldsLoneRestore, Second: n.halted, Entry: entry{n.bootstrap, n.guard},
 		LastRun: n.earlierRun(), Clock: n.clock,
 		ElectionTimeout: o.ElectionTimeout, Stopping: n.stopping.Load, Stalled: n.leadership.stalled,

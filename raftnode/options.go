@@ -168,6 +168,7 @@ func DefaultOptions() Options {
 		TrailingLogs: 60_000, TrailingBytes: 256 << 20,
 		DigestInterval: time.Minute, WriteTimeout: 3 * time.Second, MaxHolders: 1000, StaleRestartWindow: 10 * time.Minute,
 		MinFreeWrites: 512 << 20, MinFreeLead: 128 << 20, VisibleWait: 10 * time.Millisecond,
+		Level: featureLevel,
 	}
 }
 
@@ -188,6 +189,9 @@ func (o *Options) Validate() error {
 	}
 	if o.Fatal == nil {
 		bad("fatal: must be given")
+	}
+	if o.Level < command.MinServingLevel {
+		bad("feature level %d: must be at least %d", o.Level, command.MinServingLevel)
 	}
 	o.validateAddresses(bad)
 	o.validateRaft(bad)

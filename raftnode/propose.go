@@ -20,6 +20,8 @@ import (
 	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
+var errBelowMinLevel = registry.ErrNotReady.Because(fmt.Sprintf("node is not ready: it has not reached feature level %d", command.MinServingLevel))
+
 // Propose takes a command into the log from any node and returns once it is applied on
 // this one. Without an earlier deadline in ctx it lasts at most Options.WriteTimeout.
 //
@@ -29,10 +31,14 @@ import (
 // and registry.ErrUncertain when the command may or may not take effect; such a command
 // is never proposed again by this node. A command above the cluster's feature level is
 // refused with registry.ErrUnsupported and not proposed: an older member could not read it.
+// Below command.MinServingLevel every command is refused with registry.ErrNotReady.
 // A command.Note in ctx goes into the log with the command.
 func (n *Node) Propose(ctx context.Context, cmd command.Command) (command.Result, error) {
 	level := n.fsm.FeatureLevel()
-	if _, is := command.Open(cmd).Command.(command.Deregister); is && level >= command.LevelCalls {
+	if level < command.MinServingLevel {
+		return command.Result{}, errBelowMinLevel
+	}
+	if _, is := command.Open(cmd).Command.(command.Deregister); is {
 		return n.deregister(ctx, cmd, level)
 	}
 	if err := allowed(level, cmd); err != nil {
@@ -177,14 +183,9 @@ func (n *Node) QueryPeers(ctx context.Context, topic string, payload []byte) map
 }
 
 // HoldsLoneRestore reports whether this node is known to hold a snapshot from Install that the
-// majority did not take. It then acknowledges no entry, until a later Install reaches it.
+// majority did not take. It then acknowledges no entry, and must be wiped.
 func (n *Node) HoldsLoneRestore() bool {
 	return n.local.Raft() != nil && n.core.transport.HoldsLoneRestore()
-}
-
-// MayHoldLoneRestore is HoldsLoneRestore, but also true until a leader has shown otherwise.
-func (n *Node) MayHoldLoneRestore() bool {
-	return n.local.Raft() != nil && n.core.transport.MayHoldLoneRestore()
 }
 
 // Install is the restore below command.LevelRestore. It is not one committed decision.

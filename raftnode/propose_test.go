@@ -165,10 +165,18 @@ func TestPropose_FullDiskRefusesClientsOnly(t *testing.T) {
 	})
 }
 
+// leaveFirstAlone stops the other two nodes, and returns the first when it knows no leader.
+func leaveFirstAlone(c *testCluster) *testNode {
+	c.stop(1)
+	c.stop(2)
+	time.Sleep(5 * time.Second)
+	return c.nodes[0]
+}
+
 func TestPropose_HoldersAreBounded(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		c := newTestCluster(t, 3, func(_ int, o *Options) { o.MaxHolders, o.WriteTimeout = 2, time.Hour })
-		n := c.start(0)
+		c := startCluster(t, 3, func(_ int, o *Options) { o.MaxHolders, o.WriteTimeout = 2, time.Hour })
+		n := leaveFirstAlone(c)
 		var group sync.WaitGroup
 		var refused atomic.Int64
 		for range 10 {
@@ -195,8 +203,8 @@ func TestPropose_HoldersAreBounded(t *testing.T) {
 
 func TestPropose_EndsWhenTheNodeStops(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		c := newTestCluster(t, 3, func(_ int, o *Options) { o.WriteTimeout = time.Hour })
-		n := c.start(0)
+		c := startCluster(t, 3, func(_ int, o *Options) { o.WriteTimeout = time.Hour })
+		n := leaveFirstAlone(c)
 		result := make(chan error, 1)
 		go func() {
 			_, err := n.Propose(context.Background(), instance(1))

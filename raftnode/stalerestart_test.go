@@ -1,7 +1,6 @@
 package raftnode
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -9,7 +8,6 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
@@ -20,13 +18,6 @@ func (c *testCluster) crash(i int) {
 	if err := os.RemoveAll(filepath.Join(c.nodes[i].opts.DataDir, "snapshots")); err != nil {
 		c.t.Fatal(err)
 	}
-}
-
-// startAtLevel starts a node whose state has the feature level that stale reads after a restart need.
-func (c *testCluster) startAtLevel(i int) *testNode {
-	n := c.start(i)
-	n.fsm.level.Store(command.LevelRestore)
-	return n
 }
 
 // startWithSurvivor makes a cluster with three instances, and cuts its leader off from the others, which stop.
@@ -67,7 +58,7 @@ func TestStaleRestart_ServesWhatWasAppliedAndCatchesUpLater(t *testing.T) {
 			<-time.After(time.Second)
 			c.crash(s)
 			<-time.After(9 * time.Minute)
-			n = c.startAtLevel(s)
+			n = c.start(s)
 			awaitStale(t, n)
 			if got := n.fsm.count(); got != 3 {
 				t.Fatalf("it shows %d instances, want the 3 that were committed", got)
@@ -106,11 +97,11 @@ func TestStaleRestart_AfterALongDowntimeNeedsALargerWindow(t *testing.T) {
 		c.crash(s)
 		<-time.After(11 * time.Minute)
 		for range 2 { // a start that serves nobody does not renew it
-			neverServe(t, "--stale-restart-window", c.startAtLevel(s))
+			neverServe(t, "--stale-restart-window", c.start(s))
 			c.crash(s)
 		}
 		c.nodes[s].opts.StaleRestartWindow = time.Hour
-		awaitStale(t, c.startAtLevel(s))
+		awaitStale(t, c.start(s))
 	})
 }
 
@@ -128,7 +119,7 @@ func TestStaleRestart_NeedsAnIntactRecord(t *testing.T) {
 		if err := os.WriteFile(path, record, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		neverServe(t, "no record", c.startAtLevel(s))
+		neverServe(t, "no record", c.start(s))
 	})
 }
 
@@ -143,26 +134,24 @@ func TestStaleRestart_NotWhileAPeerKnowsALeaderNorAfterwards(t *testing.T) {
 			}
 			if restartsFirst {
 				c.crash(f)
-				neverServe(t, "no leader", c.startAtLevel(f))
+				neverServe(t, "no leader", c.start(f))
 			} else {
 				eventually(t, 10*time.Second, "left behind", func() error { return refuses(c.nodes[f], "left behind") })
 				<-time.After(time.Second)
 			}
 			c.cutOff(f, true)
 			c.crash(f)
-			neverServe(t, "gone on without it", c.startAtLevel(f))
+			neverServe(t, "gone on without it", c.start(f))
 		})
 	}
 }
 
-func TestStaleRestart_NotAfterARemovalNorBelowAtomicRestores(t *testing.T) {
+func TestStaleRestart_NotAfterARemoval(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		c, s := startWithSurvivor(t)
 		<-time.After(time.Second)
 		c.crash(s)
-		neverServe(t, fmt.Sprint("feature level ", command.LevelRestore), c.start(s))
-		c.crash(s)
-		n := c.startAtLevel(s)
+		n := c.start(s)
 		n.fsm.removed.Store(&roster.Record{ID: n.ID(), State: roster.Removed})
 		neverServe(t, "removed", n)
 	})
@@ -183,7 +172,7 @@ func TestStaleRestart_LeavesClientsToAMemberWithNewerData(t *testing.T) {
 			}
 		}
 		<-time.After(2 * time.Second) // until the leader has stepped down
-		n := c.startAtLevel(early)
+		n := c.start(early)
 		neverServe(t, "newer data", n)
 		c.stop(leader)
 		<-time.After(5 * time.Second)

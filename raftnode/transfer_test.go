@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
@@ -58,8 +59,10 @@ func TestMembership_RemovedNodeThatRunsOnDisturbsNobody(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		c := startCluster(t, 3, nil)
 		l, f := c.leader(), c.follower()
-		for _, n := range c.nodes {
-			n.fsm.removed.Store(&roster.Record{ID: c.nodes[f].ID(), State: roster.Removed})
+		record := c.nodes[l].fsm.Members().Get(c.nodes[f].ID())
+		record.State = roster.Removed
+		if _, err := c.nodes[l].Propose(t.Context(), command.MembersSet{Records: []roster.Record{record}}); err != nil {
+			t.Fatal(err)
 		}
 		eventually(t, 30*time.Second, "the removal", func() error {
 			if got := len(c.nodes[l].Members()); got != 2 {

@@ -39,16 +39,6 @@ func (o Options) answerLevel(context.Context, []byte) ([]byte, error) {
 	return binary.AppendUvarint(nil, uint64(o.featureLevel())), nil
 }
 
-// offerLevel is answerLevel, but stays below command.LevelRestore while this node may hold a restore
-// alone: only a restore below that level repairs it.
-func (n *Node) offerLevel(ctx context.Context, question []byte) ([]byte, error) {
-	o := n.opts
-	if n.raft.MayHoldLoneRestore() {
-		o.MaxFeatureLevel = min(o.featureLevel(), command.LevelRestore-1)
-	}
-	return o.answerLevel(ctx, question)
-}
-
 // leadUpgrade raises the feature level, and then has the member records and the decision on logins written
 // at once, so that a new cluster's log is complete as early as possible.
 func (n *Node) leadUpgrade(ctx context.Context, term uint64) {
@@ -62,7 +52,7 @@ func (n *Node) leadUpgrade(ctx context.Context, term uint64) {
 // raiseLevel is a leader's job: it raises the cluster's feature level to the highest that
 // all members know, those without a vote included, and ends once that is this node's own.
 // A member that does not answer holds the level back: it may be of an older version, and
-// would stop at the first entry that it cannot read.
+// would stop at the first entry that it cannot read. The term begins at command.MinServingLevel or above.
 func raiseLevel(ctx context.Context, term uint64, node levelNode, present func() uint32, own uint32, log hclog.Logger) {
 	pause := levelFirstPause
 	for present() < own {

@@ -121,7 +121,7 @@ type Options struct {
 	// reads; 0 means never.
 	StaleRestartWindow time.Duration
 	// MaxFeatureLevel keeps the cluster from rising above a feature level, so that an upgrade
-	// can be undone; 0 means the highest that this build knows.
+	// can be undone. It must be at least 24; 0 means the highest that this build knows.
 	MaxFeatureLevel uint32
 
 	// Auth is --auth, which asks every caller for a login. AuthOff is --auth=false, which asks only for administration from

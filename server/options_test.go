@@ -38,6 +38,7 @@ func TestOptions_ValidateNamesEveryFault(t *testing.T) {
 // What only the parts would refuse is told under the name of the flag, before anything starts.
 func TestOptions_ValidateKnowsTheRulesOfTheParts(t *testing.T) {
 	for want, change := range map[string]func(o *Options){
+		"--max-feature-level 23: this version serves only from level 24": func(o *Options) { o.MaxFeatureLevel = 23 },
 		`--node-id "a b"`:               func(o *Options) { o.NodeID = "a b" },
 		"--election-timeout 1ms":        func(o *Options) { o.ElectionTimeout = time.Millisecond },
 		"--snapshot-entries 0":          func(o *Options) { o.SnapshotEntries = 0 },

@@ -42,7 +42,7 @@ func (n *Node) queryHandlers() map[string]raftnode.QueryHandler {
 		quotaedit.Topic:    func(ctx context.Context, q []byte) ([]byte, error) { return n.quotas.Answer(ctx, q) },
 		signingkey.Topic:   func(ctx context.Context, q []byte) ([]byte, error) { return n.signingKey().Answer(ctx, q) },
 		authmode.Topic:     func(ctx context.Context, q []byte) ([]byte, error) { return n.authMode.Answer(ctx, q) },
-		levelTopic:         n.offerLevel,
+		levelTopic:         n.opts.answerLevel,
 		diagnostics.Topic:  func(ctx context.Context, q []byte) ([]byte, error) { return n.diagnoser().Answer(ctx, q) },
 		peers.TopicSilent:  peers.AnswerSilent(func() liveness.SilentNotes { return n.monitor.Silent() }),
 		peers.TopicRenewed: peers.AnswerRenewed(func(refs []registry.LeaseRef) { n.monitor.Renewed(refs) }),

@@ -16,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/limits/memlimit"
 	"github.com/rollcall-io/rollcall/internal/protocol/contextpath"
 	"github.com/rollcall-io/rollcall/raftnode/store"
+	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // minElectionTimeout and nodeID are raftnode's rules, told here under the flags' names.
@@ -92,6 +93,10 @@ func (o Options) validateAddresses(add complain) {
 }
 
 func (o Options) validateCluster(add complain) {
+	if o.featureLevel() < command.MinServingLevel {
+		add("--max-feature-level %d: this version serves only from level %[2]d on, which 1.4.0 can read: "+
+			"set %[2]d to keep the way back to 1.4.0, or remove the setting", o.MaxFeatureLevel, command.MinServingLevel)
+	}
 	if o.BootstrapExpect < 0 {
 		add("--bootstrap-expect %d: must not be negative", o.BootstrapExpect)
 	}

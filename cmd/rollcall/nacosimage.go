@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -16,9 +15,6 @@ import (
 
 // Where the images of Nacos and of rollcall keep their data.
 const nacosVolume, ownVolume = "/home/nacos/data", "/data"
-
-// levelWithoutHold is the one feature level that has configurations and no hold on them.
-const levelWithoutHold = 8
 
 // followNacosImage applies the variables of Nacos' image to opts. It only reads. After an error the node must not start.
 func followNacosImage(flags *pflag.FlagSet, opts *server.Options, dev bool) (d nacosenv.Decision, err error) {
@@ -56,15 +52,6 @@ func followNacosImage(flags *pflag.FlagSet, opts *server.Options, dev bool) (d n
 	}
 	opts.AuthOff = !opts.Auth && (flags.Changed("auth") || d.OpenBy != "" || dev)
 	opts.GuardNacosAdmin = d.GuardAdmin
-	if opts.AwaitConfigImport && opts.MaxFeatureLevel == levelWithoutHold && !opts.NoConfigService {
-		problem := cli.Usagef("--max-feature-level %d has no empty-cluster protection, so a new cluster cannot wait for an import: "+
-			"remove the setting, or set --config-service=false", levelWithoutHold)
-		if node.Empty && !node.Joins {
-			err = errors.Join(err, problem)
-		} else { // it may belong to a cluster that has its configurations
-			d.Warnings = append(d.Warnings, problem.Error())
-		}
-	}
 	if _, missing := os.Stat(nacosVolume); missing == nil && !dev && filepath.Clean(opts.DataDir) == ownVolume {
 		d.Warnings = append(d.Warnings, fmt.Sprintf("%s is neither read nor written: mount a volume on %s, "+
 			"or the data is lost with the container", nacosVolume, ownVolume))

@@ -88,12 +88,6 @@ func TestNacosImage_CheckShowsEverythingAndWritesNothing(t *testing.T) {
 	checkCase{args: []string{"--data-dir", folderOf(t, "nacos-env.json", "{")}, code: 1, says: []string{"nacos-env.json is damaged"}}.run(t)
 }
 
-func TestNacosImage_RefusesALevelThatCannotWait(t *testing.T) {
-	database := map[string]string{"MYSQL_SERVICE_HOST": "db"}
-	checkCase{env: database, args: []string{"--max-feature-level=8"}, code: 2, says: []string{"cannot wait for an import"}}.run(t)
-	checkCase{env: database, args: []string{"--max-feature-level=8", "--config-service=false"}, says: []string{"are valid"}}.run(t)
-}
-
 func TestNacosImage_DoctorFailsUntilASettingDecides(t *testing.T) {
 	open := []string{"MODE=cluster"}
 	doctor := func(dir string, code int, result string, env ...string) {

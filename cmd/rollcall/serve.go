@@ -108,7 +108,7 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.DurationVar(&o.DeadMemberTimeout, "dead-member-timeout", o.DeadMemberTimeout,
 		"drop a member that is silent for this long, if three voters remain; 0 never does")
 	f.Uint32Var(&o.MaxFeatureLevel, "max-feature-level", o.MaxFeatureLevel,
-		"keep the cluster at this feature level, so that a downgrade stays possible; 0 sets no limit")
+		"keep the cluster at this feature level, 24 or higher, so that a downgrade stays possible; 0 sets no limit")
 	f.StringVar(&o.StateBudget, "state-budget", o.StateBudget,
 		"memory that the registry's state may take: a `size` such as 512MiB, off, or auto for about a third of the memory limit")
 	f.StringVar(&o.RequestMemory, "request-memory", o.RequestMemory,

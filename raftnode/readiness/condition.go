@@ -58,6 +58,9 @@ func (t *Tracker) missing() string {
 	if t.opts.Local.Raft() == nil {
 		return "no cluster yet, " + entry.Awaited()
 	}
+	if obstacle := t.levelObstacle(); obstacle != "" {
+		return obstacle
+	}
 	t.progress.mu.Lock()
 	target := t.progress.target
 	t.progress.mu.Unlock()

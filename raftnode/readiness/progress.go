@@ -10,7 +10,7 @@ import (
 
 // progress is what this node knows of the leader's and the other nodes' progress.
 type progress struct {
-	// caught tells that this node has once reached target as a voter; behind is the verdict of judge.
+	// caught tells that this node has once reached target while it was fit to serve; behind is the verdict of judge.
 	caught, behind atomic.Bool
 
 	mu      sync.Mutex
@@ -49,10 +49,10 @@ func (p *progress) word(resp *peerpb.ProgressResponse, asked time.Time) {
 
 // look compares with what is applied here. Without a word from a leader nothing becomes
 // more current, so that the lag of a node that is cut off grows.
-func (p *progress) look(applied uint64, voter bool) {
+func (p *progress) look(applied uint64, fit bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.target != 0 && applied >= p.target && voter {
+	if p.target != 0 && applied >= p.target && fit {
 		p.caught.Store(true)
 	}
 	// A busy follower may never have the newest index at the moment that it is told of it.
@@ -65,6 +65,13 @@ func (p *progress) look(applied uint64, voter bool) {
 	case p.owed == 0:
 		p.owed, p.owedAt = p.index, p.told
 	}
+}
+
+// reached reports whether applied is as far as a leader was at its first word.
+func (p *progress) reached(applied uint64) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.target != 0 && applied >= p.target
 }
 
 // startOver makes a removed node catch up anew if it is allowed back.

@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
+	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
@@ -40,6 +41,10 @@ type Options struct {
 	Peers    *transport.Peers
 	// Applied is the index of the last entry applied here.
 	Applied func() uint64
+	// Level is the feature level of the applied state.
+	Level func() uint32
+	// Warn logs a line, and limits how often it is repeated.
+	Warn func(message string, args ...any)
 	// Stopping tells whether the node is about to stop, Stalled whether its log store hangs.
 	Stopping, Stalled func() bool
 	// Members are the member records; Removed tells that the others refuse this node as removed.
@@ -70,6 +75,7 @@ type Tracker struct {
 	progress progress
 	restart  restart
 
+	hasMinLevel  atomic.Bool // as assess has last seen it, so that Ready takes no lock of the state
 	wrongClock   atomic.Bool // the result of judgeClock
 	clockChecked atomic.Bool // CheckClock has waited for the voters
 }
@@ -117,6 +123,7 @@ func (t *Tracker) Run(ctx context.Context) {
 			t.restart.asked.Store(asked || t.askedAll())
 		}
 		t.resumeIfLeaderless(ctx)
+		t.warnOfLevel()
 		pace := pollSlow
 		if !t.caughtUp() || t.progress.behind.Load() && v.ID != "" {
 			pace = pollFast
@@ -138,7 +145,9 @@ func (t *Tracker) assess() {
 	}
 	v, applied := t.opts.Observer.Load(), t.opts.Applied()
 	demoted := t.opts.Members().Get(t.opts.Local.Node).State == roster.Demoted
-	t.progress.look(applied, t.replicated() && (t.opts.Local.Votes() || demoted))
+	t.hasMinLevel.Store(t.opts.Level() >= command.MinServingLevel)
+	admitted := t.opts.Local.Votes() || demoted
+	t.progress.look(applied, admitted && t.replicated() && t.hasMinLevel.Load())
 	t.progress.judge(sight{now: time.Now(), applied: applied, follows: v.ID != "", lag: t.lag(v)},
 		max(minDoubt, 3*t.opts.ElectionTimeout))
 }

@@ -11,7 +11,7 @@ import (
 const restoreGap = 100_000_000
 
 // ErrLoneRestore refuses Raft's calls on a node that holds a restore which the cluster did not take.
-var ErrLoneRestore = errors.New("node holds a restore that the others lack: restore again, or wipe this node")
+var ErrLoneRestore = errors.New("node holds a restore that the others lack: stop it, empty its data directory and start it again")
 
 // loneRestore guards a node whose snapshot comes from raft.Restore on a leader that fell before the
 // majority had it. Raft keeps the old log beside that snapshot. It would append to the log and
@@ -19,8 +19,6 @@ var ErrLoneRestore = errors.New("node holds a restore that the others lack: rest
 type loneRestore struct {
 	// refusing is set while the leader's log is far behind this node's snapshot.
 	refusing atomic.Bool
-	// matched is the end of the last append that passed.
-	matched atomic.Uint64
 	// hidden is the last entry of the log if it is newer than a snapshot far ahead of it. An older
 	// version acknowledged it; Raft ignores it in elections.
 	hidden atomic.Pointer[EntryID]
@@ -37,12 +35,6 @@ func (t *Transport) Opened(log, snapshot EntryID) {
 // HoldsLoneRestore reports whether this node is known to hold a restore that the cluster lacks.
 func (t *Transport) HoldsLoneRestore() bool {
 	return t.lone.refusing.Load() && !t.opts.Local.IsRaftLeader()
-}
-
-// MayHoldLoneRestore is HoldsLoneRestore, but also true until a leader has matched an index that jumped.
-func (t *Transport) MayHoldLoneRestore() bool {
-	r := t.opts.Local.Raft()
-	return r != nil && r.State() != raft.Leader && r.LastIndex() > t.lone.matched.Load()+restoreGap
 }
 
 // refuseForLoneRestore responds with ErrLoneRestore to what such a node must not acknowledge. It
@@ -77,9 +69,6 @@ func (t *Transport) refuseForLoneRestore(rpc raft.RPC) bool {
 func (l *loneRestore) admits(req *raft.AppendEntriesRequest, last uint64) bool {
 	end := max(req.PrevLogEntry+uint64(len(req.Entries)), req.LeaderCommitIndex)
 	admitted := last <= end+restoreGap
-	if admitted {
-		l.matched.Store(end)
-	}
 	l.refusing.Store(!admitted)
 	return admitted
 }

@@ -106,6 +106,10 @@ const (
 	KindEnd Kind = 69
 )
 
+// MinServingLevel is the lowest feature level at which a node serves, which is that of release 1.4.0. Lower levels occur
+// only in stored data: Apply replays it by their rules, and the first leader then raises the level.
+const MinServingLevel = 24
+
 // LevelSessions is the feature level from which on sessions publish, and namespaces without
 // a record are forgotten with their last service; the level before it is 1. Levels are numbers of the replicated state, see FeatureLevel.
 const LevelSessions = 2

@@ -99,8 +99,8 @@ func (k *Keeper) Resume(ctx context.Context) (lag time.Duration, err error) {
 		return 0, err
 	}
 	switch {
-	case k.opts.State.FeatureLevel() < command.LevelRestore: // a restore is then applied before it is committed
-		return 0, fmt.Errorf("that needs feature level %d", command.LevelRestore)
+	case k.opts.State.FeatureLevel() < command.MinServingLevel:
+		return 0, fmt.Errorf("its data is below feature level %d", command.MinServingLevel)
 	case k.opts.State.Members().Get(k.opts.Local.Node).State == roster.Removed:
 		return 0, errors.New("it was removed")
 	}

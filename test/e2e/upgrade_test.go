@@ -24,7 +24,7 @@ import (
 // test/upgrade/run builds the earlier binary and sets these.
 var (
 	previous      = flag.String("previous", "", "the binary of an earlier version")
-	previousLevel = flag.Int("previous-level", command.LevelDiscards, "the highest feature level that it knows")
+	previousLevel = flag.Int("previous-level", command.MinServingLevel, "the highest feature level that it knows")
 )
 
 // Under writes and heartbeats: up with the feature level held, down again, then up without the

@@ -175,7 +175,7 @@ func TestCleanUp_ADeadNodeGoesOnceItIsReplacedAndMayReturn(t *testing.T) {
 
 func TestLevel_IsHeldByOneMemberAndRisesWithItsRemoval(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		hold := uint32(command.LevelDiscards)
+		hold := uint32(command.MinServingLevel)
 		c, n1, n2, n3 := startThree(t, func(o *server.Options) { o.MaxFeatureLevel = hold })
 		hold = 0
 		for _, m := range []*cluster.Member{n1, n2} {
@@ -185,7 +185,7 @@ func TestLevel_IsHeldByOneMemberAndRisesWithItsRemoval(t *testing.T) {
 		}
 		c.Until("the status names n3", func() bool {
 			a, err := n1.Call(http.MethodGet, "/api/v1/status", "")
-			return err == nil && strings.Contains(a.Body, fmt.Sprintf(`"featureLevel":%d,"levelWaitsFor":["n3"]`, command.LevelDiscards))
+			return err == nil && strings.Contains(a.Body, fmt.Sprintf(`"featureLevel":%d,"levelWaitsFor":["n3"]`, command.MinServingLevel))
 		})
 		n3.Stop()
 		c.Until("the removal", func() bool {

@@ -19,7 +19,7 @@ func anyHeldLevel(r *rand.Rand) uint32 {
 	if r.IntN(3) > 0 {
 		return 0
 	}
-	return command.LevelDiscards
+	return command.MinServingLevel
 }
 
 // withUpgrades adds the operation that lets a held level rise.

@@ -114,6 +114,11 @@ func (c *testCluster) waitFormed() {
 
 func (c *testCluster) start(i int) *testNode {
 	c.t.Helper()
+	return c.run(c.open(i))
+}
+
+func (c *testCluster) open(i int) *testNode {
+	c.t.Helper()
 	n := c.nodes[i]
 	n.fsm = newTestFSM()
 	n.fsm.storedLevel = n.storedLevel
@@ -122,6 +127,11 @@ func (c *testCluster) start(i int) *testNode {
 		c.t.Fatalf("open %s: %v", n.opts.NodeID, err)
 	}
 	n.up = true
+	return n
+}
+
+func (c *testCluster) run(n *testNode) *testNode {
+	c.t.Helper()
 	if err := n.Start(context.Background()); err != nil {
 		c.t.Fatalf("start %s: %v", n.opts.NodeID, err)
 	}

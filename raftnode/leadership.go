@@ -52,9 +52,9 @@ type leadership struct {
 	transfer *maintenance.Transfer
 	visible  *visibility.Tracker
 	peers    *transport.Peers
+	state    FSM
 	jobs     []LeaderJob
 
-	level      func() uint32   // the cluster's feature level
 	movedAddrs func() []string // where members may be that are not at their addresses
 	now        func() time.Time
 	checkClock func(context.Context)
@@ -75,7 +75,7 @@ func newLeadership(n *Node) *leadership {
 func (l *leadership) assemble(n *Node) {
 	l.observer, l.proposer, l.transfer, l.visible = n.observer, n.proposer, n.transfer, n.visible
 	l.peers = n.peers
-	l.level = n.fsm.FeatureLevel
+	l.state = n.fsm
 	l.movedAddrs = n.core.fallback
 	l.now = n.Now
 	l.checkClock = n.readiness.CheckClock

@@ -1,6 +1,7 @@
 package raftnode
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -20,11 +21,12 @@ const surveyTimeout = time.Second
 // reachMinLevel raises a new cluster, or one with old data, to at least command.MinServingLevel. It runs before the
 // term takes any command, so that no client meets an older rule of Apply.
 func (l *leadership) reachMinLevel(ctx context.Context, r *raft.Raft, term uint64) error {
-	if l.level() >= command.MinServingLevel {
+	if l.state.FeatureLevel() >= command.MinServingLevel {
 		return nil
 	}
 	servers := l.local.Servers()
-	level, err := firstLevel(servers, l.survey(ctx, servers))
+	isNew := l.state.ClusterID() == "" // the first established term names the cluster
+	level, err := firstLevel(servers, l.survey(ctx, servers), isNew)
 	if err != nil {
 		return err
 	}
@@ -42,41 +44,51 @@ type responses map[raft.ServerID]*peerpb.ProgressResponse
 //
 // The minimum itself needs only a majority, or one dead member would keep the cluster from ever serving. If that member
 // is older, it stops when it returns. An older voter that responds can still serve, and is asked to lead instead.
-func firstLevel(servers []raft.Server, said responses) (uint32, error) {
-	var voters, responding int
+//
+// A new cluster does not count silent members at all. It has no version to go back to, and its clients would lose their
+// copies of configurations if it served without the empty-cluster protection of the newer levels.
+func firstLevel(servers []raft.Server, said responses, isNew bool) (uint32, error) {
+	if err := checkVoters(servers, said); err != nil {
+		return 0, err
+	}
 	var levels []uint32
-	var older []raft.Server
 	for _, s := range servers {
-		response := said[s.ID]
-		levels = append(levels, response.GetLevel())
-		if s.Suffrage != raft.Voter {
-			continue
+		if response := said[s.ID]; response != nil || !isNew {
+			levels = append(levels, response.GetLevel())
 		}
-		voters++
-		if response == nil {
-			continue
-		}
-		responding++
-		if response.Level < command.MinServingLevel {
-			older = append(older, s)
-		}
-	}
-	if len(older) > 0 {
-		// One that is not ready may be stopping, and may just have handed the lead to this node.
-		ready := slices.IndexFunc(older, func(s raft.Server) bool { return said[s.ID].Ready })
-		return 0, &olderVoterError{older[max(ready, 0)]}
-	}
-	if responding <= voters/2 {
-		return 0, fmt.Errorf("feature level %d needs a majority, and %d of %d voters respond", command.MinServingLevel, responding, voters)
 	}
 	return max(slices.Min(levels), command.MinServingLevel), nil
+}
+
+// checkVoters returns an error unless a majority of the voters responds, and none of those is below command.MinServingLevel.
+func checkVoters(servers []raft.Server, said responses) error {
+	voters := slices.DeleteFunc(slices.Clone(servers), func(s raft.Server) bool { return s.Suffrage != raft.Voter })
+	responding := slices.DeleteFunc(slices.Clone(voters), func(s raft.Server) bool { return said[s.ID] == nil })
+	older := slices.DeleteFunc(slices.Clone(responding), func(s raft.Server) bool { return said[s.ID].Level >= command.MinServingLevel })
+	if len(older) > 0 {
+		return &olderVoterError{fittest(older, said)}
+	}
+	if len(responding) <= len(voters)/2 {
+		return fmt.Errorf("feature level %d needs a majority, and %d of %d voters respond", command.MinServingLevel, len(responding), len(voters))
+	}
+	return nil
+}
+
+// fittest is the voter that is furthest, since a transfer to one that cannot catch up fails. Those that are ready come
+// first: another may be stopping, and may just have handed the lead to this node.
+func fittest(voters []raft.Server, said responses) raft.Server {
+	ready := slices.DeleteFunc(slices.Clone(voters), func(s raft.Server) bool { return !said[s.ID].Ready })
+	if len(ready) > 0 {
+		voters = ready
+	}
+	return slices.MaxFunc(voters, func(a, b raft.Server) int { return cmp.Compare(said[a.ID].Applied, said[b.ID].Applied) })
 }
 
 // olderVoterError names the voter that must lead in place of this node.
 type olderVoterError struct{ voter raft.Server }
 
 func (e *olderVoterError) Error() string {
-	return fmt.Sprintf("this version needs feature level %d, and %s runs an older one or has a lower --max-feature-level",
+	return fmt.Sprintf("this version needs feature level %d, and %s runs an older version or has a lower --max-feature-level",
 		command.MinServingLevel, member.NodeOf(e.voter.ID))
 }
 

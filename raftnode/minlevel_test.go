@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
@@ -18,11 +19,13 @@ import (
 func TestFirstLevel(t *testing.T) {
 	type node struct {
 		level                     uint32
+		applied                   uint64
 		silent, nonVoter, unready bool
 	}
 	silent := node{silent: true}
 	for name, c := range map[string]struct {
 		nodes     []node
+		isNew     bool
 		level     uint32
 		successor raft.ServerID
 	}{
@@ -30,6 +33,9 @@ func TestFirstLevel(t *testing.T) {
 		"all respond":                   {nodes: []node{{level: 27}, {level: 26}, {level: 27}}, level: 26},
 		"one is held":                   {nodes: []node{{level: 27}, {level: 24}, {level: 27}}, level: 24},
 		"one is silent":                 {nodes: []node{{level: 27}, {level: 27}, silent}, level: 24},
+		"a founder is silent":           {nodes: []node{{level: 27}, {level: 26}, silent}, isNew: true, level: 26},
+		"two founders are silent":       {nodes: []node{{level: 27}, silent, silent}, isNew: true},
+		"an older voter lags":           {nodes: []node{{level: 27}, {level: 23, applied: 8}, {level: 23, applied: 9}}, successor: "n3"},
 		"two are silent":                {nodes: []node{{level: 27}, silent, silent}},
 		"half are silent":               {nodes: []node{{level: 27}, {level: 27}, silent, silent}},
 		"non-voters make no majority":   {nodes: []node{{level: 27}, {level: 27, nonVoter: true}, silent}},
@@ -49,11 +55,11 @@ func TestFirstLevel(t *testing.T) {
 					s.Suffrage = raft.Nonvoter
 				}
 				if !n.silent {
-					said[s.ID] = &peerpb.ProgressResponse{Level: n.level, Ready: !n.unready}
+					said[s.ID] = &peerpb.ProgressResponse{Level: n.level, Applied: n.applied, Ready: !n.unready}
 				}
 				servers = append(servers, s)
 			}
-			level, err := firstLevel(servers, said)
+			level, err := firstLevel(servers, said, c.isNew)
 			if level != c.level || (err == nil) != (c.level != 0) {
 				t.Errorf("level %d and %v, want %d", level, err, c.level)
 			}
@@ -104,6 +110,67 @@ func TestMinLevel_ANewClusterBeginsAtTheLevelThatAllKnow(t *testing.T) {
 			c.start(i)
 		}
 		wantServing(c, command.MinServingLevel+1)
+	})
+}
+
+func TestMinLevel_ANewClusterDoesNotStayLowForADeadFounder(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, 3, nil)
+		for i := range c.nodes {
+			c.start(i)
+		}
+		eventually(t, 20*time.Second, "two founders that run Raft", func() error {
+			if c.nodes[0].local.Raft() == nil || c.nodes[1].local.Raft() == nil {
+				return errors.New("not yet")
+			}
+			return nil
+		})
+		c.stop(2)
+		if level := c.nodes[0].fsm.FeatureLevel(); level != 1 {
+			t.Fatalf("the level was %d before the founder stopped", level)
+		}
+		wantServing(c, featureLevel)
+	})
+}
+
+// atMinLevel makes a leader take the level for high enough, as the earlier versions do.
+type atMinLevel struct{ FSM }
+
+func (atMinLevel) FeatureLevel() uint32 { return command.MinServingLevel }
+
+// startAsOlder starts a node that tells the others this level, and leads without raising the cluster's.
+func (c *testCluster) startAsOlder(i int, level uint32) *testNode {
+	n := c.open(i)
+	n.Node.opts.Level = level
+	n.leadership.state = atMinLevel{n.fsm}
+	return c.run(n)
+}
+
+func TestMinLevel_AnOlderVoterLeadsUntilItStops(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		c := stoppedOldCluster(t)
+		c.nodes[2].opts.ElectionTimeout = 5 * time.Second // so that it leads only by a transfer
+		older := c.startAsOlder(2, command.MinServingLevel-1)
+		neverServe(t, "--max-feature-level on n3", c.start(0), c.start(1))
+		if !older.local.IsRaftLeader() || older.fsm.FeatureLevel() != 4 {
+			t.Fatalf("the older voter leads: %t, at level %d", older.local.IsRaftLeader(), older.fsm.FeatureLevel())
+		}
+		c.stop(2)
+		wantServing(c, command.MinServingLevel)
+	})
+}
+
+func TestMinLevel_ANodeNamesTheSilentMemberThatAnOlderLeaderWaitsFor(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		c := stoppedOldCluster(t)
+		var log safeBuffer
+		c.nodes[1].opts.Log = hclog.New(&hclog.LoggerOptions{Output: &log})
+		c.nodes[1].opts.ElectionTimeout = 5 * time.Second
+		c.startAsOlder(0, command.MinServingLevel)
+		neverServe(t, "no response from n3", c.start(1))
+		if !strings.Contains(log.String(), "no response from n3") {
+			t.Errorf("its log does not say why it serves nobody:\n%s", log.String())
+		}
 	})
 }
 

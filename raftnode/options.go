@@ -101,6 +101,7 @@ type Options struct {
 	LogCacheBytes int
 
 	// Version and Level, the highest feature level that this node agrees to, are told to the others.
+	// Level must be at least command.MinServingLevel.
 	Version string
 	Level   uint32
 	// DeadMemberTimeout is the silence after which a leader drops a member; 0 means never.

@@ -52,7 +52,7 @@ func (n *Node) leadUpgrade(ctx context.Context, term uint64) {
 // raiseLevel is a leader's job: it raises the cluster's feature level to the highest that
 // all members know, those without a vote included, and ends once that is this node's own.
 // A member that does not answer holds the level back: it may be of an older version, and
-// would stop at the first entry that it cannot read. The term begins at command.MinServingLevel or above.
+// would stop at the first entry that it cannot read. The level is already at least command.MinServingLevel.
 func raiseLevel(ctx context.Context, term uint64, node levelNode, present func() uint32, own uint32, log hclog.Logger) {
 	pause := levelFirstPause
 	for present() < own {

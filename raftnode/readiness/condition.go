@@ -58,8 +58,8 @@ func (t *Tracker) missing() string {
 	if t.opts.Local.Raft() == nil {
 		return "no cluster yet, " + entry.Awaited()
 	}
-	if obstacle := t.levelObstacle(); obstacle != "" {
-		return obstacle
+	if obstacle := t.levelObstacle.Load(); obstacle != nil {
+		return *obstacle
 	}
 	t.progress.mu.Lock()
 	target := t.progress.target

@@ -13,11 +13,23 @@ import (
 // When all nodes are upgraded together, an older one may respond for a moment.
 const levelWarningAfter = 5 * time.Second
 
-// levelObstacle says which members keep the cluster below the level that this node needs. It is empty if none is known to.
-func (t *Tracker) levelObstacle() string {
-	if t.hasMinLevel.Load() {
-		return ""
+// judgeLevel reports whether the state is at a feature level that this version serves, and otherwise notes why not.
+// applied must be read before the call, so that the level is at least as new.
+func (t *Tracker) judgeLevel(applied uint64) bool {
+	if t.opts.Level() >= command.MinServingLevel {
+		t.levelObstacle.Store(nil)
+		return true
 	}
+	obstacle := t.describeLevelObstacle(applied)
+	t.levelObstacle.Store(obstacle)
+	if obstacle != nil && time.Since(t.started) >= levelWarningAfter {
+		t.opts.Warn("this node serves no clients", "reason", *obstacle)
+	}
+	return false
+}
+
+// describeLevelObstacle says which members keep the cluster below command.MinServingLevel. It is nil if none is known to.
+func (t *Tracker) describeLevelObstacle(applied uint64) *string {
 	var older, silent []string
 	for _, s := range t.opts.Local.Others() {
 		id := member.NodeOf(s.ID)
@@ -29,22 +41,15 @@ func (t *Tracker) levelObstacle() string {
 			older = append(older, id)
 		}
 	}
-	below := fmt.Sprintf("the cluster is below feature level %d, which this version needs", command.MinServingLevel)
-	if len(older) > 0 {
-		return fmt.Sprintf("%s: run 1.4.0 or later without a lower --max-feature-level on %s", below, strings.Join(older, ", "))
+	var cause string
+	switch {
+	case len(older) > 0:
+		cause = "an older version or a lower --max-feature-level on " + strings.Join(older, ", ")
+	case len(silent) > 0 && t.progress.reached(applied): // a leader of 1.4.0 needs every member to raise the level
+		cause = "no response from " + strings.Join(silent, ", ")
+	default:
+		return nil
 	}
-	// A leader of 1.4.0 raises the level only when every member responds.
-	if len(silent) > 0 && t.progress.reached(t.opts.Applied()) {
-		return fmt.Sprintf("%s: start or remove %s", below, strings.Join(silent, ", "))
-	}
-	return ""
-}
-
-func (t *Tracker) warnOfLevel() {
-	if time.Since(t.started) < levelWarningAfter {
-		return
-	}
-	if obstacle := t.levelObstacle(); obstacle != "" {
-		t.opts.Warn("this node serves no clients", "reason", obstacle)
-	}
+	return new(fmt.Sprintf("this version needs feature level %d, and the cluster stays below it (%s): see docs/upgrading.md#from-before-140",
+		command.MinServingLevel, cause))
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
@@ -75,7 +74,8 @@ type Tracker struct {
 	progress progress
 	restart  restart
 
-	hasMinLevel  atomic.Bool // as assess has last seen it, so that Ready takes no lock of the state
+	levelObstacle atomic.Pointer[string] // from judgeLevel, so that Ready takes no lock of the state
+
 	wrongClock   atomic.Bool // the result of judgeClock
 	clockChecked atomic.Bool // CheckClock has waited for the voters
 }
@@ -123,7 +123,6 @@ func (t *Tracker) Run(ctx context.Context) {
 			t.restart.asked.Store(asked || t.askedAll())
 		}
 		t.resumeIfLeaderless(ctx)
-		t.warnOfLevel()
 		pace := pollSlow
 		if !t.caughtUp() || t.progress.behind.Load() && v.ID != "" {
 			pace = pollFast
@@ -145,9 +144,9 @@ func (t *Tracker) assess() {
 	}
 	v, applied := t.opts.Observer.Load(), t.opts.Applied()
 	demoted := t.opts.Members().Get(t.opts.Local.Node).State == roster.Demoted
-	t.hasMinLevel.Store(t.opts.Level() >= command.MinServingLevel)
+	hasLevel := t.judgeLevel(applied)
 	admitted := t.opts.Local.Votes() || demoted
-	t.progress.look(applied, admitted && t.replicated() && t.hasMinLevel.Load())
+	t.progress.look(applied, admitted && t.replicated() && hasLevel)
 	t.progress.judge(sight{now: time.Now(), applied: applied, follows: v.ID != "", lag: t.lag(v)},
 		max(minDoubt, 3*t.opts.ElectionTimeout))
 }

@@ -47,7 +47,7 @@ func TestUpgrade_ANewNodeLeavesAClusterBelowItsLevelToTheOthers(t *testing.T) {
 		t.Errorf("%d writes failed on every node", failed)
 	}
 
-	// The message's advice also works with the new node in place. Only one node serves meanwhile, so writes may fail.
+	// The level also rises with the new node in place. Only one node serves meanwhile, so writes may fail.
 	restartAs(t, first, nil)
 	for _, n := range others {
 		restartAs(t, n, old)

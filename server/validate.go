@@ -94,8 +94,8 @@ func (o Options) validateAddresses(add complain) {
 
 func (o Options) validateCluster(add complain) {
 	if o.featureLevel() < command.MinServingLevel {
-		add("--max-feature-level %d: this version serves only from level %[2]d on, which 1.4.0 can read: "+
-			"set %[2]d to keep the way back to 1.4.0, or remove the setting", o.MaxFeatureLevel, command.MinServingLevel)
+		add("--max-feature-level %d: this version serves only from level %[2]d on. If the cluster is below that, "+
+			"first read docs/upgrading.md#from-before-140. Then remove the setting, or set %[2]d to keep the way back to 1.4.0", o.MaxFeatureLevel, command.MinServingLevel)
 	}
 	if o.BootstrapExpect < 0 {
 		add("--bootstrap-expect %d: must not be negative", o.BootstrapExpect)

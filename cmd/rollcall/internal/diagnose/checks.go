@@ -10,6 +10,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // Thresholds of the checks.
@@ -22,7 +24,7 @@ const (
 
 // examine judges what the members reported. It is a pure function.
 func examine(st status, d apiv1.Diagnostics) []finding {
-	findings := append(checkCluster(st, d), checkVersions(d.Nodes), checkClocks(d.Nodes))
+	findings := append(checkCluster(st, d), checkVersions(st, d.Nodes), checkClocks(d.Nodes))
 	findings = append(findings, checkLogTime(d.Nodes, st.Leader)...)
 	for _, n := range d.Nodes {
 		findings = append(findings, checkPeers(n)...)
@@ -45,6 +47,8 @@ func checkCluster(st status, d apiv1.Diagnostics) (findings []finding) {
 		advice = "do what " + st.ID + " says above"
 	case st.Leader == "":
 		advice = "start the members that are down and read their logs; if a majority is lost for good, see rollcall members recover --help"
+	case !st.Ready && !slices.ContainsFunc(st.Members, isDown):
+		advice = "do what " + st.ID + " says above"
 	case slices.ContainsFunc(st.passed, notReady), len(st.unreachable) == 0 && slices.ContainsFunc(st.Peers, notReady):
 		advice = "do what the nodes that are not ready say above"
 	}
@@ -63,9 +67,11 @@ func checkCluster(st status, d apiv1.Diagnostics) (findings []finding) {
 	return findings
 }
 
+func isDown(m apiv1.StatusMember) bool { return m.State == report.MemberDown }
+
 func notReady(n apiv1.Status) bool { return !n.Ready }
 
-func checkVersions(nodes []apiv1.NodeDiagnostics) finding {
+func checkVersions(st status, nodes []apiv1.NodeDiagnostics) finding {
 	f, versions := finding{Check: "versions", Result: passed}, map[string]string{}
 	for _, n := range nodes {
 		versions[n.ID], f.Detail = n.Version, "all run "+n.Version
@@ -73,6 +79,13 @@ func checkVersions(nodes []apiv1.NodeDiagnostics) finding {
 	if len(slices.Compact(slices.Sorted(maps.Values(versions)))) > 1 {
 		f.Result, f.Detail = warned, output.Cell(versions)
 		f.Advice = "finish the upgrade: new features stay off until all members run the new version"
+	}
+	// A node that is not ready may only be replaying its log, so its level counts only beside another version.
+	tooLow := st.FeatureLevel > 0 && st.FeatureLevel < command.MinServingLevel
+	if tooLow && (st.Ready || f.Result == warned) {
+		f.Result = warned
+		f.Detail += fmt.Sprintf("; the feature level is %d, and a node of this version serves only from %d on", st.FeatureLevel, command.MinServingLevel)
+		f.Advice = "before you restart a node with this version, read docs/upgrading.md#from-before-140"
 	}
 	return f
 }

@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -45,5 +46,33 @@ func TestExamine_EachFaultGivesOneFindingWithAdvice(t *testing.T) {
 		if got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
+	}
+}
+
+func TestCheckVersions_WarnsOfALevelThatThisVersionDoesNotServe(t *testing.T) {
+	same := []apiv1.NodeDiagnostics{{ID: "n1", Version: "v1"}, {ID: "n2", Version: "v1"}}
+	mixed := []apiv1.NodeDiagnostics{{ID: "n1", Version: "v2"}, {ID: "n2", Version: "v1"}}
+	for name, c := range map[string]struct {
+		asked apiv1.Status
+		nodes []apiv1.NodeDiagnostics
+		warns bool
+	}{
+		"before the upgrade":          {apiv1.Status{Ready: true, FeatureLevel: 23}, same, true},
+		"through the upgraded node":   {apiv1.Status{FeatureLevel: 23}, mixed, true},
+		"a node that replays its log": {apiv1.Status{FeatureLevel: 1}, same, false},
+		"an upgrade from level 24":    {apiv1.Status{Ready: true, FeatureLevel: 24}, mixed, false},
+	} {
+		f := checkVersions(status{Status: c.asked}, c.nodes)
+		if warns := f.Result == warned && strings.Contains(f.Advice, "from-before-140"); warns != c.warns {
+			t.Errorf("%s: %+v", name, f)
+		}
+	}
+}
+
+func TestCheckCluster_SendsNobodyToStartMembersThatRun(t *testing.T) {
+	asked := apiv1.Status{ID: "n1", Leader: "n2", Members: []apiv1.StatusMember{{ID: "n1", State: "STARTING"}, {ID: "n2", State: "UP"}}}
+	findings := checkCluster(status{Status: asked, Problems: []string{"n1 is not ready"}}, apiv1.Diagnostics{})
+	if len(findings) != 1 || findings[0].Advice != "do what n1 says above" {
+		t.Errorf("got %+v", findings)
 	}
 }

@@ -62,12 +62,28 @@ func render(t *output.Text, list apiv1.Members) {
 			output.Age(m.LastContact), output.Age(m.Since))
 		t.Name(m.ID)
 	}
-	q, verdict := list.Quorum, "no quorum"
-	if q.CanLose >= 0 {
-		verdict = fmt.Sprintf("can lose %d more", q.CanLose)
-	}
+	q := list.Quorum
 	t.Line("")
-	t.Line("%d of %s healthy, %d needed: %s", q.Healthy, output.Count(q.Voters, "voter"), q.Needed, verdict)
+	t.Line("%d of %s healthy, %d needed: %s", q.Healthy, output.Count(q.Voters, "voter"), q.Needed, verdict(list))
+}
+
+// verdict says what the count of healthy voters means. One that is not ready still votes, so writes may go on without
+// enough healthy ones, and "no quorum" would invite a recovery.
+func verdict(list apiv1.Members) string {
+	if list.Quorum.CanLose >= 0 {
+		return fmt.Sprintf("can lose %d more", list.Quorum.CanLose)
+	}
+	responding, led := 0, false
+	for _, m := range list.Items {
+		if m.Voter && m.Reachable {
+			responding++
+			led = led || m.Leader
+		}
+	}
+	if led && responding >= list.Quorum.Needed {
+		return "too few, but a majority still votes; rollcall status says why some are not ready"
+	}
+	return "no quorum"
 }
 
 func role(m apiv1.Member) string {

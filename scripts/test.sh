@@ -56,7 +56,7 @@ with_detector() {
 # costly, so this leaves out the commands and the largest suites. The other cluster suites still run fsm, httpapi and server.
 core_packages() {
   local costly=(./cmd/... ./examples/... ./fsm ./httpapi ./server ./test/{arch,e2e,faults,internal,perf,powercut}/...
-    ./test/integration/{api,consensus,grpc,leases,requests,restart})
+    ./test/integration/{api,consensus,grpc,leases,releases,requests,restart})
   go list -f '{{.ImportPath}} {{.Dir}}' ./... | while read -r package folder; do
     if [[ $package == */test/integration/* ]] || grep -qE '^[[:space:]]*go .*\(|\.Go\(|"sync(/atomic)?"' "$folder"/*.go; then
       echo "$package"

@@ -4,6 +4,7 @@
 //	consensus  what nodes answer while they cannot hear each other
 //	leases     who beats stays, who is silent leaves, under load and elections too
 //	push       what subscribers and watchers hear
+//	releases   the data directories and backups of every release
 //	requests   one request at a time, accounts among them; scripts in testdata
 //	restart    snapshots, starts and stops, and who is a member
 //

@@ -15,9 +15,6 @@ import (
 	"github.com/rollcall-io/rollcall/test/wait"
 )
 
-// manifestsLevel is the first feature level whose releases all have manifests.
-const manifestsLevel = 4
-
 // Each restart must rejoin members of both versions; the earlier one takes the mark for a part of the secret.
 func TestUpgrade_SecretWithAByteOrderMark(t *testing.T) {
 	t.Parallel()
@@ -40,14 +37,11 @@ func TestUpgrade_SecretWithAByteOrderMark(t *testing.T) {
 type workplace struct {
 	t         *testing.T
 	dir, addr string
-	env       []string
-	password  string // of admin, if the node has accounts
 }
 
 func (w workplace) command(program string, args ...string) *exec.Cmd {
 	cmd := exec.Command(program, args...)
 	cmd.Dir, cmd.Env = w.dir, []string{"HOME=" + filepath.Join(w.dir, "home"), "ROLLCALL_ADDR=" + w.addr}
-	cmd.Env = append(cmd.Env, w.env...)
 	return cmd
 }
 

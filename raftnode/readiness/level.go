@@ -30,6 +30,10 @@ func (t *Tracker) judgeLevel(applied uint64) bool {
 
 // describeLevelObstacle says which members keep the cluster below command.MinServingLevel. It is nil if none is known to.
 func (t *Tracker) describeLevelObstacle(applied uint64) *string {
+	follows := t.opts.Observer.Load().ID != ""
+	if follows && !t.progress.reached(applied) { // the level may be in the entries that are still to come
+		return nil
+	}
 	var older, silent []string
 	for _, s := range t.opts.Local.Others() {
 		id := member.NodeOf(s.ID)
@@ -45,7 +49,7 @@ func (t *Tracker) describeLevelObstacle(applied uint64) *string {
 	switch {
 	case len(older) > 0:
 		cause = "an older version or a lower --max-feature-level on " + strings.Join(older, ", ")
-	case len(silent) > 0 && t.progress.reached(applied): // a leader of 1.4.0 needs every member to raise the level
+	case len(silent) > 0 && follows: // a leader of 1.4.0 needs every member to raise the level
 		cause = "no response from " + strings.Join(silent, ", ")
 	default:
 		return nil

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/testkit/tarzst"
 )
 
 // size is the number of nodes in a run.
@@ -26,6 +28,13 @@ func (s size) String() string {
 		return "one"
 	}
 	return "three"
+}
+
+func (s size) other() size {
+	if s == one {
+		return three
+	}
+	return one
 }
 
 // The names below the folder of a run.
@@ -95,7 +104,7 @@ func allReleases(t *testing.T) []release {
 
 func load(t *testing.T, version string, s size) *fixture {
 	t.Helper()
-	archive, err := unpack(archivePath(version))
+	archive, err := tarzst.Unpack(archivePath(version))
 	if err != nil {
 		t.Fatalf("%v; if the release is new, record it as docs/releasing.md says", err)
 	}

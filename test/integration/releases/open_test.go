@@ -62,7 +62,7 @@ func TestStoppedNodes_OpenWhole(t *testing.T) {
 // Each backup goes into a cluster of the other size.
 func TestBackups_RestoreWholeIntoANewCluster(t *testing.T) {
 	eachRun(t, nativeLevel, func(t *testing.T, f *fixture) {
-		s := empty(t, f, one+three-f.size)
+		s := empty(t, f, f.size.other())
 		s.start(s.Members()...)
 		s.awaitHighestLevel()
 		s.restore(plainBackup(t, f))

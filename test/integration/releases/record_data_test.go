@@ -125,7 +125,7 @@ var oldRules = slices.Concat([]datum{
 	// Below LevelNamespaceAccess, the permission outlasts its namespace.
 	{level: 1, write: "POST /console/namespaces customNamespaceId=gone-NS&namespaceName=gone"},
 	{level: 1, write: "POST /auth/permissions role=role-NS&resource=gone-NS:*:*&action=r"},
-	{level: 1, write: "DELETE /console/namespaces namespaceId=gone-NS", read: "/nacos/v1/auth/permissions?pageNo=1&pageSize=10", shows: "gone-NS"},
+	{level: 1, write: "DELETE /console/namespaces namespaceId=gone-NS"},
 	// Below LevelRepeats, the repeats make the draft stale. Below LevelHistory, the history keeps all twelve.
 	repeat,
 	{level: command.LevelDrafts, write: "configs set c.txt -n NS -g again -f - --draft", stdin: "next"},

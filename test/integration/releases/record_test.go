@@ -13,6 +13,7 @@ import (
 
 	"filippo.io/age"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/tarzst"
 	"github.com/rollcall-io/rollcall/registry/command"
 )
 
@@ -43,7 +44,7 @@ func TestRecord(t *testing.T) {
 	for _, s := range sizes {
 		must(t, writeContents(contentsPath(*recordRelease, s), contents[s]))
 	}
-	must(t, pack(archivePath(*recordRelease), os.DirFS(tree)))
+	must(t, tarzst.Pack(archivePath(*recordRelease), os.DirFS(tree)))
 }
 
 func levelOf(t *testing.T, version string) uint32 {

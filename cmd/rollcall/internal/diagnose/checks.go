@@ -71,6 +71,9 @@ func isDown(m apiv1.StatusMember) bool { return m.State == report.MemberDown }
 
 func notReady(n apiv1.Status) bool { return !n.Ready }
 
+// levelPage says how to upgrade a cluster below command.MinServingLevel. A node that waits for that level names it too.
+const levelPage = "docs/upgrading.md#from-before-140"
+
 func checkVersions(st status, nodes []apiv1.NodeDiagnostics) finding {
 	f, versions := finding{Check: "versions", Result: passed}, map[string]string{}
 	for _, n := range nodes {
@@ -80,12 +83,12 @@ func checkVersions(st status, nodes []apiv1.NodeDiagnostics) finding {
 		f.Result, f.Detail = warned, output.Cell(versions)
 		f.Advice = "finish the upgrade: new features stay off until all members run the new version"
 	}
-	// A node that is not ready may only be replaying its log, so its level counts only beside another version.
-	tooLow := st.FeatureLevel > 0 && st.FeatureLevel < command.MinServingLevel
-	if tooLow && (st.Ready || f.Result == warned) {
+	// The level of a node that is not ready says nothing, since it may be replaying its log.
+	tooLow := st.Ready && st.FeatureLevel < command.MinServingLevel
+	if tooLow || strings.Contains(st.NotReady, levelPage) {
 		f.Result = warned
-		f.Detail += fmt.Sprintf("; the feature level is %d, and a node of this version serves only from %d on", st.FeatureLevel, command.MinServingLevel)
-		f.Advice = "before you restart a node with this version, read docs/upgrading.md#from-before-140"
+		f.Detail += fmt.Sprintf("; the feature level is %d, and versions after 1.4.0 serve only from %d on", st.FeatureLevel, command.MinServingLevel)
+		f.Advice = "before you restart a node with a version after 1.4.0, read " + levelPage
 	}
 	return f
 }

@@ -58,8 +58,8 @@ func TestCheckVersions_WarnsOfALevelThatThisVersionDoesNotServe(t *testing.T) {
 		warns bool
 	}{
 		"before the upgrade":          {apiv1.Status{Ready: true, FeatureLevel: 23}, same, true},
-		"through the upgraded node":   {apiv1.Status{FeatureLevel: 23}, mixed, true},
-		"a node that replays its log": {apiv1.Status{FeatureLevel: 1}, same, false},
+		"through the upgraded node":   {apiv1.Status{FeatureLevel: 23, NotReady: "see " + levelPage}, mixed, true},
+		"a node that replays its log": {apiv1.Status{FeatureLevel: 1}, mixed, false},
 		"an upgrade from level 24":    {apiv1.Status{Ready: true, FeatureLevel: 24}, mixed, false},
 	} {
 		f := checkVersions(status{Status: c.asked}, c.nodes)

@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
 // Commands returns the members command with its subcommands.
@@ -67,20 +68,21 @@ func render(t *output.Text, list apiv1.Members) {
 	t.Line("%d of %s healthy, %d needed: %s", q.Healthy, output.Count(q.Voters, "voter"), q.Needed, verdict(list))
 }
 
-// verdict says what the count of healthy voters means. One that is not ready still votes, so writes may go on without
+// verdict says what the count of healthy voters means. One that is starting already votes, so writes may go on without
 // enough healthy ones, and "no quorum" would invite a recovery.
 func verdict(list apiv1.Members) string {
 	if list.Quorum.CanLose >= 0 {
 		return fmt.Sprintf("can lose %d more", list.Quorum.CanLose)
 	}
-	responding, led := 0, false
+	storing, led := 0, false
 	for _, m := range list.Items {
-		if m.Voter && m.Reachable {
-			responding++
+		stores := m.Healthy || m.Condition == roster.Starting.String()
+		if m.Voter && stores {
+			storing++
 			led = led || m.Leader
 		}
 	}
-	if led && responding >= list.Quorum.Needed {
+	if led && storing >= list.Quorum.Needed {
 		return "too few, but a majority still votes; rollcall status says why some are not ready"
 	}
 	return "no quorum"

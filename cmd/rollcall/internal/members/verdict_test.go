@@ -8,16 +8,18 @@ import (
 )
 
 func TestVerdict_NoQuorumMeansThatNoLeaderHasAMajority(t *testing.T) {
-	leader := apiv1.Member{Voter: true, Reachable: true, Leader: true}
-	starting := apiv1.Member{Voter: true, Reachable: true}
+	leader := apiv1.Member{Voter: true, Reachable: true, Healthy: true, Leader: true}
+	starting := apiv1.Member{Voter: true, Reachable: true, Condition: "starting"}
+	behind := apiv1.Member{Voter: true, Reachable: true, Condition: "left_behind"}
 	down := apiv1.Member{Voter: true}
 	for name, c := range map[string]struct {
 		items []apiv1.Member
 		want  string
 	}{
-		"a starting voter completes the majority": {[]apiv1.Member{leader, starting, down}, "a majority still votes"},
-		"the leader is alone":                     {[]apiv1.Member{leader, down, down}, "no quorum"},
-		"nobody leads":                            {[]apiv1.Member{starting, starting, down}, "no quorum"},
+		"a starting voter completes the majority":    {[]apiv1.Member{leader, starting, down}, "a majority still votes"},
+		"the leader is alone":                        {[]apiv1.Member{leader, down, down}, "no quorum"},
+		"a voter that is left behind stores nothing": {[]apiv1.Member{leader, behind, down}, "no quorum"},
+		"nobody leads":                               {[]apiv1.Member{starting, starting, down}, "no quorum"},
 	} {
 		list := apiv1.Members{Items: c.items}
 		list.Quorum.Needed = 2

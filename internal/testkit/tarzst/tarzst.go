@@ -1,4 +1,5 @@
-package releases
+// Package tarzst keeps a tree of test files in one compressed archive.
+package tarzst
 
 import (
 	"archive/tar"
@@ -12,9 +13,9 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// pack writes the files of a tree without their owners and times. Nodes hold nearly equal files, which tar
+// Pack writes the files of a tree without their owners and times. Nodes hold nearly equal files, which tar
 // lets the compression find, and zip would not.
-func pack(path string, tree fs.FS) error {
+func Pack(path string, tree fs.FS) error {
 	var plain bytes.Buffer
 	archive := tar.NewWriter(&plain)
 	err := fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
@@ -43,8 +44,8 @@ func pack(path string, tree fs.FS) error {
 	return os.WriteFile(path, encoder.EncodeAll(plain.Bytes(), nil), 0o644)
 }
 
-// unpack reads what pack has written into memory.
-func unpack(path string) (fs.FS, error) {
+// Unpack reads what Pack has written into memory.
+func Unpack(path string) (fs.FS, error) {
 	packed, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err

@@ -81,8 +81,8 @@ var operatorData = []datum{
 	{level: nativeLevel, write: "drain db 127.0.0.1:2 -n NS --for 24h --reason repair --yes", read: "/api/v1/overrides?namespace=NS", shows: "repair"},
 	{level: nativeLevel, read: "/api/v1/events" + nativeDB + "&ip=127.0.0.1&port=2", shows: "repair"},
 	{level: command.LevelQuotas, write: "quotas set NS --instances 5000", read: "/api/v1/quotas", shows: "5000"},
-	{level: command.LevelMinimums, write: "services set db -n NS --min-instances 2", read: "/api/v1/service" + nativeDB, shows: "minInstances"},
 	{level: command.LevelStandingDrains, write: "drain -n NS -m zone=a --reason power --yes", read: "/api/v1/standing-drains?namespace=NS", shows: "power"},
+	{level: command.LevelMinimums, write: "services set db -n NS --min-instances 2", read: "/api/v1/service" + nativeDB, shows: "minInstances"},
 	{level: command.LevelFallbacks, write: "namespaces set NS --fallback public --yes", read: "/api/v1/namespaces", shows: "fallbacks"},
 }
 

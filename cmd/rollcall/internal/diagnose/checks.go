@@ -87,7 +87,7 @@ func checkVersions(st status, nodes []apiv1.NodeDiagnostics) finding {
 	tooLow := st.Ready && st.FeatureLevel < command.MinServingLevel
 	if tooLow || strings.Contains(st.NotReady, levelPage) {
 		f.Result = warned
-		f.Detail += fmt.Sprintf("; the feature level is %d, and versions after 1.4.0 serve only from %d on", st.FeatureLevel, command.MinServingLevel)
+		f.Detail += fmt.Sprintf("; the feature level is below %d, which versions after 1.4.0 need", command.MinServingLevel)
 		f.Advice = "before you restart a node with a version after 1.4.0, read " + levelPage
 	}
 	return f

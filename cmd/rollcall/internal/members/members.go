@@ -76,8 +76,8 @@ func verdict(list apiv1.Members) string {
 	}
 	storing, led := 0, false
 	for _, m := range list.Items {
-		stores := m.Healthy || m.Condition == roster.Starting.String()
-		if m.Voter && stores {
+		shutOut := m.Condition == roster.LeftBehind.String() || m.Condition == roster.Expelled.String()
+		if m.Voter && m.Reachable && !shutOut {
 			storing++
 			led = led || m.Leader
 		}

@@ -180,7 +180,7 @@ func (r *recorder) saveBackup() {
 	}
 	line := "backup save saved"
 	if isEncrypted(r.Level, r.size) {
-		key, err := age.GenerateX25519Identity()
+		key, err := age.GenerateHybridIdentity()
 		must(r.t, err)
 		r.save(backupKeyFile, []byte(key.String()+"\n"))
 		line += " --recipient " + key.Recipient().String()

@@ -96,13 +96,10 @@ async function append(person, line, text) {
   await person.page.keyboard.type(text);
 }
 
-for (const [words, details] of [
-  [en, {}],
-  [zh, daily],
-])
+for (const words of [en, zh])
   test(
     `two people take a change to all clients in ${words.locale}`,
-    details,
+    daily,
     async ({ browser, watch, cluster, listen }) => {
       const key = { namespace: words.locale, dataId: 'orders.yaml' };
       const text = (size, queue = 1) => `size: ${size}\nqueue: ${queue}\npassword: hunter2\n`;

@@ -109,9 +109,9 @@ require (
 	golang.org/x/time v0.16.0
 	// Tests: loads packages for the checks of imports and types.
 	golang.org/x/tools v0.54.0
-	// Calls between nodes, and the gRPC port of Nacos 2. grpcapi/internal/wire calls private methods of its server stream,
+	// Calls between nodes, and the gRPC port of Nacos 2. internal/grpcapi/internal/wire calls private methods of its server stream,
 	// and depends on when it frees a buffer. For an update, read the changes to its internal/transport, set builtFor in
-	// grpcapi/internal/wire/check.go, and run `make flood`.
+	// internal/grpcapi/internal/wire/check.go, and run `make flood`.
 	google.golang.org/grpc v1.86.0
 	// The messages of gRPC, and the wire format of log entries and snapshots.
 	google.golang.org/protobuf v1.36.12

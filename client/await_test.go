@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/client"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
 	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/cluster"
-	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
 func TestRegistrar_WaitsForConsumersAndThenDrains(t *testing.T) {

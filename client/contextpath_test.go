@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/client"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 func TestContextPath_OfARealNodeOnBothProtocols(t *testing.T) {

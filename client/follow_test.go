@@ -15,7 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/client"
 	"github.com/rollcall-io/rollcall/client/fake"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/wait"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
 // up is a healthy instance of orders.

@@ -11,13 +11,13 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/client"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
+	"github.com/rollcall-io/rollcall/internal/testkit/freeport"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/cluster"
-	"github.com/rollcall-io/rollcall/test/freeport"
-	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // target is a registry and the protocol to use with it. Each protocol has a namespace of its name.

@@ -17,7 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/client"
 	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/wait"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
 // protocol are scenarios that hold against every server of the protocol.

@@ -12,7 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/client/fake"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/wait"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
 // A living instance used to stop beating, and expired, because of one bad update.

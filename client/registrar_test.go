@@ -16,7 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/client"
 	"github.com/rollcall-io/rollcall/client/fake"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/wait"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
 func registrar(t *testing.T, c *client.Client, tweak func(*client.RegistrarOptions)) *client.Registrar {

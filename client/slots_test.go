@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/client"
-	"github.com/rollcall-io/rollcall/test/wait"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
 // A service that found no stream free stayed without one for good, also when all others

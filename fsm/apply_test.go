@@ -9,8 +9,8 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/apply"
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/codec"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 func TestRegister_KeepsIDAndLeaseOfAnInstance(t *testing.T) {

@@ -3,7 +3,7 @@ package fsm
 import (
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 // eventBook counts events and keeps the last reason.

@@ -3,8 +3,8 @@ package fsm
 import (
 	"testing"
 
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // slowProvider registers the address of publish("c1", 80) by heartbeats, with a long heartbeat timeout and no delete timeout.

@@ -3,8 +3,8 @@ package fsm
 import (
 	"pgregory.net/rapid"
 
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // genClaimsCommand draws the commands and fields of command.LevelClaims.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 func richHeldReads(t testing.TB) *node {

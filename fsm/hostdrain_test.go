@@ -3,8 +3,8 @@ package fsm
 import (
 	"testing"
 
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 func hostKeys(services ...string) (keys []registry.InstanceKey) {

@@ -4,12 +4,12 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/fsm/table"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/explain"
+	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/explain"
-	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 // Inspector reads what operators ask about: overrides, the timeline and explanations. Its methods

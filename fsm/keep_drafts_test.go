@@ -5,8 +5,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec/lineage"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 func TestLevels_ARestoreKeeps(t *testing.T) {

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/codec/lineage"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // drainCase is one way to take the instance at drainedKey out of its list and to put it back.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 func TestLevels_Configurations(t *testing.T) {

@@ -3,9 +3,9 @@ package fsm
 import (
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // fromLevel checks both sides of a condition on the feature level: a rule holds on an empty node at its

@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // model is a second, naive statement of what the commands about instances mean: maps,

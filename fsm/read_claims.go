@@ -1,8 +1,8 @@
 package fsm
 
 import (
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // HidesOldClaims reports whether the end of a session would remove no instance, but would show other values

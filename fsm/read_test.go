@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/fsm/state"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 func TestReads_AllocateNothing(t *testing.T) {

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 func TestEdit_ThatRepeatsTheClientsValuesClearsAnEarlierOneFromItsLevel(t *testing.T) {

@@ -3,7 +3,7 @@ package fsm
 import (
 	"testing"
 
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 func TestFSM_DeletedStampIsThatOfTheLastServiceThatLeft(t *testing.T) {

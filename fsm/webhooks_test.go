@@ -10,9 +10,9 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 var subscribeAll = outbox.Subscribe{Name: "all", Filter: outbox.Filter{Kinds: outbox.AllKinds}}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/health/checkpoint"
-	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 )
 
 func TestBeat_OfAListedLeaseIsAnsweredWhenOthersKnow(t *testing.T) {

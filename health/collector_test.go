@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/health/forward"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 )
 
 func TestCollector_NoLeaderGate(t *testing.T) {

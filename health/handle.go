@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/health/forward"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 )
 
 // applyPatience bounds the wait for the sender's applied index. It is shorter than the

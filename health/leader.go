@@ -10,8 +10,8 @@ import (
 	"github.com/rollcall-io/rollcall/health/lease"
 	"github.com/rollcall-io/rollcall/health/probe"
 	"github.com/rollcall-io/rollcall/health/propose"
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 )
 
 // leaderTerm is one term of this node as the leader: the table and the work done on it.

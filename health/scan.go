@@ -7,7 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/health/checkpoint"
 	"github.com/rollcall-io/rollcall/health/lease"
-	"github.com/rollcall-io/rollcall/registry/report"
+	"github.com/rollcall-io/rollcall/internal/registry/report"
 )
 
 // scanLoop scans at each interval until ctx ends. It never waits for a proposal, so that

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/rollcall-io/rollcall/health/forward"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // WaitingClaims is what a State may offer besides: with it, heartbeats keep a claim alive that

@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 // others are the nodes that this one can reach, but itself.

@@ -7,11 +7,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/security/anonymous"
+	"github.com/rollcall-io/rollcall/internal/security/auth"
 )
 
 // optionalWait bounds the wait for a password's turn where no login is needed.

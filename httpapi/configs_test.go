@@ -18,7 +18,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
-	"github.com/rollcall-io/rollcall/registry/roster"
+	"github.com/rollcall-io/rollcall/internal/registry/roster"
 )
 
 const configsPath = "/nacos/v1/cs/configs"

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/auth"
-	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
+	"github.com/rollcall-io/rollcall/internal/security/auth"
 )
 
 var updateContract = flag.Bool("update", false, "write what the server answers into testdata/contract")

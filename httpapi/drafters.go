@@ -5,12 +5,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/config/draft"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
+	"github.com/rollcall-io/rollcall/internal/security/auth"
 	"github.com/rollcall-io/rollcall/internal/security/signin"
-	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // The owner of a draft begins with one of these. A person from a directory or a provider goes by issuer and subject,

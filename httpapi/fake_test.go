@@ -10,14 +10,14 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/crypto/bcrypt"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/jsonscan"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
+	"github.com/rollcall-io/rollcall/internal/registry/report"
 	"github.com/rollcall-io/rollcall/internal/security/anonymous"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/account"
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/registry/liveness"
-	"github.com/rollcall-io/rollcall/registry/report"
+	"github.com/rollcall-io/rollcall/internal/security/auth"
 )
 
 // fake is a one-node registry without a log: it applies commands at once. It stands for

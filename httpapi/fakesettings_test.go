@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/config/dependents"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/account"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // fakeSettings is the part of the fake's state that is about no service.

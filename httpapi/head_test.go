@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // HEAD was 404 on the probes, of which some load balancers ask nothing else, and 501 on the

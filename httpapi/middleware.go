@@ -12,7 +12,7 @@ import (
 	v2 "github.com/rollcall-io/rollcall/httpapi/v2"
 	"github.com/rollcall-io/rollcall/internal/observe/tracing"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // adapt makes a route's handler one of gin's: it runs it and writes the error that it

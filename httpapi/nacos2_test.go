@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // v1Request sends "METHOD PATH" to the v1 API and returns "STATUS BODY".

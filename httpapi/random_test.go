@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 func randomRequests() int { return longform.Either(3000, 10_000) }

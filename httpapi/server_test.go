@@ -18,9 +18,9 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 )
 
 const (
@@ -55,7 +55,7 @@ func wantAnswer(t *testing.T, w *httptest.ResponseRecorder, status int, body str
 // without a row fails here.
 func TestErrorTable_Complete(t *testing.T) {
 	t.Parallel()
-	file, err := parser.ParseFile(token.NewFileSet(), "../registry/errors.go", nil, 0)
+	file, err := parser.ParseFile(token.NewFileSet(), "../internal/registry/errors.go", nil, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 // The list holds the subscribers of one service, where the query that finds them matches

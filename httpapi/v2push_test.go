@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 )
 
 // Who asks for a list of the open API with a port is pushed what happens, as by v1.

@@ -11,8 +11,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 	"github.com/rollcall-io/rollcall/raftnode/maintenance"
-	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // A check is an entry too: when it counted as a change, an idle cluster wrote an entry an

@@ -11,8 +11,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/raftnode/member"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // surveyTimeout is how long a leader below command.MinServingLevel waits for a silent member.

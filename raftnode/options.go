@@ -15,14 +15,14 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/limits/admission"
 	"github.com/rollcall-io/rollcall/internal/observe/tracing"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
+	"github.com/rollcall-io/rollcall/internal/registry/roster"
 	"github.com/rollcall-io/rollcall/raftnode/maintenance"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 	"github.com/rollcall-io/rollcall/raftnode/store"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/registry/liveness"
-	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
 // Exit codes that Options.Fatal is given.

@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/raftnode/internal/pastindex"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/raftnode/member"
@@ -21,7 +22,6 @@ import (
 	"github.com/rollcall-io/rollcall/raftnode/readindex"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
 	"github.com/rollcall-io/rollcall/raftnode/visibility"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // server answers the calls of other nodes.

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/freeport"
-	"github.com/rollcall-io/rollcall/test/wait"
+	"github.com/rollcall-io/rollcall/internal/testkit/freeport"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
 // calmElection is for tests in real time: no busy machine stands still for so long.

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/registry/roster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
 // crash stops a node and takes away the snapshot that only an orderly stop makes.

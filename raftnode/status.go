@@ -8,10 +8,10 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
+	"github.com/rollcall-io/rollcall/internal/registry/report"
+	"github.com/rollcall-io/rollcall/internal/registry/roster"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
-	"github.com/rollcall-io/rollcall/registry/report"
-	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
 // Status is what an operator wants to know of a node. It is a copy.

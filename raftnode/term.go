@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/raftnode/proposer"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // establish proposes the first command of the term and waits until it is applied:

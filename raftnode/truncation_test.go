@@ -11,8 +11,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 	"github.com/rollcall-io/rollcall/raftnode/store"
-	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // fullDisk is a log store that fails a number of appends and deletions.

@@ -44,7 +44,7 @@ git ls-files -z --cached --others --exclude-standard -- '*.md' '*.png' '*.svg' |
 done | tar -c --null -T - | tar -x -C "$work"
 mv "$work/docs/zh" "$work/docs/chinese" # for one search index; see scripts/site/search.js
 mkdir "$work/public"
-cp console/web/src/app/logo.svg "$work/public"
+cp internal/console/web/src/app/logo.svg "$work/public"
 "$tools/node_modules/.bin/vitepress" build "$work"
 mkdir -p bin
 rm -rf bin/site

@@ -29,4 +29,4 @@ go list -m -f '{{.Path}} {{.Version}} {{.Dir}}' $modules | while read -r path ve
   licences "$path $version" "$dir" 4
 done
 heading "the web console"
-gzip -dc console/dist/assets/licenses.txt.gz
+gzip -dc internal/console/dist/assets/licenses.txt.gz

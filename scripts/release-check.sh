@@ -22,7 +22,7 @@ computing=(
   "route-memory"
   "plan-model SEEDS=20"
   "syntax-check FLAGS='-slips 5000'"
-  "test-long PACKAGES='./registry ./health/lease ./internal/config ./internal/traffic/standing ./httpapi ./push'" # property tests with new seeds
+  "test-long PACKAGES='./internal/registry ./health/lease ./internal/config ./internal/traffic/standing ./httpapi ./internal/push'" # property tests with new seeds
   "test-long PACKAGES='./test/integration/grpc -run TestVanished'" # with every SDK, and for the whole hour
 )
 # This runs in virtual time too, but can use only one core.

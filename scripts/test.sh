@@ -56,6 +56,7 @@ with_detector() {
 # costly, so this leaves out the commands and the largest suites. The other cluster suites still run fsm, httpapi and server.
 core_packages() {
   local costly=(./cmd/... ./examples/... ./fsm ./httpapi ./server ./test/{arch,e2e,faults,internal,perf,powercut}/...
+    ./internal/testkit/{harness,netns,nodes,retry}
     ./test/integration/{api,consensus,grpc,leases,releases,requests,restart})
   go list -f '{{.ImportPath}} {{.Dir}}' ./... | while read -r package folder; do
     if [[ $package == */test/integration/* ]] || grep -qE '^[[:space:]]*go .*\(|\.Go\(|"sync(/atomic)?"' "$folder"/*.go; then
@@ -79,7 +80,7 @@ classify() {
       folder=${package#"$module"/}
       if [ "$folder" = test/internal/smoke ]; then
         echo "whole $package"
-      elif [[ $has_node != 0 || $folder == test/* || $folder == examples/* ]]; then
+      elif [[ $has_node != 0 || $folder =~ ^(test|examples)/|^internal/testkit/(harness|netns|nodes)$ ]]; then
         echo "other $package"
       elif [ "$has_rapid" != 0 ] || grep -qF 'testing.Short()' "$folder"/*_test.go; then
         echo "shortened $package"

@@ -3,7 +3,7 @@ package server
 import (
 	"context"
 
-	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/internal/security/auth"
 	"github.com/rollcall-io/rollcall/server/internal/signingkey"
 )
 

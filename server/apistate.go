@@ -2,9 +2,9 @@ package server
 
 import (
 	"github.com/rollcall-io/rollcall/fsm"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 // apiState is the state as the HTTP and gRPC ports read it. Its methods make it an airegistry.Cluster.

@@ -7,10 +7,10 @@ import (
 	"os"
 	"strconv"
 
-	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/security/anonymous"
+	"github.com/rollcall-io/rollcall/internal/security/auth"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
-	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/server/internal/authmode"
 )
 

@@ -6,9 +6,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/rollcall-io/rollcall/backup"
-	"github.com/rollcall-io/rollcall/backup/schedule"
 	"github.com/rollcall-io/rollcall/fsm"
+	"github.com/rollcall-io/rollcall/internal/backup"
+	"github.com/rollcall-io/rollcall/internal/backup/schedule"
 	"github.com/rollcall-io/rollcall/internal/limits/memlimit"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 )

@@ -4,9 +4,9 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rollcall-io/rollcall/health"
-	"github.com/rollcall-io/rollcall/server/connlimit"
+	"github.com/rollcall-io/rollcall/internal/limits/connlimit"
 	"github.com/rollcall-io/rollcall/server/internal/rebalance"
-	"github.com/rollcall-io/rollcall/server/roster"
+	"github.com/rollcall-io/rollcall/server/internal/roster"
 )
 
 // shareDescriptors bounds what takes descriptors by how many this process may have: clients

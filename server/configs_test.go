@@ -3,8 +3,8 @@ package server
 import (
 	"testing"
 
-	"github.com/rollcall-io/rollcall/auth"
-	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
+	"github.com/rollcall-io/rollcall/internal/security/auth"
 )
 
 func TestWideRoles_AreThoseThatCoverBothKinds(t *testing.T) {

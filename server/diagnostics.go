@@ -5,10 +5,10 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/limits/connlimit"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry/account"
-	"github.com/rollcall-io/rollcall/server/connlimit"
-	"github.com/rollcall-io/rollcall/server/diagnostics"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
+	"github.com/rollcall-io/rollcall/server/internal/diagnostics"
 )
 
 // diagnoser measures this node and compares it with the others.

@@ -3,7 +3,7 @@ package server
 import (
 	"net"
 
-	"github.com/rollcall-io/rollcall/dnsapi"
+	"github.com/rollcall-io/rollcall/internal/dnsapi"
 )
 
 // startDNS opens the DNS port and runs its face in the node's group, when it is asked for.

@@ -7,14 +7,14 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/rollcall-io/rollcall/auth"
-	"github.com/rollcall-io/rollcall/grpcapi"
-	"github.com/rollcall-io/rollcall/grpcapi/conn"
+	"github.com/rollcall-io/rollcall/internal/grpcapi"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/conn"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/grpcport"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/push"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
+	"github.com/rollcall-io/rollcall/internal/security/auth"
 	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
-	"github.com/rollcall-io/rollcall/push"
-	"github.com/rollcall-io/rollcall/registry/account"
-	"github.com/rollcall-io/rollcall/server/grpcport"
 )
 
 // drainTime bounds how long a node that stops lets its gRPC clients move away one after

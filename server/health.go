@@ -4,13 +4,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/fsm"
-	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/health"
 	"github.com/rollcall-io/rollcall/health/session"
 	"github.com/rollcall-io/rollcall/httpapi/native"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/server/internal/checks"
-	"github.com/rollcall-io/rollcall/server/lastbeats"
-	"github.com/rollcall-io/rollcall/server/peers"
+	"github.com/rollcall-io/rollcall/server/internal/lastbeats"
+	"github.com/rollcall-io/rollcall/server/internal/peers"
 )
 
 // newMonitor builds what keeps the leases of instances that beat.

@@ -6,11 +6,11 @@ import (
 	"net"
 	"net/http"
 
-	"github.com/rollcall-io/rollcall/console"
 	"github.com/rollcall-io/rollcall/httpapi/fastpath"
+	"github.com/rollcall-io/rollcall/internal/console"
+	"github.com/rollcall-io/rollcall/internal/limits/connlimit"
 	"github.com/rollcall-io/rollcall/internal/protocol/proxyhint"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
-	"github.com/rollcall-io/rollcall/server/connlimit"
 	"github.com/rollcall-io/rollcall/server/internal/hangup"
 	"github.com/rollcall-io/rollcall/server/internal/quickio"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/rollcall-io/rollcall/server/internal/cleanup"
-	"github.com/rollcall-io/rollcall/server/overrides"
+	"github.com/rollcall-io/rollcall/server/internal/overrides"
 )
 
 // cleanEmptyServices is a leader's job: it removes services that had no instances for the configured time.

@@ -15,7 +15,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"go.uber.org/goleak"
 
-	"github.com/rollcall-io/rollcall/test/freeport"
+	"github.com/rollcall-io/rollcall/internal/testkit/freeport"
 )
 
 // allPorts are the options of a lone node with every listener on. When the test ends, no goroutine

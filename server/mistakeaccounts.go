@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/security/auth"
 )
 
 // mistakeAccounts is mistakes.Accounts.

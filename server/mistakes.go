@@ -4,10 +4,10 @@ import (
 	"context"
 	"net/netip"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/server/gather"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/security/auth"
+	"github.com/rollcall-io/rollcall/server/internal/gather"
 )
 
 func (n *Node) mistakesTopic() gather.Topic[mistakes.Question, mistakes.Report] {

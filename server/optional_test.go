@@ -3,18 +3,18 @@ package server
 import (
 	"context"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/fsm"
-	"github.com/rollcall-io/rollcall/grpcapi"
-	"github.com/rollcall-io/rollcall/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/grpcapi"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/internal/observe/problems"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/anycluster"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
+	"github.com/rollcall-io/rollcall/internal/security/auth"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/server/internal/linker"
 )
 
@@ -23,7 +23,7 @@ var (
 	_ grpcapi.SessionState                      = (*fsm.FSM)(nil)
 	_ grpcapi.ConfigAccess                      = auth.Calls{}
 	_ grpcapi.PasswordAccess                    = auth.Calls{}
-	_ interface{ Accounts() *account.Accounts } = (*fsm.FSM)(nil) // for the refusals of grpcapi/conn
+	_ interface{ Accounts() *account.Accounts } = (*fsm.FSM)(nil) // for the refusals of internal/grpcapi/conn
 	_ audit.Configs                             = (*fsm.FSM)(nil)
 	_ interface{ Configs() *config.View }       = (*fsm.FSM)(nil) // for the namespaces of httpapi/native
 	_ interface{ ClusterID() string }           = apiState{}      // for the reads of httpapi

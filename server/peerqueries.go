@@ -3,24 +3,24 @@ package server
 import (
 	"context"
 
-	"github.com/rollcall-io/rollcall/backup"
+	"github.com/rollcall-io/rollcall/internal/backup"
 	"github.com/rollcall-io/rollcall/internal/limits/quotaedit"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 	"github.com/rollcall-io/rollcall/raftnode"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/liveness"
-	"github.com/rollcall-io/rollcall/server/diagnostics"
-	"github.com/rollcall-io/rollcall/server/gather"
 	"github.com/rollcall-io/rollcall/server/internal/authmode"
 	"github.com/rollcall-io/rollcall/server/internal/budgets"
 	"github.com/rollcall-io/rollcall/server/internal/checks"
+	"github.com/rollcall-io/rollcall/server/internal/diagnostics"
+	"github.com/rollcall-io/rollcall/server/internal/gather"
 	"github.com/rollcall-io/rollcall/server/internal/handover"
+	"github.com/rollcall-io/rollcall/server/internal/lastbeats"
 	"github.com/rollcall-io/rollcall/server/internal/linker"
+	"github.com/rollcall-io/rollcall/server/internal/peers"
 	"github.com/rollcall-io/rollcall/server/internal/reach"
 	"github.com/rollcall-io/rollcall/server/internal/rebalance"
+	"github.com/rollcall-io/rollcall/server/internal/roster"
 	"github.com/rollcall-io/rollcall/server/internal/signingkey"
-	"github.com/rollcall-io/rollcall/server/lastbeats"
-	"github.com/rollcall-io/rollcall/server/peers"
-	"github.com/rollcall-io/rollcall/server/roster"
 )
 
 // queryHandlers answer the questions of other nodes.

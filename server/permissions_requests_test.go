@@ -23,7 +23,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/test/twogroups"
+	"github.com/rollcall-io/rollcall/internal/testkit/twogroups"
 )
 
 // request is one attempt at a route. A foreign one names nothing but the group Theirs.

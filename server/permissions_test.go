@@ -15,7 +15,7 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"github.com/rollcall-io/rollcall/test/twogroups"
+	"github.com/rollcall-io/rollcall/internal/testkit/twogroups"
 )
 
 // aboutNoGroup are the routes at which even an entitled user sees and changes nothing of a group. They are

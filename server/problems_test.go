@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/test/grpcclient"
-	"github.com/rollcall-io/rollcall/test/twogroups"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
+	"github.com/rollcall-io/rollcall/internal/testkit/twogroups"
 )
 
 // The walk of all routes looks for the names of what is hidden. Here a name is known, and what is derived from it must not show.

@@ -10,10 +10,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/httpapi"
-	"github.com/rollcall-io/rollcall/push"
+	"github.com/rollcall-io/rollcall/internal/push"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 	"github.com/rollcall-io/rollcall/raftnode"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 const (

@@ -7,12 +7,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/internal/limits/admission"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 	"github.com/rollcall-io/rollcall/raftnode"
+	"github.com/rollcall-io/rollcall/raftnode/peerauth"
 	"github.com/rollcall-io/rollcall/raftnode/store"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/registry/liveness"
-	"github.com/rollcall-io/rollcall/server/peerauth"
 )
 
 func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, error) {

@@ -3,8 +3,8 @@ package server
 import (
 	"net/http"
 
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/roster"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/roster"
 )
 
 // Started is nil once the node has caught up, admin can log in, any password is printed, and a lone node's --auth is in force.

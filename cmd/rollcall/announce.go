@@ -12,10 +12,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
-	"github.com/rollcall-io/rollcall/console"
+	"github.com/rollcall-io/rollcall/internal/console"
 	"github.com/rollcall-io/rollcall/internal/text/input"
+	"github.com/rollcall-io/rollcall/raftnode/peerauth"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/server/peerauth"
 )
 
 // readyPoll is the time between two looks at a node that is not ready yet.

@@ -13,8 +13,8 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
 	"github.com/rollcall-io/rollcall/raftnode/identity"
+	"github.com/rollcall-io/rollcall/raftnode/peerauth"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/server/peerauth"
 )
 
 // checkSettings is serve --check for valid options: it prints them, reads the files that a start would read, and tries

@@ -14,8 +14,8 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/demo"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/devnode"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/grpcport"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/server/grpcport"
 )
 
 // demoPort lets the commands of the manual reach the demo without --addr.

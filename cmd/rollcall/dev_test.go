@@ -18,7 +18,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/test/freeport"
+	"github.com/rollcall-io/rollcall/internal/testkit/freeport"
 )
 
 // launch runs serve as a process, $ROLLCALL_BINARY if that is set, and does not wait for it.

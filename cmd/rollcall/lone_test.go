@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/freeport"
-	"github.com/rollcall-io/rollcall/test/wait"
+	"github.com/rollcall-io/rollcall/internal/testkit/freeport"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
 // firstResponse repeats a request without a pause, until the node neither refuses the connection nor says that it is starting.

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/nacosenv"
-	"github.com/rollcall-io/rollcall/test/freeport"
+	"github.com/rollcall-io/rollcall/internal/testkit/freeport"
 )
 
 var nacosVariables = []string{"NACOS_AUTH_ENABLE=true", "SPRING_DATASOURCE_PLATFORM=mysql"}

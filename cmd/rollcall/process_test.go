@@ -18,7 +18,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/freeport"
+	"github.com/rollcall-io/rollcall/internal/testkit/freeport"
 )
 
 // asProcess tells this test's own binary to be rollcall.

@@ -10,9 +10,9 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/spf13/pflag"
 
-	"github.com/rollcall-io/rollcall/console"
+	"github.com/rollcall-io/rollcall/internal/console"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
-	"github.com/rollcall-io/rollcall/registry/account"
 	"github.com/rollcall-io/rollcall/server"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/rollcall-io/rollcall/test/freeport"
+	"github.com/rollcall-io/rollcall/internal/testkit/freeport"
 )
 
 // openTerminal returns both sides of a new pseudo-terminal. The end of the test closes what is still open.

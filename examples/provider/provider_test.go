@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 )
 
 // start builds the provider and runs it against the nodes.

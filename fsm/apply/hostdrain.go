@@ -2,9 +2,9 @@ package apply
 
 import (
 	"github.com/rollcall-io/rollcall/fsm/txn"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/registry/timeline"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 )
 
 func hostDrain(t *txn.Tx, c command.HostDrain) command.Result {

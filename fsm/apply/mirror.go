@@ -7,10 +7,10 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/apply/instances"
 	"github.com/rollcall-io/rollcall/fsm/txn"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 var errTooManyLinked = registry.ErrInvalid.Because(fmt.Sprintf("a cluster mirrors at most %d namespaces, and exports as many", mirror.MaxRecords))

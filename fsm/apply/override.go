@@ -4,9 +4,9 @@ import (
 	"fmt"
 
 	"github.com/rollcall-io/rollcall/fsm/txn"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/registry/timeline"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 )
 
 func overrideSet(t *txn.Tx, c command.OverrideSet) command.Result {

@@ -4,8 +4,8 @@ import (
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/fsm/txn"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 func quotaSet(t *txn.Tx, c command.QuotaSet) command.Result {

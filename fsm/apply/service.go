@@ -6,9 +6,9 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/apply/instances"
 	"github.com/rollcall-io/rollcall/fsm/txn"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/registry/timeline"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 )
 
 func serviceCreate(t *txn.Tx, c command.ServiceCreate) command.Result {

@@ -3,8 +3,8 @@ package apply
 import (
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 func webhookSubscribe(t *txn.Tx, c outbox.Subscribe) command.Result {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // edit takes an instance's edit from a snapshot. All instances have been read by then.

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 )
 
 const testAuthKey = "0123456789abcdef0123456789abcdef"

@@ -8,7 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/draft"
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // ReplaceConfig changes one key, with the digest and the ledger.

@@ -2,8 +2,8 @@ package state
 
 import (
 	"github.com/rollcall-io/rollcall/internal/codec/lineage"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // findDrains notes the keys at which the backup's override or edit could end a drain, or bring back an ended one.

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // SetMirrors replaces the records, with the digest. If one has become stale or live, the caller chooses the sources again.

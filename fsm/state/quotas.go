@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // SetQuota replaces the quota of a namespace, or removes it if q has no limit, and updates the digest.

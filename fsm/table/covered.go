@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Claim is an owner of an instance that waits behind another, and the instance as it was

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"iter"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // MaxLeases bounds the lease numbers, and so the instances that beats keep.

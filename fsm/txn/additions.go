@@ -3,8 +3,8 @@ package txn
 import (
 	"slices"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // AdditionObserver is what an Observer may offer besides.

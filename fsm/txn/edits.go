@@ -3,7 +3,7 @@ package txn
 import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // InstanceEdits stores the edits of instances and publishes the instances that they change.

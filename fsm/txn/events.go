@@ -1,9 +1,9 @@
 package txn
 
 import (
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 // Observer is told what commands do, in their order. It must not block, nor call the Tx or

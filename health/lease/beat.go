@@ -3,8 +3,8 @@ package lease
 import (
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 )
 
 // Beat renews a lease at lease time now: one atomic store. It takes no lock unless the

@@ -3,8 +3,8 @@ package lease
 import (
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // Claim is a lease that is marked as having a flip or an eviction in flight, until it is

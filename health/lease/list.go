@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/health/checkpoint"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 )
 
 // Expiring lists those of numbers that are silent at lease time now, or had no beat since

@@ -3,7 +3,7 @@ package lease
 import (
 	"sync"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Queue holds leases whose recovery is to be proposed. Each is in it at most once, which a

@@ -3,7 +3,7 @@ package lease
 import (
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 )
 
 // maxDue bounds what one scan hands on of each sort; the next scan finds the rest.

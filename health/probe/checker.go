@@ -3,8 +3,8 @@ package probe
 import (
 	"context"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // Outcome is the result of one probe.

@@ -7,8 +7,8 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // maxHeaderBytes bounds what a probed host may send before its body.

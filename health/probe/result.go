@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Result describes the latest probe of an instance.

@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/report"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/report"
 )
 
 // times keeps how long probes take, by service and cluster, as long as a service is probed.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // abandonedAfter is how long a node may go without a renewal before its challenged claims end.

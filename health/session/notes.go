@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 )
 
 // listGrowth bounds how much a list's ages grow until the take-over. Had its leader served for longer, there

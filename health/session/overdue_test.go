@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 )
 
 // eachLoss runs a test for each way in which a session of n2 loses its connection, and for an SDK with and one without

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
-	"github.com/rollcall-io/rollcall/registry/liveness"
 )
 
 const (

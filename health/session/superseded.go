@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // superseded returns sessions that have probably lost their connection and whose client has

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/health/lease"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 )
 
 const (

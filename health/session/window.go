@@ -3,7 +3,7 @@ package session
 import (
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Window is what is left of the time in which a session's client can reconnect, and whether its node has stopped renewing.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/internal/bulk"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/security/wildcard"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Free is how much of a body or an answer each request may hold without being counted:

@@ -14,9 +14,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/notify"
-	"github.com/rollcall-io/rollcall/registry/report"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
+	"github.com/rollcall-io/rollcall/internal/registry/report"
 )
 
 // Reader reads the state of this node. It is safe for concurrent use and does not block.

@@ -3,8 +3,8 @@ package clients
 import (
 	"net/netip"
 
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 // Rows keeps the first of the subscribers that Nacos shows as one row of /service/subscribers:

@@ -10,7 +10,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/internal/protocol/listcache"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Cache keeps the rendered instance lists and checksums of published services. Safe for

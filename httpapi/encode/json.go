@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/jsonwrite"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // AppendString appends s as a JSON string. Bytes that are not UTF-8 become the

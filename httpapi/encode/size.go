@@ -4,8 +4,8 @@ import (
 	"cmp"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/jsonwrite"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 const (

@@ -4,7 +4,7 @@ import (
 	"math"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 func TestAppendValue_PrintsAsJavaDoes(t *testing.T) {

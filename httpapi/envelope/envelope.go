@@ -5,7 +5,7 @@ package envelope
 import (
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // Fail answers an error in the envelope.

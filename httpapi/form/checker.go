@@ -6,7 +6,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/jsonscan"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // CheckPort reads the port that probes go to. Nacos answers 500 to 0 and to a text, and

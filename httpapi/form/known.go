@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // The Nacos APIs disagree on the characters of names. An API's own rule therefore applies only

@@ -6,7 +6,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/jsonscan"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // ParseMetadata reads a metadata parameter in one of its two forms: a JSON object of

@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 func TestParseMetadata(t *testing.T) {

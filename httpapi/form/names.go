@@ -9,7 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/jsonscan"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Texts of Nacos 1.4.7 for a service name that is no `group@@name`.

@@ -4,8 +4,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/rollcall-io/rollcall/internal/config/dependents"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // Kinds of a namespace as the console shows them.

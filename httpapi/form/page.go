@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Page reads pageNo and pageSize, both needed; what is no number is 0.

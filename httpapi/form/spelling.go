@@ -3,7 +3,7 @@ package form
 import (
 	"github.com/rollcall-io/rollcall/httpapi/internal/spelling"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // AsRegistered is the address under which an edit or a deregistration finds its instance. An IPv6

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // UnlessInstanceExists waives the refusal of an ip that an earlier release accepted; see

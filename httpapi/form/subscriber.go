@@ -4,8 +4,8 @@ import (
 	"net/netip"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 // goPacket is what the Go client 1.x reads of a datagram.

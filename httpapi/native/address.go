@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // splitAddress reads IP:PORT or [IPv6]:PORT, as the console and the command line print addresses. It returns any

@@ -7,8 +7,8 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/traffic/planner"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // bridgeMemory is a waiter that remembers the reads of the bridge to Nacos.

@@ -12,10 +12,10 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/problems"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/explain"
 	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 	"github.com/rollcall-io/rollcall/internal/traffic/planner"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/explain"
 )
 
 func (a *API) sites(c *rest.Call) planner.Sites {

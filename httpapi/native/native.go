@@ -15,15 +15,15 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config/dependents"
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/explain"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
+	"github.com/rollcall-io/rollcall/internal/registry/report"
+	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/account"
-	"github.com/rollcall-io/rollcall/registry/explain"
-	"github.com/rollcall-io/rollcall/registry/liveness"
-	"github.com/rollcall-io/rollcall/registry/notify"
-	"github.com/rollcall-io/rollcall/registry/report"
-	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 // State reads this node's replicated state. Values are immutable and lists sorted by key; what does

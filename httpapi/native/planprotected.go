@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // takesUnhealthy reports whether a plan leaves a service fewer of the instances that only the protect threshold can hand out.

@@ -12,9 +12,9 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/planner"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // maxSwitches and maxKeepers bound the lists of apiv1.ListSwitches.

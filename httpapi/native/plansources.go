@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/observe/problems"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/traffic/planner"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // sourceProber is a linker that can ask the sources of mirrors.

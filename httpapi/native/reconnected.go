@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/explain"
-	"github.com/rollcall-io/rollcall/registry/report"
-	"github.com/rollcall-io/rollcall/registry/timeline"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/explain"
+	"github.com/rollcall-io/rollcall/internal/registry/report"
+	"github.com/rollcall-io/rollcall/internal/registry/timeline"
+	"github.com/rollcall-io/rollcall/internal/security/auth"
 )
 
 // connectionOverlap is how long a client may go on registering over its old connection after it has opened the next.

@@ -8,7 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/internal/promsd"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // labelPrefix marks labels that Prometheus drops after relabeling.

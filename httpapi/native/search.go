@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/registry/explain"
 	"github.com/rollcall-io/rollcall/internal/security/wildcard"
 	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
-	"github.com/rollcall-io/rollcall/registry/explain"
 )
 
 // search is what somebody has typed into a search field.

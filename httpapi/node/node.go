@@ -3,7 +3,7 @@
 package node
 
 import (
-	"github.com/rollcall-io/rollcall/registry/report"
+	"github.com/rollcall-io/rollcall/internal/registry/report"
 )
 
 // Cluster tells of the members of the cluster. It is safe for concurrent use.

@@ -3,7 +3,7 @@ package request
 import (
 	"strings"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Required is a parameter that must be there and not empty (Nacos,

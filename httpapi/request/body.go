@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi/internal/bulk"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // drainFactor times the limit is how much of a body that is too large is read before the

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/text/transform"
 
 	"github.com/rollcall-io/rollcall/httpapi/jsonscan"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // charsets are those that the parameter `encoding` may name beside UTF-8, in lower case.

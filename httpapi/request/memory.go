@@ -12,7 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/internal/jsonsize"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 const (

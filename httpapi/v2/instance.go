@@ -12,10 +12,10 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/internal/readers"
 	"github.com/rollcall-io/rollcall/httpapi/internal/removal"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/registry/liveness"
-	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 // Reader reads the state of this node. All methods are safe for concurrent use and none

@@ -7,7 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/internal/readers"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // detail is GET /instance. The open API gives no instance an id.

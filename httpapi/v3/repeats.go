@@ -3,7 +3,7 @@ package v3
 import (
 	"slices"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // beneath is what a request's values are compared with. Deployment hooks read an instance and send all of it back,

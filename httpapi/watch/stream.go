@@ -12,7 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 // streamWriteTimeout bounds one write of a stream: who does not read for so long is cut

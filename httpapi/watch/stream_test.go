@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/httpapi/budget"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 // slowClient is a client that reads nothing until it is let go.

@@ -17,9 +17,9 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/internal/readers"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/notify"
 )
 
 // Watcher opens watches. It does not wait. Errors: registry.ErrOverloaded when there are

@@ -8,7 +8,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec/body"
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // Error says why bytes could not be decoded.

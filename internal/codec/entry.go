@@ -7,7 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec/body"
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // EntryVersion is the version of a log entry's frame that this build writes and the

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // entryFiles are the golden files of entries, each of all samples that a feature level

@@ -5,8 +5,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec/value"
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/security/keyring"
-	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // AppendUser appends an account.

@@ -1,7 +1,7 @@
 package codec
 
 import (
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // Domain is the part of the state that a kind of record belongs to.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec/value"
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // AppendOutbox appends a record of the webhooks' outbox.

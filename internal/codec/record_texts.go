@@ -7,7 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // In a file from command.LevelHistory on, a version names an earlier one of its key in place of an equal

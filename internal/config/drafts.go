@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Draft is a write that waits for an approval. It is immutable. Package draft has its rules.

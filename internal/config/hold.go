@@ -1,6 +1,6 @@
 package config
 
-import "github.com/rollcall-io/rollcall/registry/command"
+import "github.com/rollcall-io/rollcall/internal/registry/command"
 
 // Hold says whether clients are left their copies of configurations that the cluster knows nothing
 // about. A cluster that has lost its data would otherwise make every client delete the last copy. The

@@ -3,7 +3,7 @@ package config
 import (
 	"slices"
 
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // The bounds of one key's history. Equal versions have their own, so that they push out no other.

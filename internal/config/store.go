@@ -5,8 +5,8 @@ import (
 
 	"github.com/tidwall/btree"
 
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // The histories of deleted configurations end after a time, or earlier, the oldest first, when they

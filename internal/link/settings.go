@@ -14,8 +14,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/text/input/yamldoc"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 const (

@@ -7,9 +7,9 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/rollcall-io/rollcall/internal/registry/roster"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
-	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
 // sweepInterval is how often connections of removed members are looked for.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry/roster"
+	"github.com/rollcall-io/rollcall/internal/registry/roster"
 )
 
 // caughtUpLooks is how many looks in a row must find a learner healthy before it votes.

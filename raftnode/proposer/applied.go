@@ -3,7 +3,7 @@ package proposer
 import (
 	"github.com/hashicorp/raft"
 
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // Applied is what the state machine answers to one entry, with the entry's own term. The

@@ -10,10 +10,10 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/raftnode/leaderview"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // forwardMargin is what the leader's answer may take beyond the commands' time.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 func TestOvertaking_PassesARepeatOnlyIfItIsKnownToBeFirst(t *testing.T) {

@@ -3,9 +3,9 @@ package readiness
 import (
 	"fmt"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/roster"
 	"github.com/rollcall-io/rollcall/raftnode/transport"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/roster"
 )
 
 // Condition is what this node can do for clients. It costs a few atomic loads.

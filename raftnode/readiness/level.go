@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/raftnode/member"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // levelWarningAfter is how long after its start a node says in its log that the feature level keeps it from serving.

@@ -6,8 +6,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
+	"github.com/rollcall-io/rollcall/internal/registry/report"
 	"github.com/rollcall-io/rollcall/raftnode/member"
-	"github.com/rollcall-io/rollcall/registry/report"
 )
 
 // HeardOf is another node's HTTP address and state by its last word.

@@ -72,11 +72,11 @@ func TestContributing_EveryPathExists(t *testing.T) {
 
 func TestContributing_PlantedPathsAreFound(t *testing.T) {
 	const table = "## Where do I change ...\n\n| change | folder | files |\n|---|---|---|\n" +
-		"| good | `registry` | `registry/errors.go`, `fsm/apply/apply.go` |\n" +
-		"| no folder | registry | `registry/errors.go` |\n" +
-		"| three files | `registry` | `registry/errors.go`, `registry/state.go`, `registry/keys.go` |\n" +
-		"| a file that is gone | `registry` | `registry/nothing.go` |\n" +
-		"| a file for a folder | `registry/errors.go` | `fsm/apply/apply.go` |\n\n## Else\n\n| a | `b` | `c` |\n"
+		"| good | `internal/registry` | `internal/registry/errors.go`, `fsm/apply/apply.go` |\n" +
+		"| no folder | registry | `internal/registry/errors.go` |\n" +
+		"| three files | `internal/registry` | `internal/registry/errors.go`, `internal/registry/state.go`, `internal/registry/keys.go` |\n" +
+		"| a file that is gone | `internal/registry` | `internal/registry/nothing.go` |\n" +
+		"| a file for a folder | `internal/registry/errors.go` | `fsm/apply/apply.go` |\n\n## Else\n\n| a | `b` | `c` |\n"
 	if all := changesOf(table); len(all) != 5 {
 		t.Fatalf("rows %+v", all)
 	} else if bad := astray("../..", all); len(bad) != 4 {

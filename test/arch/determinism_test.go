@@ -125,7 +125,7 @@ func forbidden(pkg, name string) bool {
 func TestDeterminism_DomainAndApply(t *testing.T) {
 	const mode = packages.NeedName | packages.NeedFiles | packages.NeedSyntax | packages.NeedTypes |
 		packages.NeedTypesInfo | packages.NeedImports
-	loaded, err := packages.Load(&packages.Config{Mode: mode, Dir: "../.."}, "./registry/...", "./fsm/...", "./internal/config", "./internal/webhook/outbox", "./internal/traffic/...",
+	loaded, err := packages.Load(&packages.Config{Mode: mode, Dir: "../.."}, "./internal/registry/...", "./fsm/...", "./internal/config", "./internal/webhook/outbox", "./internal/traffic/...",
 		"./internal/config/dependents", "./internal/config/draft", "./internal/security/keyring", "./internal/security/rotation",
 		"./internal/codec/...",
 		"./internal/limits/usage", "./internal/protocol/apiv1", "./internal/protocol/dubbo", "./internal/security/wildcard", "./internal/text/ipaddr")

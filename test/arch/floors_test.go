@@ -2,31 +2,37 @@ package arch
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 )
 
-// floors are the top folders of the tree from the top of the house to its ground. An
-// import leads to a lower floor or stays in its folder: never up, and never across, for
-// what stands on one floor meets only in what is above it.
+// floors are the layers of docs/architecture.md, from the top. An import leads to a lower floor or stays in its own
+// tree. Trees on one floor do not import each other.
 var floors = [][]string{
 	{"cmd", "examples", "test"},
+	{"internal/testkit"},
 	{"server"},
-	{"backup"}, // built on the snapshot format of fsm
-	{"fsm", "raftnode", "health", "httpapi", "grpcapi", "console", "dnsapi", "push", "client"},
-	{"auth"},
+	{"internal/backup"}, // built on the snapshot format of fsm
+	{"fsm", "raftnode", "health", "httpapi", "internal/grpcapi", "internal/console", "internal/dnsapi", "internal/push", "client"},
+	{"internal/security/auth"},
 	{"internal"},
-	{"registry"},
+	{"internal/registry"},
 }
 
-// floorOf is the number of the floor that a package is on, counted from the top.
-func floorOf(path string) (floor int, room string) {
-	room, _, _ = strings.Cut(path, "/")
+// floorOf returns a package's floor, counted from the top, and the most specific tree there that holds it.
+func floorOf(path string) (floor int, tree string) {
 	if inDomain(path) {
-		room = "registry"
+		path = "internal/registry"
 	}
-	return slices.IndexFunc(floors, func(rooms []string) bool { return slices.Contains(rooms, room) }), room
+	floor = -1
+	for number, trees := range floors {
+		for _, candidate := range trees {
+			if within(path, candidate) && len(candidate) > len(tree) {
+				floor, tree = number, candidate
+			}
+		}
+	}
+	return floor, tree
 }
 
 // upward returns a line for each import that does not lead down, and for each package that
@@ -36,14 +42,12 @@ func upward(pkgs []pkg) []string {
 	for _, p := range pkgs {
 		from, room := floorOf(p.path)
 		if from < 0 {
-			bad = append(bad, p.path+": "+room+" is on no floor: give it one in floors")
+			bad = append(bad, p.path+" is on no floor: give it one in floors")
 			continue
 		}
 		for _, imp := range p.imports {
 			inside, ours := strings.CutPrefix(imp, module+"/")
-			// These kits are test code, but Go's rule on internal keeps them out of test.
-			kit := p.path == cliTree+"clitest" || p.path == "internal/security/signin/signintest"
-			if !ours || kit && strings.HasPrefix(inside, "test/") {
+			if !ours {
 				continue
 			}
 			if to, other := floorOf(inside); other != room && to <= from {
@@ -62,19 +66,21 @@ func TestFloors_NoImportRunsUp(t *testing.T) {
 
 func TestFloors_PlantedOnesAreFound(t *testing.T) {
 	for _, planted := range []pkg{
-		{"registry", []string{module + "/auth"}},
+		{"internal/registry", []string{module + "/internal/security/auth"}},
+		{"internal/config", []string{module + "/internal/push"}},
+		{"httpapi", []string{module + "/internal/grpcapi"}},
 		{"internal/codec", []string{module + "/fsm"}},
 		{"fsm/feed", []string{module + "/raftnode"}},
 		{"httpapi/v1", []string{module + "/server"}},
-		{"server", []string{module + "/test/cluster"}},
-		{"test/cluster", []string{module + "/cmd/rollcall/internal/loadgen"}},
+		{"server", []string{module + "/internal/testkit/cluster"}},
+		{"internal/testkit/cluster", []string{module + "/cmd/rollcall/internal/loadgen"}},
 		{"util", nil},
 	} {
 		if len(upward([]pkg{planted})) != 1 {
 			t.Errorf("%s importing %v was not refused", planted.path, planted.imports)
 		}
 	}
-	good := pkg{"raftnode/proposer", []string{"net", module + "/raftnode/mux", module + "/internal/codec", module + "/registry"}}
+	good := pkg{"raftnode/proposer", []string{"net", module + "/raftnode/mux", module + "/internal/codec", module + "/internal/registry"}}
 	if bad := upward([]pkg{good}); bad != nil {
 		t.Errorf("what leads down was refused: %v", bad)
 	}

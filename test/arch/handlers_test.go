@@ -22,16 +22,16 @@ var unchecked = map[string][]string{
 
 // mayGoUnchecked are the files of the protocols that may use them, and why.
 var mayGoUnchecked = map[string]string{
-	"httpapi/configs.go":                     "binds the service to the caller",
-	"grpcapi/internal/configgate/gate.go":    "binds the service to the caller",
-	"httpapi/ai.go":                          "binds the AI registry to the caller",
-	"grpcapi/ai.go":                          "binds the AI registry to the caller",
-	"grpcapi/server.go":                      "keeps the AI registry",
-	"grpcapi/options.go":                     "passes the service to the gate",
-	"grpcapi/fuzzy/configs.go":               "follows all keys, and filters them for each watch",
-	"httpapi/audit/configs.go":               "describes a write for the audit log",
-	"httpapi/native/namespaces.go":           "counts the keys that the caller may read",
-	"httpapi/native/accounts/permissions.go": "reads only the ids of namespaces, for an administrator",
+	"httpapi/configs.go":                           "binds the service to the caller",
+	"internal/grpcapi/internal/configgate/gate.go": "binds the service to the caller",
+	"httpapi/ai.go":                                "binds the AI registry to the caller",
+	"internal/grpcapi/ai.go":                       "binds the AI registry to the caller",
+	"internal/grpcapi/server.go":                   "keeps the AI registry",
+	"internal/grpcapi/options.go":                  "passes the service to the gate",
+	"internal/grpcapi/fuzzy/configs.go":            "follows all keys, and filters them for each watch",
+	"httpapi/audit/configs.go":                     "describes a write for the audit log",
+	"httpapi/native/namespaces.go":                 "counts the keys that the caller may read",
+	"httpapi/native/accounts/permissions.go":       "reads only the ids of namespaces, for an administrator",
 }
 
 // uncheckedIn returns the unchecked names that a source file uses.
@@ -62,7 +62,7 @@ func uncheckedIn(t *testing.T, source []byte) (used []string) {
 
 func TestHandlers_ReachConfigurationsOnlyThroughTheCaller(t *testing.T) {
 	tree := os.DirFS("../..")
-	for _, root := range []string{"httpapi", "grpcapi"} {
+	for _, root := range []string{"httpapi", "internal/grpcapi"} {
 		err := fs.WalkDir(tree, root, func(name string, _ fs.DirEntry, err error) error {
 			if err != nil || !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
 				return err

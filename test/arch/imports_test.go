@@ -27,20 +27,20 @@ type rule struct {
 
 // importedOnlyBy says who may import a tree. These rules add to those of floors_test.go.
 var importedOnlyBy = []rule{
-	{"github.com/hashicorp/raft", []string{"fsm", "raftnode", "test/cluster"},
+	{"github.com/hashicorp/raft", []string{"fsm", "raftnode", "internal/testkit/cluster"},
 		"the Raft library stays behind fsm and raftnode"},
-	{"internal/codec", []string{"fsm", "raftnode", "backup", "server/peers", cliTree + "backups/outline", cliTree + "diagnose"},
+	{"internal/codec", []string{"fsm", "raftnode", "internal/backup", "server/internal/peers", cliTree + "backups/outline", cliTree + "diagnose"},
 		"only what stores or sends the log and snapshots knows their bytes"},
-	{"fsm", []string{"backup", "server", cliTree + "backups", cliTree + "devnode"},
+	{"fsm", []string{"internal/backup", "server", cliTree + "backups", cliTree + "devnode"},
 		"a command asks a node through the API, unless it reads a backup or runs a node"},
-	{"raftnode", []string{"server", "test", cliMain, cliTree + "devnode", cliTree + "logstore"},
+	{"raftnode", []string{"server", "test", "internal/testkit/cluster", cliMain, cliTree + "devnode", cliTree + "logstore"},
 		"a command asks a node through the API, unless it reads a data directory or runs a node"},
 	{"httpapi", []string{"server", "test"}, "a command knows the API by its types in internal/protocol"},
 	{"internal/testkit", []string{"test", cliTree + "clitest", cliTree + "demo"}, "a node must link no test code"},
+	{"internal/testkit/cluster", []string{"test", "internal/testkit", cliTree + "clitest"}, "a node must link no test code"},
 	{"internal/testkit/memnet", []string{"test", "internal/testkit", cliTree + "clitest"}, "a node must link no test code"},
 	{"internal/testkit/replay", []string{"test", cliTree + "clitest"}, "a node must link no test code"},
 	{cliTree + "clitest", nil, "a node must link no test code"},
-	{"internal/security/signin/signintest", []string{"test"}, "a node must link no test code"},
 }
 
 // importsOnly says what a tree may import of this module.
@@ -117,12 +117,12 @@ func within(path, tree string) bool {
 
 // inDomain tells whether a package is registry, one of its sub-packages, or one of the two helpers that they import.
 func inDomain(path string) bool {
-	return path == "registry" || strings.HasPrefix(path, "registry/") || path == "internal/text/ipaddr" || path == "internal/protocol/dubbo" ||
+	return within(path, "internal/registry") || path == "internal/text/ipaddr" || path == "internal/protocol/dubbo" ||
 		path == "internal/security/keyring"
 }
 
 var listPackages = sync.OnceValues(func() ([]*packages.Package, error) {
-	return packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedImports, Dir: "../.."}, "./...")
+	return packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedFiles | packages.NeedImports, Dir: "../.."}, "./...")
 })
 
 // loadAll lists the packages of the module with the imports of their code, tests apart.
@@ -169,9 +169,9 @@ func TestImports_RulesNameOnlyWhatExists(t *testing.T) {
 
 func TestImports_PlantedOnesAreFound(t *testing.T) {
 	for _, planted := range []pkg{
-		{"registry", []string{"sync"}},
-		{"registry", []string{"crypto/sha256"}},
-		{"registry", []string{module + "/fsm"}},
+		{"internal/registry", []string{"sync"}},
+		{"internal/registry", []string{"crypto/sha256"}},
+		{"internal/registry", []string{module + "/fsm"}},
 		{"health", []string{module + "/fsm"}},
 		{"health", []string{"github.com/hashicorp/raft"}},
 		{"server", []string{"github.com/hashicorp/raft-boltdb/v2"}},
@@ -185,12 +185,11 @@ func TestImports_PlantedOnesAreFound(t *testing.T) {
 		{cliTree + "demo", []string{module + "/internal/testkit/memnet"}},
 		{cliTree + "demo", []string{module + "/internal/testkit/replay"}},
 		{cliTree + "catalog", []string{module + "/" + cliTree + "clitest"}},
-		{"server", []string{module + "/internal/security/signin/signintest"}},
-		{"client/internal/rpc", []string{module + "/registry"}},
+		{"client/internal/rpc", []string{module + "/internal/registry"}},
 		{"internal/system/sockets", []string{module + "/internal/config"}},
 		{"examples/provider", []string{module + "/server"}},
 		{"internal/testkit/sdkmodel/light", []string{module + "/internal/protocol/sdk"}},
-		{"internal/testkit/judge", []string{module + "/registry"}},
+		{"internal/testkit/judge", []string{module + "/internal/registry"}},
 		{"util", nil},
 	} {
 		pkgs := []pkg{planted}
@@ -198,7 +197,7 @@ func TestImports_PlantedOnesAreFound(t *testing.T) {
 			t.Errorf("%s importing %v was not refused", planted.path, planted.imports)
 		}
 	}
-	good := pkg{"raftnode/new", []string{"net", "github.com/hashicorp/raft", module + "/registry", module + "/internal/codec"}}
+	good := pkg{"raftnode/new", []string{"net", "github.com/hashicorp/raft", module + "/internal/registry", module + "/internal/codec"}}
 	if bad := violations([]pkg{good}); bad != nil {
 		t.Errorf("a new package that keeps the rules was refused: %v", bad)
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/test/internal/need"
+	"github.com/rollcall-io/rollcall/internal/testkit/need"
 )
 
 // outsideReleaseCheck has the targets that are no benchmarks and that the release check still leaves out.

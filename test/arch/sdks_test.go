@@ -21,7 +21,7 @@ var (
 	// nameKeepers are the functions and maps that only look a client's name up in the table, or store, log or count it.
 	nameKeepers = regexp.MustCompile(`^(sdk\.\w+|delete|s\.sessions\.Open|t\.versions|st\.Clients|.*\.WithLabelValues|.*Logger\.\w+)$`)
 	// otherVersions are the files in which Version is also a field of MCP servers, agents or Go modules.
-	otherVersions = regexp.MustCompile(`^grpcapi/(ai\w*|internal/wire/check)\.go$`)
+	otherVersions = regexp.MustCompile(`^internal/grpcapi/(ai\w*|internal/wire/check)\.go$`)
 )
 
 // nameFlow follows a client's name and version through one declaration, by syntax alone.
@@ -121,8 +121,8 @@ func sdkTests(t *testing.T, name string, text any) (places []string) {
 }
 
 func TestSDKs_AreRecognizedOnlyByTheTable(t *testing.T) {
-	product := regexp.MustCompile(`^(grpcapi|health)/.*\.go$`)
-	exempt := regexp.MustCompile(`_test\.go$|^grpcapi/simclient/`) // that is a client, which gives its own name
+	product := regexp.MustCompile(`^(internal/grpcapi|health)/.*\.go$`)
+	exempt := regexp.MustCompile(`_test\.go$|^internal/grpcapi/simclient/`) // that is a client, which gives its own name
 	read := 0
 	for _, name := range thisTree(t).paths {
 		if !product.MatchString(name) || exempt.MatchString(name) {
@@ -159,7 +159,7 @@ func TestSDKs_PlantedViolationsAreFound(t *testing.T) {
 		`_ = registry.Origin{Agent: info.Version}`:                      false,
 		`s.opts.Logger.Warn("the Go SDK stays", "agent", info.Version)`: false,
 	} {
-		found := sdkTests(t, "grpcapi/planted.go", "package p; func f() {"+code+"}")
+		found := sdkTests(t, "internal/grpcapi/planted.go", "package p; func f() {"+code+"}")
 		if len(found) > 0 != want {
 			t.Errorf("%s: found at %v, want a finding: %t", code, found, want)
 		}

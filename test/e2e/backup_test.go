@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 )
 
 // TestBackup_WipeAllNodesAndRestoreUnderLoad is the runbook "All nodes lost" of docs/guide/recover.md.

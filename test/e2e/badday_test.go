@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
-	"github.com/rollcall-io/rollcall/test/grpcclient"
-	"github.com/rollcall-io/rollcall/test/wait"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
 // mustRun runs a command, and fails the test unless it has this exit code and prints words.

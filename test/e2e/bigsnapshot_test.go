@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
-	"github.com/rollcall-io/rollcall/test/faults/figures"
+	"github.com/rollcall-io/rollcall/internal/testkit/figures"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 )
 
 // times collects how long requests took.

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 )
 
 // TestLeaderRestartedEveryFourSeconds_TheDeadLeaveAndTheLivingStay: a leader that was

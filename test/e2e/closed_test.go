@@ -19,10 +19,10 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/test/e2e/netns"
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
-	"github.com/rollcall-io/rollcall/test/internal/harness"
-	"github.com/rollcall-io/rollcall/test/wait"
+	"github.com/rollcall-io/rollcall/internal/testkit/harness"
+	"github.com/rollcall-io/rollcall/internal/testkit/netns"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
 // administrationRequests and applicationRequests are what a closed cluster must not serve without a login.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
-	"github.com/rollcall-io/rollcall/test/faults/figures"
+	"github.com/rollcall-io/rollcall/internal/testkit/figures"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 )
 
 func onEachLogStore(t *testing.T, row *figures.Row, test func(*testing.T, *figures.Row, string)) {

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
-	"github.com/rollcall-io/rollcall/test/faults/figures"
+	"github.com/rollcall-io/rollcall/internal/testkit/figures"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 )
 
 // TestLeaderKilled_NoAcknowledgedWriteIsLostAndNobodyExpires: a new leader that knew only

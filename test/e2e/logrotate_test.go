@@ -18,8 +18,8 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
-	"github.com/rollcall-io/rollcall/test/internal/need"
+	"github.com/rollcall-io/rollcall/internal/testkit/need"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 )
 
 const logrotate = "/usr/sbin/logrotate"

@@ -10,7 +10,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/longform"
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 )
 
 // binary is the path of the rollcall that all tests run.

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/e2e/netns"
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/netns"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 )
 
 // direction is one way between two nodes.

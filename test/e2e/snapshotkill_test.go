@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/figures"
 	"github.com/rollcall-io/rollcall/internal/testkit/longform"
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
-	"github.com/rollcall-io/rollcall/test/faults/figures"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 )
 
 // preload registers n instances in services of 500, through all nodes, and returns their

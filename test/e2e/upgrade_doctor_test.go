@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
-	"github.com/rollcall-io/rollcall/test/wait"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
 // The earlier version may report fewer settings. Doctor must find the one that differs and no other, through either version.

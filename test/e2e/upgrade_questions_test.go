@@ -18,10 +18,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
-	"github.com/rollcall-io/rollcall/test/grpcclient"
-	"github.com/rollcall-io/rollcall/test/internal/harness"
-	"github.com/rollcall-io/rollcall/test/wait"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
+	"github.com/rollcall-io/rollcall/internal/testkit/harness"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
 // The test asks n1 for what only n2 and n3 know. They run the other version, and one of them leads.

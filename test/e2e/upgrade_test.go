@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/fsm"
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
-	"github.com/rollcall-io/rollcall/test/wait"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
 // test/upgrade/run builds the earlier binary and sets these.

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/figures"
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
-	"github.com/rollcall-io/rollcall/test/faults/figures"
-	"github.com/rollcall-io/rollcall/test/internal/need"
+	"github.com/rollcall-io/rollcall/internal/testkit/need"
 )
 
 // exists tells whether a test of the form package.TestName is in the tree.

@@ -3,8 +3,8 @@ package main
 import (
 	"strings"
 
-	"github.com/rollcall-io/rollcall/test/faults/figures"
-	"github.com/rollcall-io/rollcall/test/internal/need"
+	"github.com/rollcall-io/rollcall/internal/testkit/figures"
+	"github.com/rollcall-io/rollcall/internal/testkit/need"
 )
 
 // line is a row of the table: all tests of an entry together. -1 is "not looked at".

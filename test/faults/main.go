@@ -13,7 +13,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/test/faults/figures"
+	"github.com/rollcall-io/rollcall/internal/testkit/figures"
 )
 
 func main() {

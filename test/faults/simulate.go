@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/need"
 	"github.com/rollcall-io/rollcall/internal/testkit/replay"
-	"github.com/rollcall-io/rollcall/test/internal/need"
 )
 
 const (

@@ -13,7 +13,7 @@ export default defineConfig(
   },
   {
     // The browser tests pass functions to the page.
-    files: ['console/web/**', 'test/console/**'].map((folder) => `${folder}/*.{js,mjs,jsx}`),
+    files: ['internal/console/web/**', 'test/console/**'].map((folder) => `${folder}/*.{js,mjs,jsx}`),
     languageOptions: { globals: globals.browser },
   },
   {

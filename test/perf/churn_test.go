@@ -17,8 +17,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
+	"github.com/rollcall-io/rollcall/internal/testkit/harness"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel/light"
-	"github.com/rollcall-io/rollcall/test/internal/harness"
 )
 
 const (

@@ -8,8 +8,8 @@ import (
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel/light"
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 )
 
 const configsRoute = "/nacos/v1/cs/configs"

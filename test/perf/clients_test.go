@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/security/pki"
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 )
 
 var fleetSize = flag.Int("clients", 20_000, "the larger fleet in BenchmarkClients, a multiple of 2000; the fleet in BenchmarkStorm")

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/grpcclient"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
 )
 
 const contentSize = 1 << 10

@@ -16,8 +16,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/grpcapi/simclient"
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/simclient"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 )
 
 var (

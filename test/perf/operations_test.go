@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 	"github.com/rollcall-io/rollcall/internal/testkit/turns"
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 )
 
 var (

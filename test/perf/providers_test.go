@@ -8,8 +8,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
-	"github.com/rollcall-io/rollcall/test/grpcclient"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 )
 
 // providers are connections that each register one instance in several services, as a Dubbo provider does for its

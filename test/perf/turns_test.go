@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 	"github.com/rollcall-io/rollcall/internal/testkit/turns"
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 )
 
 // contender is a cluster that takes short turns with another, so that both see the same drift of the machine's speed.

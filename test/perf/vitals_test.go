@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/harness"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/internal/harness"
 )
 
 // dirSize stands for the size of the data directory among the names of metrics.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/fsm/txn"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // This file keeps the health that requests gave a persistent instance apart from what its probes found.

@@ -7,8 +7,8 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/internal/displaced"
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/codec"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // nextSession is the record of a session as it publishes, new or the one of before, to be filled

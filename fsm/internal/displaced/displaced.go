@@ -2,7 +2,7 @@
 // cannot gain a method for that.
 package displaced
 
-import "github.com/rollcall-io/rollcall/registry"
+import "github.com/rollcall-io/rollcall/internal/registry"
 
 // Observer tells a displaced claim from one that was deregistered.
 type Observer interface {

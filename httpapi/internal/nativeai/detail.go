@@ -12,7 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config/secrets"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // byService is the registration type of an agent that needs live endpoints.

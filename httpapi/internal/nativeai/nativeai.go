@@ -15,9 +15,9 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config/airegistry"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/explain"
 	"github.com/rollcall-io/rollcall/internal/security/wildcard"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/explain"
 )
 
 // Binder is a namespace as the proven caller of a request may use it. It is safe for concurrent use.

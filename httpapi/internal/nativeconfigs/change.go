@@ -9,7 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config/configplan"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 type changeInput struct{ Body apiv1.ConfigChanges }

@@ -12,7 +12,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 )
 
 func TestChanges_BeyondOneWriteNameTheFieldAndTheLimit(t *testing.T) {

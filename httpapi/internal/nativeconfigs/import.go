@@ -10,7 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config/configplan"
 	"github.com/rollcall-io/rollcall/internal/config/configzip"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 type importInput struct {

@@ -6,7 +6,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config/configplan"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/observe/problems"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // nextPoll is how long a client may take to poll again, and still count as listening.

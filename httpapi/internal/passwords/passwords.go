@@ -4,8 +4,8 @@ package passwords
 
 import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/security/pwhash"
-	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // turn limits the comparisons to one core.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // subscribedHeader marks a read of a client that is known by its gRPC subscription or its watch. Its value is

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/registry/report"
+	"github.com/rollcall-io/rollcall/internal/registry/report"
 )
 
 // viewOf reads voters as ADDRESS=STATE. The first is the node itself.

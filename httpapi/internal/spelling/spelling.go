@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/text/ipaddr"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // In is the address of the instance that a names in a service, which may be nil. An exact match goes first, and an own

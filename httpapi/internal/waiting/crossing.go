@@ -5,10 +5,10 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/security/auth"
 )
 
 // crossing is the part of a wait that runs in the clusters to which its namespaces are lent. Call stop.

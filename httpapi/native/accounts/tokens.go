@@ -7,9 +7,9 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/account"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // maxTTL bounds the life of an API token.

@@ -3,7 +3,7 @@ package rest
 import (
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Moment reads a parameter that is an RFC 3339 time or a duration before now. It is 0 for an empty one.

@@ -1,6 +1,6 @@
 package rest
 
-import "github.com/rollcall-io/rollcall/registry"
+import "github.com/rollcall-io/rollcall/internal/registry"
 
 // These are found by type assertion, which falls back silently when a signature changes.
 var _ = []interface {

@@ -10,7 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/internal/jsonsize"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Paging holds the parameters of a list.

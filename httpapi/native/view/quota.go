@@ -2,7 +2,7 @@ package view
 
 import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Quota converts the limits of a quota.

@@ -4,7 +4,7 @@ package view
 
 import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry/report"
+	"github.com/rollcall-io/rollcall/internal/registry/report"
 )
 
 func sessionsOf(s report.SessionStatus) apiv1.Sessions {

@@ -3,8 +3,8 @@ package accounts
 import (
 	"net/http"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/security/auth"
 )
 
 // provePresentPassword refuses, under StrictPasswordChange, a change of the caller's own

@@ -6,8 +6,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/security/wildcard"
-	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // searches reports whether a list has the filters that came with Nacos 2.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // serviceDetail is a service as the console shows it.

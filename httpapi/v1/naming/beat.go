@@ -4,7 +4,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 )
 
 // beat is PUT /instance/beat, and what the oldest clients send as GET /api/clientBeat.

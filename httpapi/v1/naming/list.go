@@ -8,7 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/internal/readers"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // list is GET /instance/list: the instances of a service as a client should use them.

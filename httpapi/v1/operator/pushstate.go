@@ -3,7 +3,7 @@ package operator
 import (
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 // pushState is GET /operator/push/state: how the pushes of all nodes went.

@@ -3,7 +3,7 @@ package body
 import (
 	"github.com/rollcall-io/rollcall/internal/codec/value"
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 func writeSwitchSet(e *wire.Encoder, c command.SwitchSet) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec/value"
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // Write writes the fields of a Command: version and body. The kind must be known; see Of.

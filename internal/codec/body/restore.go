@@ -2,7 +2,7 @@ package body
 
 import (
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 func writeRestoreChunk(e *wire.Encoder, c command.RestoreChunk) {

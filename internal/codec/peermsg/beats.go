@@ -5,8 +5,8 @@ import (
 	"math"
 
 	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/liveness"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 )
 
 // EncodeBeats writes a batch of beats. Leases travel as columns of numbers, so that a

@@ -2,7 +2,7 @@ package value
 
 import (
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
-	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 )
 
 // WriteUser writes a user in fields 1 and 2.

@@ -2,7 +2,7 @@ package value
 
 import (
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
-	"github.com/rollcall-io/rollcall/registry/roster"
+	"github.com/rollcall-io/rollcall/internal/registry/roster"
 )
 
 // WriteMember writes a member's record in fields 1 to 8.

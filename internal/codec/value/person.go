@@ -2,7 +2,7 @@ package value
 
 import (
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
-	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 )
 
 // WritePerson writes an outside identity in fields 1 to 5.

@@ -2,7 +2,7 @@ package value
 
 import (
 	"github.com/rollcall-io/rollcall/internal/codec/wire"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // WriteQuota writes a quota in fields 1 to 5.

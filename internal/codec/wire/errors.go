@@ -3,7 +3,7 @@ package wire
 import (
 	"fmt"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Error says why bytes could not be decoded: the message that was being read, the

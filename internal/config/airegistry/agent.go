@@ -12,7 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // The registration types: a card is served with the live endpoints, or with its own url.

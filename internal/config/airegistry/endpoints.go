@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Endpoint is an address at which a client serves a version, as gRPC requests spell it. An MCP server has only the first three fields.

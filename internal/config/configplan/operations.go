@@ -3,7 +3,7 @@ package configplan
 import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 var errEncrypted = &apiv1.Error{Code: apiv1.CodeInvalid, Field: "dataId",

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 )
 
 // Gate binds the service to the callers of one protocol. It belongs to the code that proves callers:

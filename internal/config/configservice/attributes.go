@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Relabel is a change of the attributes of a formal content.

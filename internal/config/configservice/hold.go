@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // holdRetry lies between two attempts to set the hold.

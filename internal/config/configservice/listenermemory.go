@@ -3,7 +3,7 @@ package configservice
 import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Memory of watches, in bytes.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/test/wait"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
 func key(i int) config.Key { return config.NewKey("", "group", fmt.Sprint(i)) }

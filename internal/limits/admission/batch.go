@@ -3,8 +3,8 @@ package admission
 import (
 	"slices"
 
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // batchTicket stands for the admitted publishes of a batch.

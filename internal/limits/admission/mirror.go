@@ -6,7 +6,7 @@ import (
 	"math"
 
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Mirrors grow only while the state is below mirrorPercent of the budget, or neededPercent for what local consumers depend on. They shrink

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // returnFactor is how many times its quota a namespace may hold when clients come back whose places

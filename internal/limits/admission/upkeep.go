@@ -2,9 +2,9 @@ package admission
 
 import (
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/security/rotation"
 	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Upkeep reports whether a command only keeps the lists true: it registers instances that are listed

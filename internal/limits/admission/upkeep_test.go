@@ -3,7 +3,7 @@ package admission_test
 import (
 	"testing"
 
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 func TestUpkeep_IsReturnsAndRemovalsOnly(t *testing.T) {

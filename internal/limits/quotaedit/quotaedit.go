@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/gather"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // Keep, as a limit of a command.QuotaSet that passes an Editor, stands for the present value. Apply

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // loanBytes is what a borrowed list takes beside its service. Its instances are the source's.

@@ -1,6 +1,6 @@
 package usage
 
-import "github.com/rollcall-io/rollcall/registry"
+import "github.com/rollcall-io/rollcall/internal/registry"
 
 // Client is who registers an instance.
 type Client struct {

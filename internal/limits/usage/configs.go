@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // historyPercent is the share of the state budget that the histories of all configurations may take.

@@ -3,7 +3,7 @@ package usage
 import (
 	"strings"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 const (

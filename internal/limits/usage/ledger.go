@@ -8,7 +8,7 @@ import (
 	"iter"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Domain is a part of the state. All domains share one budget.

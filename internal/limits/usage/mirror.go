@@ -1,6 +1,6 @@
 package usage
 
-import "github.com/rollcall-io/rollcall/registry"
+import "github.com/rollcall-io/rollcall/internal/registry"
 
 // MirrorRoom is what a mirror holds, and what it may still gain.
 type MirrorRoom struct {

@@ -1,8 +1,8 @@
 package usage
 
 import (
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 )
 
 // What records take on the heap apart from their texts, in bytes, with their places in the tables.

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 // List names one state of a service.

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 var shop, stock = registry.NewServiceKey("", "", "shop"), registry.NewServiceKey("", "", "stock")

@@ -3,7 +3,7 @@ package consumers
 import (
 	"net/netip"
 
-	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 // denialBytes bounds the denials. They have a memory of their own, since anybody can cause them.

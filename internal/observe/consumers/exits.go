@@ -4,8 +4,8 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 // deregistrationBytes bounds the deregistrations. A poller whose deregistration finds no room is waited for as usual.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 var errIncomplete = errors.New("not all consumers have found room in the memory")

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // KeepsOldList reports whether the consumer's SDK ignores an empty list by default.

@@ -5,7 +5,7 @@ package note
 import (
 	"context"
 
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 type key struct{}

@@ -3,8 +3,8 @@ package problems
 import (
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 const causeSourceDown, causeMirrorEmpty = "source_down", "mirror_empty"

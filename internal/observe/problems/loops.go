@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 const (

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // Screen selects the subscriptions that can be part of a problem by what they ask for, so that nodes report no others.

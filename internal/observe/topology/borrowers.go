@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // addBorrowers counts those who borrow a service among its consumers, or a source would look unused. An application of

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // maxThrough bounds Dependent.Through, which would otherwise grow with the square of the applications.

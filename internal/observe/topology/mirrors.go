@@ -3,7 +3,7 @@ package topology
 import (
 	"slices"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Linked is a state that can have mirrors of other clusters.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/protocol/dubbo"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // keyShared is the metadata key that marks an address as shared on purpose.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Bar is what lets a node count a subscriber in place of listing it. It travels between nodes as JSON.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/notify"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 var addresses = []registry.Address{{Cluster: "US", IP: "a", Port: 1}, {Cluster: "US", IP: "b", Port: 1}, {Cluster: "EU", IP: "c", Port: 1}}

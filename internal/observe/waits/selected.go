@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // Selected is the addresses in a service that a standing drain is about: those that it matches now, whatever their

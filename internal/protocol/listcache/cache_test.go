@@ -6,7 +6,7 @@ import (
 	"testing"
 	"weak"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 func service(name string, revision uint64) *registry.Service {

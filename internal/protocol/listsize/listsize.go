@@ -1,7 +1,7 @@
 // Package listsize estimates the size of an instance list in JSON without rendering it.
 package listsize
 
-import "github.com/rollcall-io/rollcall/registry"
+import "github.com/rollcall-io/rollcall/internal/registry"
 
 const (
 	// The field names, punctuation, numbers and booleans of a list, an instance and a metadata entry.

@@ -5,7 +5,7 @@ package readyonce
 import (
 	"sync/atomic"
 
-	"github.com/rollcall-io/rollcall/registry/roster"
+	"github.com/rollcall-io/rollcall/internal/registry/roster"
 )
 
 // Condition returns a function that reports Starting until ready has passed once, then Serving.

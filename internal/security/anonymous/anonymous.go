@@ -4,7 +4,7 @@ package anonymous
 import (
 	"net/netip"
 
-	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 )
 
 // Allowance is what one caller may do without a login. A higher one allows more. The first three allow only the

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/security/wildcard"
 	"github.com/rollcall-io/rollcall/internal/text/input"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // parts is a permission as its author most likely meant it. count says how many of the three it has.

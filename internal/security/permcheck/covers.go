@@ -3,8 +3,8 @@ package permcheck
 import (
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/security/wildcard"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // example is a service or a configuration. prefix is that of its kind.

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Form is the expected form of a permission's resource.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 var cluster = New(Namespace{"dev", "dev"}, Namespace{"prod", "Production"}, Namespace{"7f3a", "测试：一"}, Namespace{"eu", "EU: west"},

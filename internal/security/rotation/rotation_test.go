@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/security/keyring"
-	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // history is what one cluster has done with keys.

@@ -11,10 +11,10 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/account"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // errBelowLevel keeps the code of ErrUnsupported, so that clients try again.

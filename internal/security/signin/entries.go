@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
-	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // marks are hashes of a directory entry's DN, and then of its names. They follow the random part of a person's stamp,

@@ -40,7 +40,7 @@ var runtimeEdits = []edit{
 
 // ownEdits are relative to the repository. They make the places that measure the real machine find it idle, and of one size.
 var ownEdits = []edit{
-	{file: "grpcapi/internal/busy/busy.go", declaration: "Gauge.Busy", insert: "if true { return false }"},
-	{file: "grpcapi/internal/busy/poller.go", declaration: "SocketDelay", insert: "if true { return 0 }"},
+	{file: "internal/grpcapi/internal/busy/busy.go", declaration: "Gauge.Busy", insert: "if true { return false }"},
+	{file: "internal/grpcapi/internal/busy/poller.go", declaration: "SocketDelay", insert: "if true { return 0 }"},
 	{file: "internal/limits/memlimit/memlimit.go", declaration: "Detect", insert: "if true { return Limit{4 << 30, sourceRuntime} }"},
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"google.golang.org/grpc"
 
-	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
 )
 

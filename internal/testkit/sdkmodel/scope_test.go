@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 func TestSDKs_FollowABatchInTheirNamespaceAndCluster(t *testing.T) {

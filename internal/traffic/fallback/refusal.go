@@ -5,7 +5,7 @@ import (
 	"net"
 	"strconv"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // UnlessBorrowed is the ErrInvalid for a change of a borrowed instance under the borrower's name, which would succeed and do nothing.

@@ -3,9 +3,9 @@ package fallback
 import (
 	"slices"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/timeline"
 )
 
 // BorrowingEnded is the cause of an outage that began when a service lost its borrowed list.

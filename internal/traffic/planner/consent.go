@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Consent decides what a plan needs before a tool carries it out. It is the only place that does, so all tools agree.

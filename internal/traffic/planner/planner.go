@@ -8,9 +8,9 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // MaxWork bounds a plan. A unit is about one look at an instance, which a standing drain takes for each that it covers.

@@ -3,7 +3,7 @@ package planner
 import (
 	"slices"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // Verdict says what consumers get. A greater one is worse.

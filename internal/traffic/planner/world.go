@@ -3,10 +3,10 @@ package planner
 import (
 	"slices"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // snapshot keeps what a plan has read, so that a concurrent write does not look like its effect. It also counts the work.

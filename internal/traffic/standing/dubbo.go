@@ -1,6 +1,6 @@
 package standing
 
-import "github.com/rollcall-io/rollcall/registry"
+import "github.com/rollcall-io/rollcall/internal/registry"
 
 // HalfHeld finds a Dubbo provider that a selector holds only by its interfaces. Dubbo 3 also registers an instance for the
 // application, which consumers prefer, and copies a label there only from dubbo.labels. Pass all services of the namespace.

@@ -3,7 +3,7 @@ package standing
 import (
 	"strings"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // ParseTyped is Parse for what a user has written. It also refuses the syntax of other tools' selectors: taken literally,

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/gather"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // TopicNames is the question for the names of the webhooks in a member's settings.

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/gather"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
-	"github.com/rollcall-io/rollcall/registry/account"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Topic asks a member for its vote.

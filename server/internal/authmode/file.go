@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/system/atomicfile"
-	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // FileName is that of the file in the data directory with the name of the last decision that the node has seen.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/internal/limits/admission"
-	"github.com/rollcall-io/rollcall/registry/report"
+	"github.com/rollcall-io/rollcall/internal/registry/report"
 )
 
 // peers are the responses of the other members, by topic.

@@ -7,8 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // follower has a leader that is out of reach, or that has entries which it has not sent yet.

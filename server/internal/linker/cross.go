@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // crossMargin is what the other cluster may take beyond a wait's timeout: its mirror's delay, and a look at a silent member.

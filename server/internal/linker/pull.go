@@ -9,8 +9,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/link"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // A mirror with gaps is compared as a whole again after recopyPause, or recopyFactor times as long as that has taken. So nothing

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/link"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // renewEvery is how long a node lends under one renewal. A loan lasts that much longer than the mirror and its clients need.

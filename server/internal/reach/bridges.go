@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // bridgedFor is how long a read by the bridge counts. Nacos keeps the copies of a stopped bridge for up to three minutes.

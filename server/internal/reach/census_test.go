@@ -6,7 +6,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/observe/waits"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 func TestQuestion_ListsTheCurrentConsumersThatMayReplaceAnAbsentOne(t *testing.T) {

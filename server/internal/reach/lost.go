@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // lostFor is how long the members' word on a lost one is used. Asking takes peerTimeout, and a wait may cover thousands of keys.

@@ -13,9 +13,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/internal/harness"
-	"github.com/rollcall-io/rollcall/test/internal/ports"
-	"github.com/rollcall-io/rollcall/test/internal/retry"
+	"github.com/rollcall-io/rollcall/internal/testkit/harness"
+	"github.com/rollcall-io/rollcall/internal/testkit/ports"
+	"github.com/rollcall-io/rollcall/internal/testkit/retry"
 )
 
 const (

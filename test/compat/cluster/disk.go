@@ -1,6 +1,6 @@
 package cluster
 
-import "github.com/rollcall-io/rollcall/test/internal/harness"
+import "github.com/rollcall-io/rollcall/internal/testkit/harness"
 
 // Dir is the node's data directory.
 func (n *Node) Dir() string { return n.dir }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/rollcall-io/rollcall/test/internal/harness"
+	"github.com/rollcall-io/rollcall/internal/testkit/harness"
 )
 
 // Start runs a node that does not run; Ready waits for it.

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/rollcall-io/rollcall/test/internal/retry"
+	"github.com/rollcall-io/rollcall/internal/testkit/retry"
 )
 
 // Retry makes an attempt at a call, which reports whether it failed. It repeats a failed one only if the

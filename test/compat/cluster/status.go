@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"net/http"
 
-	"github.com/rollcall-io/rollcall/test/internal/harness"
+	"github.com/rollcall-io/rollcall/internal/testkit/harness"
 )
 
 // Status is a part of what a node says of itself.

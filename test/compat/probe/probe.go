@@ -13,7 +13,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/internal/harness"
+	"github.com/rollcall-io/rollcall/internal/testkit/harness"
 )
 
 // Check is one thing that must be true. Checks of the same Phase run at once, phases one

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 const given = new Set();
 
 /**
- * Ports below those of test/freeport and of outgoing connections, so that a killed node finds its own again.
+ * Ports below those of internal/testkit/freeport and of outgoing connections, so that a killed node finds its own again.
  * Each of the count ports comes with those at the given offsets from it.
  */
 export async function freeAddresses(count, offsets = [0]) {

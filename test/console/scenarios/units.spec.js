@@ -1,15 +1,15 @@
 // The console's pure modules. These tests need neither a browser nor a node.
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@playwright/test';
-import * as zh from '../../../console/web/src/i18n/zh/sentences.ts';
-import { isAddress, parseAddresses, spellLabels } from '../../../console/web/src/pages/config/rules.ts';
-import { springImport } from '../../../console/web/src/pages/config/spring.ts';
-import { lastDifferent } from '../../../console/web/src/pages/config/versions.ts';
-import { doubtsAbout } from '../../../console/web/src/pages/instances/doubts.ts';
-import { allIsWell } from '../../../console/web/src/pages/overview/verdict.ts';
-import { hasEnded, sumUp, toneOfConsumer, toneOfConsumers } from '../../../console/web/src/pages/service/progress.ts';
-import { allowFor, collisions, copiesTooMuch, overwriteOf, pinned } from '../../../console/web/src/plan/steps.ts';
-import { isSecretEntry } from '../../../console/web/src/ui/secretEntry.ts';
+import * as zh from '../../../internal/console/web/src/i18n/zh/sentences.ts';
+import { isAddress, parseAddresses, spellLabels } from '../../../internal/console/web/src/pages/config/rules.ts';
+import { springImport } from '../../../internal/console/web/src/pages/config/spring.ts';
+import { lastDifferent } from '../../../internal/console/web/src/pages/config/versions.ts';
+import { doubtsAbout } from '../../../internal/console/web/src/pages/instances/doubts.ts';
+import { allIsWell } from '../../../internal/console/web/src/pages/overview/verdict.ts';
+import { hasEnded, sumUp, toneOfConsumer, toneOfConsumers } from '../../../internal/console/web/src/pages/service/progress.ts';
+import { allowFor, collisions, copiesTooMuch, overwriteOf, pinned } from '../../../internal/console/web/src/plan/steps.ts';
+import { isSecretEntry } from '../../../internal/console/web/src/ui/secretEntry.ts';
 
 test('metadata is masked by the rule of the command line', () => {
   const file = new URL('../../../internal/config/secrets/testdata/metadata.json', import.meta.url);

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/cluster"
-	"github.com/rollcall-io/rollcall/test/grpcclient"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
 )
 
 func TestExplain_SaysThatAConnectedAddressHasNotRegisteredAgain(t *testing.T) {

@@ -7,10 +7,10 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/cluster"
-	"github.com/rollcall-io/rollcall/test/grpcclient"
-	"github.com/rollcall-io/rollcall/test/wait"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
 // needsCluster reports whether a change needs more than a script offers, and has a test of its own.

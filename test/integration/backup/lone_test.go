@@ -12,11 +12,11 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
-	"github.com/rollcall-io/rollcall/backup"
-	"github.com/rollcall-io/rollcall/backup/archive"
+	"github.com/rollcall-io/rollcall/internal/backup"
+	"github.com/rollcall-io/rollcall/internal/backup/archive"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/raftnode/store"
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 func must[T any](v T, err error) T {

@@ -13,13 +13,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/auth"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/security/auth"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/account"
-	"github.com/rollcall-io/rollcall/registry/command"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
 func TestRestore_ThroughAFollowerReachesEveryNodeAndLasts(t *testing.T) {

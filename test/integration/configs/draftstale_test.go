@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
 const promotion = `"action":"promote","dataId":"a.yaml","gray":{"name":"beta"}`

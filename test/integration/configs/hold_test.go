@@ -7,10 +7,10 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/cluster"
-	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
 func (c client) hold() response { return c.native("GET", "/configs/hold", "").has(200, "") }

@@ -4,9 +4,9 @@ import (
 	"io"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // A cluster that waits for its restore knows no account of its clients, and after a 403 they use no snapshot.

@@ -5,8 +5,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // Each change is one that the follower's own state makes look unnecessary.

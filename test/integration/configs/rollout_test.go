@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/wait"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
 func (c client) rollout(dataID string) response {

@@ -5,13 +5,13 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/grpcapi/fuzzy"
-	"github.com/rollcall-io/rollcall/grpcapi/message"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/fuzzy"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/message"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/test/grpcclient"
-	"github.com/rollcall-io/rollcall/test/wait"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
 // watchCode starts a fuzzy watch, and is 0 or the error code.

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
 // The requests are those of the Java SDK, and the responses those of Nacos 2.5.1.

@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/cluster"
 
-	"github.com/rollcall-io/rollcall/test/faults/figures"
+	"github.com/rollcall-io/rollcall/internal/testkit/figures"
 )
 
 // TestCluster_LeaderInAMinorityServesNoLinearizableRead: the leader does not know yet that

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // TestNoLeader_ReadsGoOnAndWritesAreRefusedInTime: without a majority requests failed with

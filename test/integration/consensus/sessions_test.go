@@ -11,11 +11,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/cluster"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/figures"
 	"github.com/rollcall-io/rollcall/internal/testkit/longform"
-	"github.com/rollcall-io/rollcall/test/faults/figures"
 )
 
 // session writes a value that grows into one instance and reads it back, asking each

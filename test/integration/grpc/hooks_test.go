@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/fsm"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // hooked is one instance of a gRPC client, and a deployment hook that reads it and sends all of it back.

@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
 	"github.com/rollcall-io/rollcall/internal/testkit/longform"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/test/cluster"
-	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
 // values are those of one layer; nil leaves a field to the layer below.

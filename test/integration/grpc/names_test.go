@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/cluster"
-	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
 // Dubbo puts $ into names, and Spring Cloud Alibaba puts brackets around IPv6 addresses.

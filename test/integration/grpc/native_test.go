@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/fsm"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // newest starts a cluster, and waits until it has the highest feature level.

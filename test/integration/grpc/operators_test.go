@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/grpcapi/simclient"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/simclient"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 func TestConnections_AreShownByEveryNode(t *testing.T) {

@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	publishing "github.com/rollcall-io/rollcall/grpcapi/publish"
+	publishing "github.com/rollcall-io/rollcall/internal/grpcapi/publish"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // stuckCommand is a command on its way to the leader, and the context of its sender.

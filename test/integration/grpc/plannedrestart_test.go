@@ -11,9 +11,9 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/raftnode/recovery"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // restart stops a member cleanly, and starts it after a downtime.

@@ -5,11 +5,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
-	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // Java 1.4 waits 50 s for the response to a heartbeat that it sends on a kept connection.

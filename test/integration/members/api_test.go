@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 func TestAPI_StatusCodes(t *testing.T) {

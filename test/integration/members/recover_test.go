@@ -8,11 +8,11 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/raftnode/recovery"
 	"github.com/rollcall-io/rollcall/raftnode/store"
-	"github.com/rollcall-io/rollcall/server/offline"
-	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/server"
 )
 
 func TestRecover_OneSurvivorBecomesANewCluster(t *testing.T) {
@@ -23,7 +23,7 @@ func TestRecover_OneSurvivorBecomesANewCluster(t *testing.T) {
 			return err == nil && instances(n1) == 1
 		})
 		old := n1.Node.State().ClusterID()
-		if _, err := offline.Recover(n1.Dir, false); !errors.Is(err, store.ErrLocked) {
+		if _, err := server.Recover(n1.Dir, false); !errors.Is(err, store.ErrLocked) {
 			t.Fatalf("recovering a running node: %v", err)
 		}
 		for _, m := range c.Members() {
@@ -34,12 +34,12 @@ func TestRecover_OneSurvivorBecomesANewCluster(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, dryRun := range []bool{true, false} {
-			r, err := offline.Recover(n1.Dir, dryRun)
+			r, err := server.Recover(n1.Dir, dryRun)
 			if err != nil || r.OldCluster != old || (r.NewCluster == "") != dryRun || fmt.Sprint(r.Dropped) != "[n2 n3]" {
 				t.Fatalf("dry run %v: %+v, %v", dryRun, r, err)
 			}
 		}
-		again, err := offline.Recover(n1.Dir, false)
+		again, err := server.Recover(n1.Dir, false)
 		if err != nil {
 			t.Fatalf("a repeated recovery: %v", err)
 		}

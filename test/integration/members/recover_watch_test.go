@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/server/offline"
-	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/server"
 )
 
 func TestRecover_ClientsOfTheLostEntriesGetTheFullList(t *testing.T) {
@@ -24,7 +24,7 @@ func TestRecover_ClientsOfTheLostEntriesGetTheFullList(t *testing.T) {
 		seen, stamp := leader.Node.State().Applied(), leader.Node.State().Service(orders).Stamp
 		c.Stop()
 
-		if _, err := offline.Recover(survivor.Dir, false); err != nil {
+		if _, err := server.Recover(survivor.Dir, false); err != nil {
 			t.Fatal(err)
 		}
 		survivor.Start()

@@ -7,11 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/server/offline"
-	"github.com/rollcall-io/rollcall/test/cluster"
-	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // beyondFoundingWait is longer than an empty node listens before it founds a cluster alone.
@@ -138,7 +137,7 @@ func TestRecoveredCluster_IsNotStoppedByAFormerMember(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		c, n1, n2, n3 := startGrown(t)
 		c.Stop()
-		if _, err := offline.Recover(n1.Dir, false); err != nil {
+		if _, err := server.Recover(n1.Dir, false); err != nil {
 			t.Fatal(err)
 		}
 		n1.Start()

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/registry/roster"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry/roster"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // Raft hands over as soon as the successor has all entries, which may be before a majority has.

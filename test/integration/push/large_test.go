@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/longform"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // TestVeryLargeService_IsServedWhole: thousands of hosts in one service were more than a

@@ -11,7 +11,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/security/agefile"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/server/offline"
+	"github.com/rollcall-io/rollcall/server"
 )
 
 // downtime passes between the end of a run and its test, in whichever year that runs. It is shorter than the life of
@@ -88,7 +88,7 @@ func TestOneSurvivor_ServesAllAfterARecovery(t *testing.T) {
 	afterDowntime(t, load(t, "0.2.0", three), func(t *testing.T, f *fixture) {
 		s := stored(t, f, killed)
 		survivor := s.Members()[0]
-		report, err := offline.Recover(survivor.Dir, false)
+		report, err := server.Recover(survivor.Dir, false)
 		must(t, err)
 		if !slices.Equal(report.Dropped, []string{"n2", "n3"}) {
 			t.Errorf("the recovery has dropped %v", report.Dropped)

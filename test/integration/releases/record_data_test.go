@@ -3,7 +3,7 @@ package releases
 import (
 	"slices"
 
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // namespaces each get all of storedData. The first ends up in the snapshot, and the second in the log behind it.

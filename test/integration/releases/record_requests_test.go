@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/test/grpcclient"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
 )
 
 // dataOf returns the rows of storedData that the release knows, for a namespace.

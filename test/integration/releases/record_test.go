@@ -13,8 +13,8 @@ import (
 
 	"filippo.io/age"
 
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/testkit/tarzst"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 var (

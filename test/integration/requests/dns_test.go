@@ -6,10 +6,10 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
+	"github.com/rollcall-io/rollcall/internal/testkit/freeport"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/cluster"
-	"github.com/rollcall-io/rollcall/test/freeport"
 )
 
 // TestDNS_EveryNodeAnswersAlsoAfterARestartAndAlone asks with the resolver of the standard library.

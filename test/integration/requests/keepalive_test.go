@@ -3,9 +3,9 @@ package requests
 import (
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 func TestJavaShortConnections_CanBeTurnedOff(t *testing.T) {

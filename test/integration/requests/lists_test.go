@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // TestServiceList_PagesWithoutGapsAndPastTheEnd: a page past the last was a 500 or all

@@ -13,7 +13,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
-	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 )
 
 const prefix = cluster.Nacos

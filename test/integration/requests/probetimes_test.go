@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // TestProbeTimes_AreMeasuredAndShownByEveryNode: the catalog always showed the values of a

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // Each row is steps of "METHOD TARGET [BODY]", and what the last response contains. $NACOS and $NATIVE name the instance as an

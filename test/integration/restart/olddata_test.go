@@ -6,12 +6,11 @@ import (
 	"os"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/server/offline"
-	"github.com/rollcall-io/rollcall/test/cluster"
-	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
 // oldDirectory unpacks the data directory of a single node built from commit 3717d51 (feature level 1,
@@ -60,7 +59,7 @@ func TestDataDirectory_FromBeforeSessionsIsRecovered(t *testing.T) {
 	const lostEntries = 1_000_000
 	memnet.Test(t, func(t *testing.T) {
 		dir := oldDirectory(t)
-		if _, err := offline.Recover(dir, false); err != nil {
+		if _, err := server.Recover(dir, false); err != nil {
 			t.Fatal(err)
 		}
 		m := cluster.Start(t, 1, func(o *server.Options) { o.DataDir = dir }).Leader()

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 func TestStop_AClientThatNeverFinishesItsRequestDoesNotFailIt(t *testing.T) {

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // TestTrailingLogs_ZeroLetsADeposedLeaderCatchUp: the new leader's snapshot ends inside the

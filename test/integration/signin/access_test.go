@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/security/signin/signintest"
+	"github.com/rollcall-io/rollcall/internal/testkit/signintest"
 	"github.com/rollcall-io/rollcall/server"
 )
 

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/security/signin/signintest"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
+	"github.com/rollcall-io/rollcall/internal/testkit/signintest"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/cluster"
-	"github.com/rollcall-io/rollcall/test/grpcclient"
-	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 func TestLDAP_GroupsDecideAtEachLogin(t *testing.T) {

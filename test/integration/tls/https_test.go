@@ -8,8 +8,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/security/pki"
 	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 func must(t *testing.T, err error) {

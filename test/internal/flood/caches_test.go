@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 )
 
 // The filler sends each cache more than a node with memoryLimit may keep, from as little state as possible.

@@ -12,8 +12,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/status"
 
-	"github.com/rollcall-io/rollcall/grpcapi/payload"
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 )
 
 func grpcShapes() []shape {

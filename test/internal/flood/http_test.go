@@ -15,7 +15,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 )
 
 const (

@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/grpcapi/payload"
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/test/freeport"
+	"github.com/rollcall-io/rollcall/internal/testkit/freeport"
 )
 
 const nodeCount = 3

@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/limits/memlimit"
+	inprocess "github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 	"github.com/rollcall-io/rollcall/internal/webhook"
 	"github.com/rollcall-io/rollcall/server"
-	inprocess "github.com/rollcall-io/rollcall/test/cluster"
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 )
 
 // The state budget and the two shares of memory in flight may all be used up, so the caches must fit into the rest,

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/security/pki"
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 	"github.com/rollcall-io/rollcall/test/internal/robustness/plan"
 )
 

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 	"github.com/rollcall-io/rollcall/test/internal/robustness/judge"
 	"github.com/rollcall-io/rollcall/test/internal/robustness/plan"
 )

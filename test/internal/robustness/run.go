@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/e2e/netns"
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/netns"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 	"github.com/rollcall-io/rollcall/test/internal/robustness/judge"
 	"github.com/rollcall-io/rollcall/test/internal/robustness/plan"
 )

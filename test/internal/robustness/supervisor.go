@@ -8,9 +8,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 	"github.com/rollcall-io/rollcall/test/internal/robustness/plan"
-	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // pollPause is between two looks at something that is waited for.

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 	"github.com/rollcall-io/rollcall/test/internal/robustness/judge"
 )
 

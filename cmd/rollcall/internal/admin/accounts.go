@@ -17,9 +17,9 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/plans"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/security/permcheck"
 	"github.com/rollcall-io/rollcall/internal/text/input"
-	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 func newAccounts() *cobra.Command {

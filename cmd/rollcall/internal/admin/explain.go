@@ -11,7 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 )
 
 func newRoleExplanation() *cobra.Command {

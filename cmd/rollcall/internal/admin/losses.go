@@ -9,8 +9,8 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/plans"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
-	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // right is one letter of a permission that a user has. Without a resource it is that of an administrator.

@@ -7,8 +7,8 @@ import (
 	"io"
 	"os"
 
-	"github.com/rollcall-io/rollcall/backup/archive"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/backup/archive"
 	"github.com/rollcall-io/rollcall/internal/security/agefile"
 )
 

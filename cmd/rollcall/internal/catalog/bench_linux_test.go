@@ -9,8 +9,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/turns"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // BenchmarkHostDrain compares the CPU time of two drains of one address in 1,000 services: that of the node and of the command together.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // sortByInstance sorts as the API does, except that IPs go by value (.8 before .10) and before host names. The API

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
 var pythonSetup = strings.Replace(grpcclient.JavaSetup, "Nacos-Java-Client:v3.0.3", "Nacos-Python-Client:v3.2.0", 1)

@@ -12,7 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/test/wait"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
 // draftID is that of the oldest draft. If there is none, it is one that no draft has.

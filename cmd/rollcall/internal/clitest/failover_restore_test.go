@@ -7,7 +7,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
-	"github.com/rollcall-io/rollcall/test/grpcclient"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
 )
 
 const leftOut = "left out 1 ephemeral instance of services whose fallback has available instances: public/DEFAULT_GROUP@@pay\n"

@@ -17,8 +17,8 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/members"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/webhooks"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // allCommands lacks only those of package main.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
-	"github.com/rollcall-io/rollcall/test/grpcclient"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
 )
 
 const devID = "7f3c2a10-0000-4000-8000-000000000001"

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/grpcclient"
 )
 
 var ordersConfig = grpcclient.Config{Group: "DEFAULT_GROUP", DataID: "orders.yaml"}

@@ -8,8 +8,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/contexts"
 	"github.com/rollcall-io/rollcall/internal/link"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // Sites starts two clusters of one node, which mirror each other's namespace public by the link "l". The Shell has the contexts east, which

@@ -23,9 +23,9 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/diagnose"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/manifest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/bridge"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 const withoutBeats = " -m preserved.heart.beat.timeout=600000 -m preserved.ip.delete.timeout=900000"

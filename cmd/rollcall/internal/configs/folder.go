@@ -17,7 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configzip"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // maxFolder bounds the contents of a folder, which are held in memory.

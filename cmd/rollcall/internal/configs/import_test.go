@@ -136,7 +136,7 @@ func importingBackups(s shell) {
 	}
 	s.Fails("configs import $DIR/plain G/gone", cli.ExitNotFound, "has no G/gone")
 	s.Fails("configs import $DIR/cut", cli.ExitFailure, "SHA-256")
-	s.Fails("configs import ../../../../backup/archive/testdata/format-1.rcbak", cli.ExitNotFound, "holds no configuration")
+	s.Fails("configs import ../../../../internal/backup/archive/testdata/format-1.rcbak", cli.ExitNotFound, "holds no configuration")
 }
 
 // importingGrayContents leaves G/shop.yml as the backup has it.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // The dump is that of Nacos 3.0.3 on MySQL, with the servers of test/migration/ai.py.

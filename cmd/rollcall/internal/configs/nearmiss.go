@@ -8,7 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry/explain"
+	"github.com/rollcall-io/rollcall/internal/registry/explain"
 )
 
 // noteNearMisses names, for the first of some keys without listeners, a similar one that has some. That is only advice, so

@@ -9,8 +9,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 const setForAll = "configs set orders.yaml -f $DIR/next --strict --wait"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/rollcall-io/rollcall/server/grpcport"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/grpcport"
 )
 
 // ChoosePort replaces port 0 in an HTTP address by a free port whose gRPC port is free too: SDKs look for

@@ -7,8 +7,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/security/permcheck"
-	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 const permissionsCheck = "permissions"

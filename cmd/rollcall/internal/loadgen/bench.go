@@ -12,7 +12,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rollcall-io/rollcall/server/connlimit"
+	"github.com/rollcall-io/rollcall/internal/limits/connlimit"
 )
 
 // Ops are the kinds of load, in the order in which help lists them.

@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/rollcall-io/rollcall/grpcapi/simclient"
-	domain "github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/simclient"
+	domain "github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // connections are gRPC clients, spread over the nodes. Closing them removes their instances.

@@ -10,9 +10,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/grpcapi/simclient"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/simclient"
+	domain "github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
-	domain "github.com/rollcall-io/rollcall/registry"
 )
 
 // configClient is a client of one node. Its configurations are in the default namespace and group.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rollcall-io/rollcall/grpcapi/simclient"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/simclient"
 )
 
 // OpFleet starts a fleet of applications at any server that speaks Nacos 2. Each opens a gRPC

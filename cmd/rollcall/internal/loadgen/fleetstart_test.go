@@ -10,8 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/rollcall-io/rollcall/grpcapi/simclient"
-	"github.com/rollcall-io/rollcall/test/cluster"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/simclient"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 )
 
 func TestFleet_AgainstANode(t *testing.T) {

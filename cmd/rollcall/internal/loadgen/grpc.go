@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/rollcall-io/rollcall/grpcapi/simclient"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/simclient"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/rollcall-io/rollcall/grpcapi/simclient"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/simclient"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 

@@ -17,8 +17,8 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/plans"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/text/input"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 const (

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry/account"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 func TestExport_KeepsAPermissionForAnImplicitNamespace(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // addresses are the keys that a cluster has. They may keep an ip that only an earlier release

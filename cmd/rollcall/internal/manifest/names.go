@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"errors"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/text/input"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 // checkNewNames refuses a namespace, user or role with invisible characters around its name, unless

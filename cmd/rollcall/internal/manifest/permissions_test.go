@@ -6,9 +6,9 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/registry/account"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 func TestApply_PermissionsThatCanNeverMatch(t *testing.T) {

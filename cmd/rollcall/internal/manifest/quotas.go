@@ -13,8 +13,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/text/input"
-	"github.com/rollcall-io/rollcall/registry"
 )
 
 const kindQuota = "quota"

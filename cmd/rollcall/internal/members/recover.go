@@ -8,7 +8,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/server/offline"
+	"github.com/rollcall-io/rollcall/server"
 )
 
 const recoverHelp = `Make a stopped node the only member of a new cluster, when the majority is lost for good.
@@ -29,7 +29,7 @@ func newRecover() *cobra.Command {
 		if dir == "" {
 			return cli.Usagef("--data-dir must name the data directory of a stopped node")
 		}
-		report, err := offline.Recover(dir, true)
+		report, err := server.Recover(dir, true)
 		if err == nil && !dryRun {
 			report, err = confirmAndRecover(s, dir, report)
 		}
@@ -44,17 +44,17 @@ func newRecover() *cobra.Command {
 	return cmd
 }
 
-func confirmAndRecover(s *cli.Session, dir string, found offline.Recovery) (offline.Recovery, error) {
+func confirmAndRecover(s *cli.Session, dir string, found server.Recovery) (server.Recovery, error) {
 	warning := fmt.Sprintf("%s becomes the only member of a new cluster. Writes after index %d are lost. "+
 		"This cannot be undone, and is only for a cluster whose majority is lost.", found.Node, found.Index)
 	if err := s.ConfirmName(warning, found.Node); err != nil {
 		return found, err
 	}
 	s.Note("Applying the log and writing a snapshot...")
-	return offline.Recover(dir, false)
+	return server.Recover(dir, false)
 }
 
-func renderRecovery(t *output.Text, r offline.Recovery) {
+func renderRecovery(t *output.Text, r server.Recovery) {
 	t.Line("%s of cluster %s: last entry has term %d, index %d", r.Node, r.OldCluster, r.Term, r.Index)
 	if r.NewCluster == "" {
 		t.Line("Dry run. A recovery would drop: %s", output.Cell(r.Dropped))

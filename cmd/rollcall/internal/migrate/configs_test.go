@@ -13,7 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/wait"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
 func (s side) publish(dataID, content string, more ...string) {

@@ -13,8 +13,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
-	"github.com/rollcall-io/rollcall/test/freeport"
-	"github.com/rollcall-io/rollcall/test/wait"
+	"github.com/rollcall-io/rollcall/internal/testkit/freeport"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
 // startBesideRNacos starts a node, and the r-nacos of ROLLCALL_TEST_RNACOS or the PATH with login on.

@@ -22,10 +22,10 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 	"github.com/rollcall-io/rollcall/server"
-	"github.com/rollcall-io/rollcall/test/cluster"
-	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 const (

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/internal/testkit/freeport"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
-	"github.com/rollcall-io/rollcall/test/freeport"
 )
 
 // idleMember serves a member of a Nacos 2 cluster without clients, whose data are those of s.

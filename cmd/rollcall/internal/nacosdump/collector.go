@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // duplicates is what a statement does with a row whose key exists.

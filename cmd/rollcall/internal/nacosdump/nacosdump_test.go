@@ -15,7 +15,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 func everything(config.Key) bool { return true }

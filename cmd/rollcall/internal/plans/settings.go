@@ -3,7 +3,7 @@ package plans
 import (
 	"fmt"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // HarmOfSwitch is "" for a value that costs running clients nothing, and for one that a node refuses.

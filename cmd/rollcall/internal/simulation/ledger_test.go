@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // entry is an instance or a configuration that one writer has to itself. A value is an instance's weight

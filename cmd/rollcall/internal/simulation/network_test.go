@@ -12,7 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
 
-// nodeHost is where test/cluster puts a node.
+// nodeHost is where internal/testkit/cluster puts a node.
 func nodeHost(index int) netip.Addr { return netip.AddrFrom4([4]byte{127, 0, 1, byte(index + 1)}) }
 
 func httpAddr(node int) string { return netip.AddrPortFrom(nodeHost(node), 8848).String() }

@@ -12,8 +12,8 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // What happens to the instances of quiet services, besides drains and registrations.

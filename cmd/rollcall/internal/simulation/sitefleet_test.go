@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 // This file has the applications and scripts of a site.

@@ -10,10 +10,10 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/rollcall-io/rollcall/auth"
 	"github.com/rollcall-io/rollcall/internal/link"
-	"github.com/rollcall-io/rollcall/registry/account"
-	"github.com/rollcall-io/rollcall/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/security/auth"
 )
 
 // This file has a site's settings of the link.

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/system/clock"
+	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/judge"
 	"github.com/rollcall-io/rollcall/internal/testkit/sdkmodel"
-	"github.com/rollcall-io/rollcall/test/cluster"
 )
 
 const (

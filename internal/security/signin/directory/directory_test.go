@@ -13,7 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/security/signin/directory"
 	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
-	"github.com/rollcall-io/rollcall/internal/security/signin/signintest"
+	"github.com/rollcall-io/rollcall/internal/testkit/signintest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
-	"github.com/rollcall-io/rollcall/internal/security/signin/signintest"
+	"github.com/rollcall-io/rollcall/internal/testkit/signintest"
 )
 
 func TestCheck_WarnsOfAServerThatGivesNobodyARole(t *testing.T) {

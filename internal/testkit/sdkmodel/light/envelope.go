@@ -6,7 +6,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// The protocol's two methods, and the fields of its Payload. Shared code cannot import grpcapi/payload, which is
+// The protocol's two methods, and the fields of its Payload. Shared code cannot import internal/grpcapi/payload, which is
 // the node's side of them.
 const (
 	methodRequest, methodStream = "/Request/request", "/BiRequestStream/requestBiStream"

@@ -3,7 +3,7 @@ package light
 import (
 	"testing"
 
-	"github.com/rollcall-io/rollcall/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/payload"
 )
 
 func TestEnvelope_AgreesWithTheNodesCodec(t *testing.T) {

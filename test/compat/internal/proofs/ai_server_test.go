@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/test/internal/harness"
+	"github.com/rollcall-io/rollcall/internal/testkit/harness"
 )
 
 // startServer runs a real MCP server for as long as the cluster. Any goroutine may call it.

@@ -8,9 +8,9 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/harness"
+	"github.com/rollcall-io/rollcall/internal/testkit/ports"
 	"github.com/rollcall-io/rollcall/test/compat/agent"
-	"github.com/rollcall-io/rollcall/test/internal/harness"
-	"github.com/rollcall-io/rollcall/test/internal/ports"
 )
 
 var aiBothKinds = []string{aiMCP, aiA2A}

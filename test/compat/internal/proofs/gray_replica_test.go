@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/harness"
 	"github.com/rollcall-io/rollcall/test/compat/agent"
 	"github.com/rollcall-io/rollcall/test/compat/cluster"
-	"github.com/rollcall-io/rollcall/test/internal/harness"
 )
 
 // grayReplica is an application on a host of its own. It may be started again after kill.

@@ -13,10 +13,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/netns"
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
+	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 	"github.com/rollcall-io/rollcall/test/compat/agent"
-	"github.com/rollcall-io/rollcall/test/e2e/netns"
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
-	"github.com/rollcall-io/rollcall/test/wait"
 )
 
 // hostsPatience bounds each wait of an application. No check is about speed.

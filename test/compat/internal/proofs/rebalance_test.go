@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/harness"
 	"github.com/rollcall-io/rollcall/test/compat/cluster"
-	"github.com/rollcall-io/rollcall/test/internal/harness"
 )
 
 var rebalanceClients = flag.Int("rebalance-clients", 300, "the `number` of SDK clients in TestRebalance")

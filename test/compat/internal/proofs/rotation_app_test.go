@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/harness"
 	"github.com/rollcall-io/rollcall/test/compat/agent"
 	"github.com/rollcall-io/rollcall/test/compat/cluster"
-	"github.com/rollcall-io/rollcall/test/internal/harness"
 )
 
 const (

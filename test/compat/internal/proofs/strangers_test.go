@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/testkit/nodes"
 	"github.com/rollcall-io/rollcall/test/compat/agent"
-	"github.com/rollcall-io/rollcall/test/e2e/nodes"
 )
 
 const (

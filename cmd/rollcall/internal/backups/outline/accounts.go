@@ -4,12 +4,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/backup/archive"
 	"github.com/rollcall-io/rollcall/fsm/state"
+	"github.com/rollcall-io/rollcall/internal/backup/archive"
 	"github.com/rollcall-io/rollcall/internal/codec"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/security/keyring"
 	"github.com/rollcall-io/rollcall/internal/security/rotation"
-	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // Credentials are what a restore would do to the accounts. The lists are sorted.

@@ -5,13 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/backup/archive"
+	"github.com/rollcall-io/rollcall/internal/backup/archive"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // Restore says how a backup would be restored.

@@ -3,7 +3,7 @@ package outline
 import (
 	"slices"
 
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 func (c *comparison) drained(o *Outline, k registry.InstanceKey) bool {

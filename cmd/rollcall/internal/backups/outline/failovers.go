@@ -3,10 +3,10 @@ package outline
 import (
 	"slices"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // EndedFailovers are the services that borrow now, and whose consumers a restore may leave without a running provider.

@@ -4,9 +4,9 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
-	"github.com/rollcall-io/rollcall/registry"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 // FallbackChange is a fallback that a restore would set, change or remove. From or To is empty where there is none.

@@ -3,8 +3,8 @@ package outline
 import (
 	"testing"
 
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
-	"github.com/rollcall-io/rollcall/registry/command"
 )
 
 func TestCompare_BackupFromBeforeFallbacksRemovesNone(t *testing.T) {

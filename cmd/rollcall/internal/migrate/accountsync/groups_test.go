@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 )
 
 func TestPlan_ARoleThatGroupsGiveIsInUse(t *testing.T) {

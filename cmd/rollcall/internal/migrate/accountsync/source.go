@@ -6,8 +6,8 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/security/pwhash"
-	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // Rows are accounts as Nacos stores them, in any order.

@@ -5,8 +5,8 @@ import (
 	"errors"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/security/pwhash"
-	"github.com/rollcall-io/rollcall/registry/account"
 )
 
 // Users lists the accounts with their password hashes, if the server shows those. It needs an administrator;

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/registry"
+	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 // weightTolerance is relative; r-nacos keeps weights in 32 bits.

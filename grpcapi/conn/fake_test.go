@@ -1,6 +1,0 @@
-package conn
-
-import "github.com/rollcall-io/rollcall/grpcapi/payload"
-
-// fakeStream is a stream on which nothing happens.
-type fakeStream struct{ payload.Stream }

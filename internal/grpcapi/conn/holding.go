@@ -1,0 +1,226 @@
+package conn
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/registry"
+)
+
+// holding is what a client holds of a delivery. The connection's lock guards it.
+type holding struct {
+	// The fields of two lists lie apart, since every subscription pays for padding.
+	sent, held           uint64
+	at, lacks            int64
+	sentEmpty, heldEmpty bool
+	unconfirmed, settled bool // the second says that no response can overtake the last push
+	oversized, starved   bool // the last push was not sent for that reason
+	early                bool // the last push was dated before the connection
+}
+
+// lacksSince keeps the connection's count in step, by which a search for consumers that are behind passes over most connections.
+func (d *delivery) lacksSince(since time.Time) {
+	if d.holding.lacks != 0 {
+		d.conn.lacking--
+	}
+	if d.holding.lacks = 0; !since.IsZero() && !d.gone {
+		d.holding.lacks = since.UnixNano()
+		d.conn.lacking++
+	}
+}
+
+// took records that the client has a list. It still lacks the changes from since on, unless that is zero.
+func (d *delivery) took(l consumers.List, now, since time.Time) {
+	d.holding.held, d.holding.heldEmpty, d.holding.at = l.Revision, l.Empty, now.UnixNano()
+	d.lacksSince(since)
+}
+
+// Returned records that the response to a subscription has the list of a service, which is nil if it does not exist.
+func (c *Conn) Returned(key registry.ServiceKey, clusters string, service *registry.Service) {
+	c.returned(key, clusters, service, c.SDK().KeepsReturnedList)
+}
+
+// ReturnedEarly is Returned for a list that is dated before the connection, so that any client may ignore it.
+func (c *Conn) ReturnedEarly(key registry.ServiceKey, clusters string, service *registry.Service) {
+	c.returned(key, clusters, service, false)
+}
+
+func (c *Conn) returned(key registry.ServiceKey, clusters string, service *registry.Service, kept bool) {
+	now, list := time.Now(), consumers.ListOf(service)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if _, v := c.subs.find(key, clusters); v != nil && (v.holding.at == 0 || v.holding.held < list.Revision) {
+		v.took(list, now, v.since)
+		v.holding.unconfirmed = !kept
+		v.holding.settled = false
+	}
+	c.forgetUnserved(key, clusters)
+	if known := c.table.opts.Consumers; known.HasDenials() {
+		info, _ := c.Info()
+		known.Allow(c.consumer(info, key, clusters))
+	}
+}
+
+// Denied records a subscription that was refused for its credentials.
+func (c *Conn) Denied(key registry.ServiceKey) {
+	info, _ := c.Info()
+	c.table.opts.Consumers.Deny(c.consumer(info, key, ""))
+}
+
+// Unserved records a subscription that was refused for lack of memory, so that the client keeps the list that it has.
+func (c *Conn) Unserved(key registry.ServiceKey, clusters string, holds consumers.List) {
+	info, _ := c.Info()
+	now := time.Now().UnixNano()
+	left := consumers.Consumer{Identity: c.consumer(info, key, clusters), Why: consumers.Refused, Opened: c.openedAt(), Left: now, Dial: info.dial}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.ended {
+		return
+	}
+	c.unserved = cmp.Or(c.unserved, new(consumers.Link))
+	var link *consumers.Link // Java and Python repeat the request for as long as they want the list
+	if c.SDK().RedoesInRounds {
+		link = c.unserved
+	}
+	if left.Holds.List = holds; holds == (consumers.List{}) {
+		left.Lacks = now
+	} else {
+		left.Holds.At = now
+	}
+	c.table.opts.Consumers.Left(left, link)
+}
+
+// forgetUnserved needs mu.
+func (c *Conn) forgetUnserved(key registry.ServiceKey, clusters string) {
+	if c.unserved != nil {
+		info, _ := c.Info()
+		c.table.opts.Consumers.Forget(c.consumer(info, key, clusters))
+	}
+}
+
+func (c *Conn) consumer(info Info, key registry.ServiceKey, clusters string) consumers.Identity {
+	return consumers.Identity{
+		Protocol: consumers.GRPC, Service: key, Clusters: clusters, Addr: c.addr, Agent: info.Version, App: c.shownApp(info),
+		ClientIP: info.ClientIP, Connection: c.id,
+	}
+}
+
+// describe needs mu.
+func (c *Conn) describe(info Info, v *view) consumers.Consumer {
+	h := &v.holding
+	out := consumers.Consumer{
+		Identity: c.consumer(info, v.sub.key, v.clusters), Why: consumers.Unacknowledged, Unconfirmed: h.unconfirmed, Dial: info.dial,
+		Holds: consumers.Sighting{List: consumers.List{Revision: h.held, Empty: h.heldEmpty}, At: h.at},
+		Lacks: h.lacks, Opened: c.openedAt(), Heard: c.active.Load(), Sent: max(h.sent, h.held), PushMissed: v.misses > 0,
+	}
+	switch {
+	case h.oversized:
+		out.Why = consumers.Oversized
+	case h.starved:
+		out.Why = consumers.Refused
+	case v.id == "" && v.misses == 0 && (v.postponed || v.waiting):
+		out.Why = consumers.Postponed
+	}
+	out.MayHaveDropped = h.unconfirmed && (h.early || c.state.Arrival.GaveUp())
+	return out
+}
+
+// remember keeps the subscriptions of a connection that ends while its client may still use their lists. It needs mu.
+func (c *Conn) remember() {
+	info, _ := c.Info()
+	left := time.Now()
+	if ago, asked := c.AskedToMove(); asked { // SDKs open the new connection first
+		left = left.Add(-ago)
+	}
+	for _, sub := range c.subs {
+		for _, v := range sub.views {
+			consumer := c.describe(info, v)
+			consumer.Why, consumer.Left = consumers.Disconnected, left.UnixNano()
+			consumer.Exited = c.state.Exited.Load()
+			c.table.opts.Consumers.Left(consumer, nil)
+		}
+	}
+}
+
+// rememberClosed keeps what a client held that seems to have exited, in case it connects again. It needs mu.
+func (c *Conn) rememberClosed() {
+	info, _ := c.Info()
+	held := make([]consumers.Subscription, 0, c.views)
+	for _, sub := range c.subs {
+		for _, v := range sub.views {
+			was := c.describe(info, v)
+			held = append(held, consumers.Subscription{Subject: consumers.Subject{Service: v.sub.key, Clusters: v.clusters}, Holds: was.Holds.List, Sent: was.Sent})
+		}
+	}
+	client := consumers.Consumer{Identity: c.consumer(info, registry.ServiceKey{}, ""), Opened: c.openedAt(), Heard: c.active.Load(), Dial: info.dial}
+	client.Reset = c.socket.WasReset()
+	client.Exited = c.state.Exited.Load()
+	c.table.opts.Consumers.Closed(client, held)
+}
+
+// Abandoned reports whether the transport has ended the connection, as it does when the client responds to no ping.
+func (c *Conn) Abandoned() bool { return c.socket.Abandoned() }
+
+// Consumers calls visit for each subscription that a query selects. visit must not block or call a connection.
+func (r Roster) Consumers(q *consumers.Query, visit func(consumers.Consumer)) {
+	for _, c := range r.selected(q.Connection) {
+		c.eachConsumer(q, visit)
+	}
+}
+
+// Naming calls visit for each connection that can subscribe, with the namespace of its set-up. InUse counts only subscriptions.
+func (r Roster) Naming(visit func(opened consumers.Sign, namespace string)) {
+	for _, c := range r.Table.All() {
+		info, _ := c.Info()
+		if info.Module != ModuleNaming {
+			continue
+		}
+		c.mu.Lock()
+		subscribes := c.views > 0
+		c.mu.Unlock()
+		id := c.consumer(info, registry.ServiceKey{}, "")
+		visit(consumers.Sign{Process: id.Process(), App: id.App, Connection: c.id, At: c.openedAt(), InUse: subscribes, Heard: c.active.Load()},
+			cmp.Or(info.namespace, registry.DefaultNamespace))
+	}
+}
+
+// lookupsPerVisit is about how many lookups of a service cost as much as the visit of one subscription, which is seldom in a CPU cache.
+const lookupsPerVisit = 16
+
+func (c *Conn) eachConsumer(q *consumers.Query, visit func(consumers.Consumer)) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if q.LackingSince != 0 && c.lacking == 0 {
+		return
+	}
+	each := func(sub *subscription) {
+		for _, v := range sub.views {
+			if !q.Recent(v.holding.lacks) && q.Wants(v.sub.key) {
+				info, _ := c.Info()
+				visit(c.describe(info, v))
+			}
+		}
+	}
+	if len(q.Services) == 0 || len(q.Services) > lookupsPerVisit*len(c.subs) {
+		for _, sub := range c.subs {
+			each(sub)
+		}
+		return
+	}
+	for _, k := range q.Services {
+		if sub := c.subs[k]; sub != nil {
+			each(sub)
+		}
+	}
+}
+
+// openedAt is when the connection was opened, in nanoseconds since 1970. If the clock has been set back past that, it counts
+// back from now. With a date in the future, no later connection could stand for this one.
+func (c *Conn) openedAt() int64 {
+	now := time.Now()
+	if at := c.opened.UnixNano(); at <= now.UnixNano() {
+		return at
+	}
+	return now.UnixNano() - int64(now.Sub(c.opened))
+}

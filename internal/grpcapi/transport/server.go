@@ -1,0 +1,112 @@
+package transport
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/keepalive"
+	"google.golang.org/grpc/stats"
+	"google.golang.org/grpc/tap"
+
+	"github.com/rollcall-io/rollcall/internal/grpcapi/payload"
+	"github.com/rollcall-io/rollcall/internal/protocol/proxyhint"
+	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
+)
+
+const (
+	// MaxMessage bounds what a client may send, in bytes, as Nacos does.
+	MaxMessage = 10 << 20
+	// maxStreams bounds the calls of one connection at a time; more wait at the client.
+	maxStreams = 256
+	// maxHeaders bounds the HTTP/2 headers of a call, in bytes.
+	maxHeaders = 16 << 10
+	// buffer is the size of a connection's buffers; it is kept for each idle connection
+	// when reading, and lent when writing. A health check fits in one read.
+	readBuffer, writeBuffer = 512, 16 << 10
+	// headerTable turns HPACK's dynamic table off. Each call of a Go client adds its own value of
+	// grpc-timeout to it, so the health checks of an idle connection would fill it.
+	headerTable = 0
+	// window is how much a client may send ahead on a stream and connWindow on all together, in bytes.
+	window, connWindow = 64 << 10, 256 << 10
+
+	// pingAfter and pingWait find clients that vanished without closing their connection.
+	pingAfter, pingWait = 10 * time.Second, 12 * time.Second
+	// minPing is how often a client may ping. Clients of Nacos ping each minute or less.
+	minPing = 5 * time.Second
+)
+
+// NewServer is a gRPC server with the settings of the protocol. certs is nil without TLS;
+// strict refuses plain text then. Connections have no age limit: each would end what
+// their clients publish.
+func NewServer(certs *tlsconf.Certificates, strict bool, watch stats.Handler) *grpc.Server {
+	return NewServerWithPingTimeout(certs, strict, watch, 0)
+}
+
+// NewServerWithPingTimeout is NewServer with the time that a client has to respond to a ping;
+// 0 means the default.
+func NewServerWithPingTimeout(certs *tlsconf.Certificates, strict bool, watch stats.Handler, timeout time.Duration) *grpc.Server {
+	return NewServerWith(ServerOptions{Certs: certs, Strict: strict, Watch: watch, PingTimeout: timeout})
+}
+
+// ServerOptions are the arguments of NewServerWithPingTimeout, and more.
+type ServerOptions struct {
+	Certs  *tlsconf.Certificates
+	Strict bool
+	Watch  stats.Handler // may be nil
+	// Conns is cheaper than Watch, and hears only of the connections of a Listener. It may be nil.
+	Conns       ConnWatcher
+	PingTimeout time.Duration
+	// MaxMessage replaces the constant of that name unless it is 0.
+	MaxMessage int
+	// Logger gets hints about proxies that are set up wrongly. It may be nil.
+	Logger hclog.Logger
+	// Arrivals may be nil. Arrive gives each call its context before its handler starts, in the order in
+	// which its connection sent the calls. It must not block.
+	Arrivals interface {
+		Arrive(context.Context) context.Context
+	}
+}
+
+// tap sees each call before its handler starts.
+func (o ServerOptions) tap(hints *proxyhint.Log) tap.ServerInHandle {
+	return func(ctx context.Context, info *tap.Info) (context.Context, error) {
+		if info.FullMethodName != payload.MethodRequest { // a client opens one stream
+			hintAtCallProxy(ctx, info.Header, hints)
+		}
+		if ctx = withHeaderBytes(withConnValues(ctx), info.Header); o.Arrivals != nil {
+			ctx = o.Arrivals.Arrive(ctx)
+		}
+		return ctx, nil
+	}
+}
+
+// NewServerWith is NewServer with options.
+func NewServerWith(o ServerOptions) *grpc.Server {
+	hints := proxyhint.New(o.Logger)
+	var watch grpc.ServerOption = grpc.EmptyServerOption{}
+	if o.Watch != nil {
+		watch = grpc.StatsHandler(o.Watch)
+	}
+	return grpc.NewServer(
+		grpc.Creds(sniffing{o.Certs, o.Strict, hints, o.Conns}),
+		grpc.ForceServerCodecV2(payload.Codec{}),
+		watch,
+		boundUnzipped(),
+		grpc.InTapHandle(o.tap(hints)),
+		grpc.MaxRecvMsgSize(cmp.Or(o.MaxMessage, MaxMessage)),
+		grpc.MaxConcurrentStreams(maxStreams),
+		grpc.MaxHeaderListSize(maxHeaders),
+		grpc.HeaderTableSize(headerTable),
+		grpc.ReadBufferSize(readBuffer),
+		grpc.WriteBufferSize(writeBuffer),
+		grpc.StaticStreamWindowSize(window),
+		grpc.StaticConnWindowSize(connWindow),
+		grpc.ConnectionTimeout(handshakeTimeout),
+		grpc.KeepaliveParams(keepalive.ServerParameters{Time: pingAfter, Timeout: cmp.Or(o.PingTimeout, pingWait)}),
+		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: minPing, PermitWithoutStream: true}),
+		grpc.WaitForHandlers(true),
+	)
+}

@@ -100,3 +100,5 @@ func BenchmarkStandingDrain(b *testing.B) {
 	}
 	timeEntries(b, n, logs)
 }
+
+func (discardedEvents) EventsReplaced(time.Time, uint64, []notify.ServiceEvent, bool) {}

@@ -4,7 +4,6 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // ConfigObserver is told of changes of configurations once Configs shows them. Its methods run under the
@@ -29,7 +28,7 @@ func (f *FSM) Configs() *config.View { return f.configs.Load() }
 // publishConfigs shows the configurations of the state to readers and observers. Call it under mu.
 func (f *FSM) publishConfigs() {
 	view, changed := f.state.SettleConfigs()
-	if f.state.Globals.Level < command.LevelConfigs {
+	if !f.state.Rules().HasConfigs() {
 		view = nil
 	}
 	before := f.configs.Swap(view)

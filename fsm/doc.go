@@ -11,4 +11,6 @@
 //
 // The package starts one goroutine, the feed's notifier, in New; Close stops it and
 // waits for it.
+//
+// This package and those below it are no API: any release may change them.
 package fsm

@@ -21,3 +21,5 @@ func (b *eventBook) EventsApplied(_ time.Time, events []notify.ServiceEvent) {
 	}
 }
 func (b *eventBook) EventsReset(uint64) {}
+
+func (*eventBook) EventsReplaced(time.Time, uint64, []notify.ServiceEvent, bool) {}

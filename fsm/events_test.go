@@ -24,6 +24,10 @@ func (r *recorder) EventsApplied(_ time.Time, events []notify.ServiceEvent) {
 }
 func (r *recorder) EventsReset(applied uint64) { r.resets = append(r.resets, applied) }
 
+func (r *recorder) EventsReplaced(_ time.Time, applied uint64, _ []notify.ServiceEvent, _ bool) {
+	r.EventsReset(applied)
+}
+
 // text is the events told since the last call, `name: reason ip before>after …`.
 func (r *recorder) text() string {
 	var lines []string
@@ -182,3 +186,5 @@ func BenchmarkApplyEvents(b *testing.B) {
 		})
 	}
 }
+
+func (discard) EventsReplaced(time.Time, uint64, []notify.ServiceEvent, bool) {}

@@ -307,3 +307,5 @@ func TestFallback_ListsStampsAndEventsFollowAnyLog(t *testing.T) {
 		compareReplicas(rt, t, f, batched)
 	})
 }
+
+func (servedLists) EventsReplaced(time.Time, uint64, []notify.ServiceEvent, bool) {}

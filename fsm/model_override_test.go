@@ -155,3 +155,5 @@ func TestOverrides_AgreeWithTheModel(t *testing.T) {
 		}
 	})
 }
+
+func (eventView) EventsReplaced(time.Time, uint64, []notify.ServiceEvent, bool) {}

@@ -325,4 +325,5 @@ func (b *sessionBook) SessionClosed(id string) { b.told = append(b.told, "closed
 func (b *sessionBook) SessionLost(id string, key registry.InstanceKey) {
 	b.told = append(b.told, "lost "+id+" "+key.String())
 }
-func (b *sessionBook) SessionsReset() { b.resets++ }
+func (b *sessionBook) SessionDisplaced(id string, key registry.InstanceKey) { b.SessionLost(id, key) }
+func (b *sessionBook) SessionsReset()                                       { b.resets++ }

@@ -4,9 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/rollcall-io/rollcall/fsm/internal/displaced"
 	"github.com/rollcall-io/rollcall/fsm/measure"
-	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/registry/notify"
@@ -21,6 +19,9 @@ type EventListener interface {
 	EventsApplied(at time.Time, events []notify.ServiceEvent)
 	// EventsReset reports that all state was replaced by that of a later index.
 	EventsReset(applied uint64)
+	// EventsReplaced is called instead of EventsReset if the new state is a later one of the same cluster. The difference
+	// has one event for each changed list. skipped says that an event may stand for several changes.
+	EventsReplaced(at time.Time, applied uint64, difference []notify.ServiceEvent, skipped bool)
 }
 
 // ListenEvents adds a listener of events. Events cost Apply a little for each visible
@@ -106,17 +107,13 @@ func (f told) SessionLost(id string, key registry.InstanceKey) {
 	}
 }
 
-var _ displaced.Observer = told{}
-
 func (f told) SessionDisplaced(id string, key registry.InstanceKey) {
 	for _, o := range f.sessionObservers {
-		displaced.Tell(o.SessionObserver, id, key)
+		o.SessionDisplaced(id, key)
 	}
 }
 
 func (f told) ServiceChanged(key registry.ServiceKey, index uint64) { f.feed.Changed(key, index) }
-
-var _ txn.AdditionObserver = told{}
 
 func (f told) ServiceGrew(key registry.ServiceKey, index uint64) { f.feed.Grew(key, index) }
 

@@ -239,7 +239,7 @@ func (r *Reader) HeartbeatRenewalDue(key registry.InstanceKey, now int64) bool {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	i := r.state.Covered.Heartbeats(key)
-	if i < 0 || r.state.Globals.Level < command.LevelClaims {
+	if i < 0 || !r.state.Rules().SettlesClaims() {
 		return false
 	}
 	claim := &r.state.Covered[key][i]
@@ -275,3 +275,6 @@ func (r *Reader) TimelineGaps(since int64) (all int64, byService map[registry.Se
 	defer r.mu.RUnlock()
 	return r.state.Timeline.Start(), r.state.Timeline.Gaps(since)
 }
+
+// IsMirror reports whether a link writes the services of a namespace.
+func (r *Reader) IsMirror(namespace string) bool { return Inspector{r}.Mirrors().Has(namespace) }

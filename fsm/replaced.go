@@ -3,7 +3,6 @@ package fsm
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"github.com/rollcall-io/rollcall/fsm/measure"
 	"github.com/rollcall-io/rollcall/fsm/state"
@@ -14,11 +13,6 @@ import (
 // maxDifference bounds the services and instances in a difference, so that it leaves room for the earlier events.
 // The history of a service that does not fit begins anew.
 const maxDifference = 32_768
-
-// historian is an EventListener that keeps earlier lists for waits. It gets this call in place of EventsReset.
-type historian interface {
-	EventsReplaced(at time.Time, applied uint64, difference []notify.ServiceEvent, skipped bool)
-}
 
 // replacement is what listeners are told when a restore or a snapshot replaces the state.
 type replacement struct {
@@ -42,8 +36,8 @@ func replacementOf(before, next *state.State) replacement {
 }
 
 func (r replacement) tell(l EventListener) {
-	if h, is := l.(historian); is && r.continues {
-		h.EventsReplaced(measure.Now(), r.index, r.difference, r.skipped)
+	if r.continues {
+		l.EventsReplaced(measure.Now(), r.index, r.difference, r.skipped)
 		return
 	}
 	l.EventsReset(r.index)

@@ -12,8 +12,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 )
 
-var _ historian = (*push.Watches)(nil)
-
 // remembering is a node with the history that waits read.
 type remembering struct {
 	*node

@@ -119,11 +119,11 @@ type entryRun struct {
 
 // logged applies a command that may hold others. Below its feature level such a command is refused like any other.
 func (r *entryRun) logged(c command.Command) command.Result {
-	level := r.t.State.Globals.Level
-	if attempt, is := c.(command.Attempt); is && level >= command.LevelAttempts {
+	rules := r.t.State.Rules()
+	if attempt, is := c.(command.Attempt); is && rules.UnpacksAttempts() {
 		return r.attempt(attempt)
 	}
-	if batch, is := c.(command.PublishBatch); is && level >= command.LevelPublishBatch {
+	if batch, is := c.(command.PublishBatch); is && rules.UnpacksBatches() {
 		return r.batch(batch)
 	}
 	return r.command(c)

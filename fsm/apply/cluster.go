@@ -3,6 +3,7 @@ package apply
 import (
 	"strconv"
 
+	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/registry"
@@ -51,7 +52,7 @@ func featureLevel(t *txn.Tx, c command.FeatureLevel) command.Result {
 		return t.Refuse(registry.ErrGuardFailed.Because("feature level is " + strconv.Itoa(int(*own)) + " already"))
 	}
 	changed := c.Level > *own
-	if *own < command.LevelSessions && c.Level >= command.LevelSessions {
+	if !t.State.Rules().ForgetsNamespaces() && state.Rules(c.Level).ForgetsNamespaces() {
 		for _, id := range t.State.Reg.Namespaces() {
 			t.Services.ForgetUnusedNamespace(id) // those that the level before kept
 		}

@@ -58,7 +58,7 @@ func configWrite(t *txn.Tx, w config.Write) command.Result {
 
 // leavesUnused reports whether a cluster has had only generated configurations after a write.
 func leavesUnused(t *txn.Tx, plan []config.Replacement) bool {
-	if g := t.State.Globals; g.Level < command.LevelHeldReads || g.HasHadConfigs() {
+	if !t.State.Rules().IgnoresGenerated() || t.State.Globals.HasHadConfigs() {
 		return false
 	}
 	return !slices.ContainsFunc(plan, func(r config.Replacement) bool { return r.Before != r.After && !r.Key.IsGenerated() })

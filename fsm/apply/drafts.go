@@ -42,7 +42,7 @@ func discardDraft(t *txn.Tx, c draft.Change) command.Result {
 		return t.Refuse(draft.ErrGone)
 	}
 	t.State.DropDrafts(func(other *config.Draft) bool { return other.ID == d.ID })
-	if t.State.Globals.Level >= command.LevelDiscards {
+	if t.State.Rules().AnnouncesDiscards() {
 		event := draftEvent(outbox.ConfigDiscarded, d, c.Draft.Author.Clean(), config.CutReason(c.Draft.Reason))
 		event.Drafter = draft.AuthorOf(d)
 		t.Webhooks.Append(event)

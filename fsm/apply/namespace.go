@@ -63,7 +63,7 @@ func namespaceDelete(t *txn.Tx, c command.NamespaceDelete) command.Result {
 	if configs > 0 {
 		return t.Refuse(registry.ErrNamespaceNotEmpty.Because("namespace holds " + strconv.Itoa(configs) + " configurations"))
 	}
-	if t.State.Globals.Level >= command.LevelNamespaceAccess {
+	if t.State.Rules().EndsNamespaceAccess() {
 		if err := set.Refusal(c); err != nil {
 			return t.Refuse(err)
 		}

@@ -47,7 +47,7 @@ func serviceUpdate(t *txn.Tx, c command.ServiceUpdate) command.Result {
 	if !visible && svc.Manual {
 		return t.Done(false)
 	}
-	visible = visible || announcesManual(t)
+	visible = visible || t.State.Rules().AnnouncesManual()
 	e := t.Services.Edit(c.Key)
 	e.Draft.SetManual()
 	if visible {
@@ -57,10 +57,6 @@ func serviceUpdate(t *txn.Tx, c command.ServiceUpdate) command.Result {
 	}
 	return t.Done(visible)
 }
-
-// announcesManual reports whether it counts as a visible change that a service becomes one made
-// by hand. No list depends on that, but the rule is part of the log's results.
-func announcesManual(t *txn.Tx) bool { return t.State.Globals.Level >= command.LevelClaims }
 
 // normalService checks a service's settings and copies their texts.
 func normalService(t *txn.Tx, s registry.ServiceSpec) (registry.ServiceSpec, error) {
@@ -86,7 +82,7 @@ func serviceDelete(t *txn.Tx, c command.ServiceDelete) command.Result {
 		return deleteBorrower(t, svc, c.IfRevision != 0)
 	}
 	// An outage outlasts the cleanup of its empty service, so an operator can delete that afterwards too.
-	dismissed := c.IfRevision == 0 && (svc == nil || svc.Len() == 0) && t.State.RecordsOutages() &&
+	dismissed := c.IfRevision == 0 && (svc == nil || svc.Len() == 0) && t.State.Rules().RecordsOutages() &&
 		t.State.DismissOutage(c.Key, t.Now)
 	switch {
 	case svc == nil && dismissed:
@@ -125,7 +121,7 @@ func clusterUpdate(t *txn.Tx, c command.ClusterUpdate) command.Result {
 	if !visible && svc.Manual {
 		return t.Done(false)
 	}
-	visible = visible || announcesManual(t)
+	visible = visible || t.State.Rules().AnnouncesManual()
 	e := t.Services.Edit(c.Key)
 	e.Draft.SetManual()
 	if visible {
@@ -147,7 +143,7 @@ func sameCluster(a, b registry.Cluster) bool {
 // checkNameLevel keeps service names that older members would refuse out of the state until
 // all members accept them. Otherwise the replicas would diverge.
 func checkNameLevel(t *txn.Tx, c command.Command) error {
-	if t.State.Globals.Level >= command.LevelOperations {
+	if t.State.Rules().AcceptsWiderNames() {
 		return nil
 	}
 	switch c := c.(type) {
@@ -163,7 +159,7 @@ func checkNameLevel(t *txn.Tx, c command.Command) error {
 
 // checkAddressLevel does the same for IPv6 addresses in brackets.
 func checkAddressLevel(t *txn.Tx, c command.Command) error {
-	if t.State.Globals.Level >= command.LevelClaims {
+	if t.State.Rules().AcceptsBrackets() {
 		return nil
 	}
 	switch c := c.(type) {
@@ -185,6 +181,5 @@ func withoutBrackets(ip string) error {
 	if registry.BareIP(ip) == ip {
 		return nil
 	}
-	return registry.Invalid("ip", ip, "must be without brackets until the cluster has feature level "+
-		strconv.Itoa(command.LevelClaims))
+	return registry.Invalid("ip", ip, "must be without brackets until the cluster has feature level 5")
 }

@@ -16,7 +16,7 @@ func webhookSubscribe(t *txn.Tx, c outbox.Subscribe) command.Result {
 }
 
 func webhookAdvance(t *txn.Tx, c outbox.Advance) command.Result {
-	changed, err := t.State.Outbox.Advance(t.State.OutboxDigest(), c, t.State.Globals.Level >= command.LevelOutages)
+	changed, err := t.State.Outbox.Advance(t.State.OutboxDigest(), c, t.State.Rules().CountsSkippedEvents())
 	if err != nil {
 		return t.Refuse(err)
 	}

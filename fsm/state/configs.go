@@ -30,7 +30,7 @@ func (s *State) storeConfig(r config.Replacement) {
 // countConfigs estimates for the member that needs most: below command.LevelHistory one may share no texts.
 func (s *State) countConfigs() {
 	s.ledger.Totals[usage.Configs] = s.Configs.Weight("").Total() + s.draftBytes
-	if s.Globals.Level < command.LevelHistory {
+	if !s.Rules().SharesTexts() {
 		s.ledger.Totals[usage.Configs] = s.Configs.Unshared()
 	}
 }
@@ -45,7 +45,7 @@ func (s *State) SettleConfigs() (view *config.View, changed []config.Key) {
 		s.settledConfigs = s.Configs.Freeze()
 	}
 	g := &s.Globals
-	unused := g.Level >= command.LevelLiveClients && !g.HasHadConfigs()
+	unused := s.Rules().ProtectsEmptyCluster() && !g.HasHadConfigs()
 	if view := *s.settledConfigs; view.Hold != g.ConfigHold || view.Unused != unused || view.Level != g.Level {
 		view.Hold, view.Unused = g.ConfigHold, unused
 		view.Level = g.Level

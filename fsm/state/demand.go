@@ -181,7 +181,7 @@ func (s *State) Returning(client *registry.SessionInfo, k registry.ServiceKey, s
 // takesEdits reports whether a change of a key's metadata may go into its edit.
 func (s *State) takesEdits(k registry.InstanceKey) bool {
 	in := s.Reg.Instance(k)
-	return s.Globals.Level >= command.LevelClaims &&
+	return s.Rules().KeepsEdits() &&
 		(in != nil && (in.Session != "" || in.OverGRPC) || len(s.Covered[k]) > 0 || s.Edits.Get(k) != nil)
 }
 

@@ -3,13 +3,12 @@ package state
 import (
 	"github.com/rollcall-io/rollcall/internal/codec/lineage"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // findDrains notes the keys at which the backup's override or edit could end a drain, or bring back an ended one.
 // Call it once the services are merged.
 func (k *keeper) findDrains() {
-	if k.live.Globals.Level < command.LevelKeptDrains {
+	if !k.live.Rules().KeepsDrains() {
 		return
 	}
 	k.drains = make(map[registry.InstanceKey]bool)
@@ -28,7 +27,7 @@ func sameOrigin(backup, live *State) bool {
 // must then not return: it would get calls until it times out.
 func (k *keeper) losesDrain(key registry.InstanceKey) bool {
 	held := len(k.next.StandingDrains.Holding(key.Service, k.next.Reg.Instance(key))) > 0
-	return k.live.Globals.Level >= command.LevelKeptDrains &&
+	return k.live.Rules().KeepsDrains() &&
 		(held || k.next.Overrides.Get(key).Drained() || k.disables(k.next.Edits.Get(key))) && sameOrigin(k.next, k.live)
 }
 

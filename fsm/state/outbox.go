@@ -3,7 +3,6 @@ package state
 import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 )
@@ -11,12 +10,9 @@ import (
 // OutboxDigest keeps the digest in step with Outbox.
 func (s *State) OutboxDigest() outbox.Digest { return outboxDigest{&s.Sum} }
 
-// RecordsOutages reports whether outages are recorded without a webhook too.
-func (s *State) RecordsOutages() bool { return s.Globals.Level >= command.LevelOutages }
-
 // EndOutage records that a service has a usable instance.
 func (s *State) EndOutage(k registry.ServiceKey, at outbox.Stamp, cause string) {
-	if s.Globals.Level >= command.LevelMinimums {
+	if s.Rules().KeepsEndedOutages() {
 		s.Outbox.KeepGap(s.OutboxDigest(), k, at.Time, false)
 	}
 	s.Outbox.Up(s.OutboxDigest(), k, at, cause)
@@ -24,7 +20,7 @@ func (s *State) EndOutage(k registry.ServiceKey, at outbox.Stamp, cause string) 
 
 // DismissOutage records that an operator has deleted a service, and reports whether that has ended an outage.
 func (s *State) DismissOutage(k registry.ServiceKey, now int64) bool {
-	if s.Globals.Level >= command.LevelMinimums {
+	if s.Rules().KeepsEndedOutages() {
 		s.Outbox.KeepGap(s.OutboxDigest(), k, now, true)
 	}
 	return s.Outbox.Dismiss(s.OutboxDigest(), k)
@@ -44,7 +40,7 @@ func (s *State) adoptOutbox(live *State) {
 	for _, r := range s.Outbox.Records() {
 		d.Drop(r)
 	}
-	if s.Outbox = live.Outbox.Clone(); !s.Outbox.Active() && !s.RecordsOutages() {
+	if s.Outbox = live.Outbox.Clone(); !s.Outbox.Active() && !s.Rules().RecordsOutages() {
 		return
 	}
 	for _, r := range s.Outbox.Records() {
@@ -54,7 +50,7 @@ func (s *State) adoptOutbox(live *State) {
 	for _, namespace := range live.Reg.Namespaces() {
 		for _, svc := range live.Reg.Services(namespace) {
 			if outbox.Serves(svc) && !outbox.Serves(s.Reg.Service(svc.Key)) && !s.Mirrors.Has(namespace) {
-				s.Outbox.FailOver(d, svc.Key, at, outbox.ByRestore, fallback.From(s.Reg.Service(svc.Key)), s.RecordsOutages())
+				s.Outbox.FailOver(d, svc.Key, at, outbox.ByRestore, fallback.From(s.Reg.Service(svc.Key)), s.Rules().RecordsOutages())
 			}
 		}
 	}

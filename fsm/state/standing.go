@@ -6,7 +6,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 )
 
@@ -59,7 +58,7 @@ func (s *State) applyStandingDrains(namespaces []string) {
 func (s *State) restoreStandingDrains(live *State, keepLive bool, clockMs int64) {
 	saved := s.StandingDrains
 	restore := standing.Restore{Live: live.StandingDrains, Saved: saved, Exact: !keepLive, SameOrigin: sameOrigin(s, live), Now: clockMs}
-	if live.Globals.Level < command.LevelKeptDrafts {
+	if !live.Rules().EndsRulesByClock() {
 		restore.Now = live.Globals.LastTime
 	}
 	for _, r := range saved {

@@ -33,8 +33,8 @@ func (s *State) LogIndex() uint64 { return s.Index - s.Globals.IndexOffset }
 // A backup from before configurations or fallbacks says nothing about them, so the cluster keeps its own.
 // clockMs is the entry's own time, which the log's may be ahead of. Succeed does not change live, and shares its immutable values.
 func (s *State) Succeed(live *State, c command.RestoreSwitch, clockMs int64) {
-	foreign, hasConfigs := s.Globals.ClusterID != live.Globals.ClusterID, s.Globals.Level >= command.LevelConfigs
-	keepsDrafts := live.Globals.Level >= command.LevelKeptDrafts && sameOrigin(s, live)
+	foreign, hasConfigs := s.Globals.ClusterID != live.Globals.ClusterID, s.Rules().HasConfigs()
+	keepsDrafts := live.Rules().KeepsDrafts() && sameOrigin(s, live)
 	s.Unstage()
 	s.DropDrafts(func(*config.Draft) bool { return true })
 	s.SetMembers(live.Members)
@@ -43,19 +43,19 @@ func (s *State) Succeed(live *State, c command.RestoreSwitch, clockMs int64) {
 		keepClients(s, live, foreign)
 	}
 	s.restoreStandingDrains(live, c.KeepLive, clockMs)
-	if s.Globals.Level < command.LevelFallbacks {
+	if !s.Rules().HasFallbacks() {
 		s.SetFallbacks(live.Fallbacks)
 	}
 	s.chooseSources(live.Globals.LastTime)
 	if c.KeepAccounts {
 		s.setAccounts(live.Accounts)
-	} else if live.Globals.Level >= command.LevelKeyRotation {
+	} else if live.Rules().KeepsSigningKey() {
 		s.setAccounts(restoredAccounts(s.Accounts, live))
 	}
 	globals := live.Globals
 	if !hasConfigs {
 		s.adoptConfigs(live)
-	} else if globals.Level >= command.LevelLiveClients {
+	} else if live.Rules().ProtectsEmptyCluster() {
 		globals.ConfigHold = globals.ConfigHold.AfterRestore(s.Globals.HasHadConfigs())
 	}
 	globals = globals.WithConfigsOf(s.Globals)
@@ -78,7 +78,7 @@ func (s *State) Succeed(live *State, c command.RestoreSwitch, clockMs int64) {
 // restoredAccounts are those of a backup as a restore leaves them. Without an administrator, nobody could administer the
 // cluster from another machine.
 func restoredAccounts(backup *account.Accounts, live *State) *account.Accounts {
-	if live.Globals.Level >= command.LevelAuthMode {
+	if live.Rules().KeepsAdministrator() {
 		backup = backup.OrFirstUserOf(live.Accounts)
 	}
 	return rotation.Restored(backup, live.Accounts)

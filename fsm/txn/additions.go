@@ -7,19 +7,12 @@ import (
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 )
 
-// AdditionObserver is what an Observer may offer besides.
-type AdditionObserver interface {
-	// ServiceGrew is called in place of ServiceChanged if all changes were as notify.ChangeTask's
-	// OnlyAdded describes. That has no effect on the state.
-	ServiceGrew(key registry.ServiceKey, index uint64)
-}
-
 // announce tells the observer of a published service that has changed visibly.
 func (s *Services) announce(e *Edit) {
-	if o, tells := s.tx.Observer.(AdditionObserver); tells && !e.urgent {
-		o.ServiceGrew(e.Key, e.changed)
-	} else {
+	if e.urgent {
 		s.tx.Observer.ServiceChanged(e.Key, e.changed)
+	} else {
+		s.tx.Observer.ServiceGrew(e.Key, e.changed)
 	}
 }
 

@@ -3,15 +3,14 @@ package txn
 import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 )
 
 // This file keeps the age of each part of an edit or override, by which a deregistration ends it or not.
 
-// Dated is an index as a record stores it for a command.Call. Below that level it is 0, which is older than every call.
+// Dated is an index as a record stores it for a command.Call. Where edits are not dated it is 0, which is older than every call.
 func (t *Tx) Dated(index uint64) uint64 {
-	if t.State.Globals.Level < command.LevelCalls {
+	if !t.State.Rules().DatesEdits() {
 		return 0
 	}
 	return index

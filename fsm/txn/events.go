@@ -13,12 +13,18 @@ type Observer interface {
 	LeaseGranted(l registry.Lease)
 	LeaseFlipped(ref registry.LeaseRef, healthy bool)
 	LeaseReleased(ref registry.LeaseRef)
-	// SessionClosed and SessionLost are those of a registry.SessionObserver.
+	// SessionClosed, SessionLost and SessionDisplaced are those of a registry.SessionObserver.
 	SessionClosed(id string)
 	SessionLost(id string, key registry.InstanceKey)
+	SessionDisplaced(id string, key registry.InstanceKey)
 	// ServiceChanged reports a service that was published with a visible change, or is gone,
 	// and the index of its last change.
 	ServiceChanged(key registry.ServiceKey, index uint64)
+	// ServiceGrew is called instead of ServiceChanged if all changes were as notify.ChangeTask's OnlyAdded describes.
+	ServiceGrew(key registry.ServiceKey, index uint64)
+	// InstanceFailed reports a usable instance that has turned unhealthy, expired or lost its connection. The times are
+	// in milliseconds since 1970.
+	InstanceFailed(key registry.InstanceKey, registered, now int64)
 	// DigestChecked reports the leader's digest.
 	DigestChecked(c command.DigestCheck)
 	// WantsEvents tells whether anybody hears events; EventsApplied hands over those of a

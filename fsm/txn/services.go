@@ -6,7 +6,6 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/registry/notify"
 	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 )
@@ -83,7 +82,7 @@ func (s *Services) In(namespace string) []*registry.Service {
 
 // Prune takes the deleted services of a namespace out of the double map, and counts those that remain after the commands so far.
 func (s *Services) Prune(namespace string) int {
-	if s.tx.State.Globals.Level < command.LevelFallbacks { // this splits the entry's edits, which outages can depend on
+	if !s.tx.State.Rules().PublishesOnce() { // this splits the entry's edits, which outages can depend on
 		s.Publish()
 	}
 	for _, e := range s.order {
@@ -252,7 +251,7 @@ func (s *Services) endEntry() {
 	}
 	s.dirty = s.dirty[:0]
 	// Otherwise every namespace that anybody ever tried would stay, as it does at level 1.
-	if s.tx.State.Globals.Level >= command.LevelSessions {
+	if s.tx.State.Rules().ForgetsNamespaces() {
 		for _, id := range s.deletedIn {
 			s.ForgetUnusedNamespace(id)
 		}

@@ -47,7 +47,7 @@ func (l *Timeline) Service(k registry.ServiceKey, kind timeline.Kind, detail str
 	l.add(registry.InstanceKey{Service: k}, kind, l.Cause, detail)
 }
 
-func (l *Timeline) enabled() bool { return l.tx.State.Globals.Level >= command.LevelOperations }
+func (l *Timeline) enabled() bool { return l.tx.State.Rules().RecordsTimeline() }
 
 func (l *Timeline) beginCommand(note *command.Note) {
 	l.Cause, l.ages, l.silentMs = timeline.ByRequest, note.SilentMs, 0
@@ -104,7 +104,7 @@ func (l *Timeline) endEntry() {
 	if last := len(minutes) - 1; last >= 0 && minutes[last].Start == current.Start {
 		current, minutes = minutes[last], minutes[:last]
 		t.DropRecord(codec.AppendMinute(t.Scratch(), &current))
-	} else if t.State.Globals.Level >= command.LevelRestore {
+	} else if t.State.Rules().DropsFutureMinutes() {
 		minutes = l.dropFrom(minutes, current.Start)
 	}
 	for len(minutes) > 0 && minutes[0].Start <= current.Start-timeline.Minutes*timeline.MinuteMs {

@@ -18,13 +18,6 @@ type usableChange struct {
 	cause string
 }
 
-// failureObserver is what an Observer may offer besides.
-type failureObserver interface {
-	// InstanceFailed is told of a usable instance that has turned unhealthy, expired or lost its connection. The times are
-	// in milliseconds since 1970. It has no effect on the state.
-	InstanceFailed(key registry.InstanceKey, registered, now int64)
-}
-
 // Stamp is that of the current entry.
 func (w Webhooks) Stamp() outbox.Stamp { return outbox.Stamp{Index: w.tx.Index, Time: w.tx.Now} }
 
@@ -44,8 +37,8 @@ func (w Webhooks) instanceChanged(e *Edit, before, after *registry.Instance) {
 	case was && !is:
 		e.usable.gained--
 		e.usable.cause = w.causeOfLoss(after)
-		if o, tells := w.tx.Observer.(failureObserver); tells && e.usable.cause != outbox.ByDeregistration && e.usable.cause != outbox.ByDisabling {
-			o.InstanceFailed(before.In(e.Key), before.Since, w.tx.Now)
+		if e.usable.cause != outbox.ByDeregistration && e.usable.cause != outbox.ByDisabling {
+			w.tx.Observer.InstanceFailed(before.In(e.Key), before.Since, w.tx.Now)
 		}
 	}
 }
@@ -70,11 +63,11 @@ func (w Webhooks) endEntry(e *Edit) {
 	s, change := w.tx.State, e.usable
 	e.usable = usableChange{}
 	switch {
-	case !s.Outbox.Active() && !s.RecordsOutages():
+	case !s.Outbox.Active() && !s.Rules().RecordsOutages():
 	case change.gained > 0 && s.Outbox.IsDown(e.Key) && outbox.Serves(w.tx.Services.Get(e.Key)):
 		s.EndOutage(e.Key, w.Stamp(), "")
 	case change.gained < 0 && !outbox.Serves(w.tx.Services.Get(e.Key)):
-		s.Outbox.FailOver(s.OutboxDigest(), e.Key, w.Stamp(), change.cause, fallback.From(w.tx.Services.Get(e.Key)), s.RecordsOutages())
+		s.Outbox.FailOver(s.OutboxDigest(), e.Key, w.Stamp(), change.cause, fallback.From(w.tx.Services.Get(e.Key)), s.Rules().RecordsOutages())
 	}
 }
 

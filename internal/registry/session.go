@@ -95,10 +95,10 @@ type SessionObserver interface {
 	// SessionClosed reports that a session was closed by the leader, or because its node
 	// runs under another epoch, or that the leader ended one of its claims as abandoned.
 	SessionClosed(id string)
-	// SessionLost reports that a session no longer publishes an instance although it did not
-	// withdraw it: it was deregistered, or MaxCovered newer owners came. An observer that has a method
-	// SessionDisplaced with the same parameters is told of the latter there instead.
+	// SessionLost reports that somebody else has deregistered an instance of a session.
 	SessionLost(id string, key InstanceKey)
+	// SessionDisplaced reports that a session's claim has made room for MaxCovered newer ones.
+	SessionDisplaced(id string, key InstanceKey)
 	// SessionsReset reports that all state was replaced by a snapshot: whatever was not told
 	// is to be found by comparing with the state.
 	SessionsReset()

@@ -106,7 +106,7 @@ func HealthBatch(t *txn.Tx, c command.HealthBatch) command.Result {
 			cause = timeline.ByBeat
 		}
 		t.Timeline.Item(i, cause)
-		if !item.Healthy && t.State.Globals.Level >= command.LevelClaims && claimedBySession(t, old.In(key)) {
+		if !item.Healthy && t.State.Rules().SettlesClaims() && claimedBySession(t, old.In(key)) {
 			changed = succeed(t, key, old) || changed // a connected client must not be shown as unhealthy
 			continue
 		}

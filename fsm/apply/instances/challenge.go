@@ -132,7 +132,7 @@ func completeDeregistration(t *txn.Tx, key registry.InstanceKey, called uint64) 
 // The caller completes the deregistration: a verdict could come after the next registration, and would end that one's edit.
 func dropWithdrawal(t *txn.Tx, key registry.InstanceKey, session string) bool {
 	claim := registry.Claim{Key: key, Session: session}
-	if t.State.Globals.Level < command.LevelEndedClaims || !t.State.Challenges[claim].Withdrawn {
+	if !t.State.Rules().CompletesWithdrawals() || !t.State.Challenges[claim].Withdrawn {
 		return false
 	}
 	dropChallenge(t, claim)

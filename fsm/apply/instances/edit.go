@@ -13,7 +13,7 @@ import (
 // takesEdits reports whether a change of the key's values goes into its edit instead of a
 // claim. That is so where a gRPC client would overwrite the claim, or an edit would hide it.
 func takesEdits(t *txn.Tx, key registry.InstanceKey) bool {
-	if t.State.Globals.Level < command.LevelClaims {
+	if !t.State.Rules().KeepsEdits() {
 		return false
 	}
 	in := t.Instances.Get(key)
@@ -41,7 +41,7 @@ func edit(t *txn.Tx, p *command.Patch) command.Result { return addTo(t, currentE
 func addTo(t *txn.Tx, e registry.InstanceEdit, p *command.Patch) command.Result {
 	named, known := cmp.Or(p.Named, command.AllFields), knownOf(t, p.Key)
 	// An edit's health counts only under a session.
-	ownHealth := named&command.FieldHealthy != 0 && p.Healthy != nil && lastingEdits(t) && known.own != nil && !claimedBySession(t, p.Key)
+	ownHealth := named&command.FieldHealthy != 0 && p.Healthy != nil && t.State.Rules().LastingEdits() && known.own != nil && !claimedBySession(t, p.Key)
 	if ownHealth {
 		named &^= command.FieldHealthy
 	}

@@ -13,7 +13,7 @@ import (
 // read an instance and send all of it back, so a request that repeats a probe's verdict is none.
 func noteRequested(t *txn.Tx, old, in *registry.Instance) {
 	if old == nil || old.Healthy || in.Healthy {
-		in.SetUnhealthy = !in.Ephemeral && !in.Healthy && lastingEdits(t)
+		in.SetUnhealthy = !in.Ephemeral && !in.Healthy && t.State.Rules().LastingEdits()
 	}
 }
 
@@ -33,13 +33,13 @@ func requestHealth(t *txn.Tx, key registry.InstanceKey, healthy bool) (visible b
 // unprobed reports whether the verdict of a probe comes too late, since its cluster is no longer probed.
 func unprobed(t *txn.Tx, key registry.InstanceKey) bool {
 	c, _ := t.Services.Get(key.Service).Cluster(key.Cluster)
-	return c.Checker.Type == registry.CheckNone && lastingEdits(t)
+	return c.Checker.Type == registry.CheckNone && t.State.Rules().LastingEdits()
 }
 
 // EndProbes gives the persistent instances of a cluster whose probes have been turned off the health that was
 // last requested for them.
 func EndProbes(t *txn.Tx, k registry.ServiceKey, cluster string) {
-	if !lastingEdits(t) {
+	if !t.State.Rules().LastingEdits() {
 		return
 	}
 	for _, shown := range slices.Clone(t.Services.Get(k).InCluster(cluster)) {

@@ -29,7 +29,7 @@ func Register(t *txn.Tx, c command.Register) command.Result {
 	}
 	result := put(t, c.Service, &c.Spec, c.FromBeat, c.OverGRPC)
 	// A gRPC client may only be repeating itself, which its node has to decide.
-	if !c.Spec.Enabled && !c.FromBeat && !c.OverGRPC && result.Err == nil && lastingEdits(t) {
+	if !c.Spec.Enabled && !c.FromBeat && !c.OverGRPC && result.Err == nil && t.State.Rules().LastingEdits() {
 		result.Changed = endEnabling(t, c.Spec.In(c.Service)) || result.Changed
 	}
 	return result

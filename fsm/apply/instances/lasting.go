@@ -9,9 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
-// This file has the rules of command.LevelLastingEdits for how an edit begins and ends.
-
-func lastingEdits(t *txn.Tx) bool { return t.State.Globals.Level >= command.LevelLastingEdits }
+// This file has the rules for how a lasting edit begins and ends.
 
 // lastingPatch applies a command.Patch with Lasting.
 func lastingPatch(t *txn.Tx, p command.Patch) command.Result {

@@ -55,7 +55,7 @@ func takeOver(t *txn.Tx, k registry.ServiceKey, old *registry.Instance, c claim,
 		return settleOwner(t, k, old, c, lease)
 	}
 	waiting := table.Claim{Session: old.Session, Spec: old.Spec, Timeouts: old.Timeouts}
-	if old.Session == "" && t.State.Globals.Level >= command.LevelClaims {
+	if old.Session == "" && t.State.Rules().SettlesClaims() {
 		waiting.Until = claimEnd(t, &waiting)
 	}
 	list, dropped, lost := t.State.Covered.With(key, waiting, c.owner, registry.MaxCovered)
@@ -77,7 +77,7 @@ func claimEnd(t *txn.Tx, c *table.Claim) int64 {
 // must not wait behind that client: it would return when the client shuts down.
 func isMirror(t *txn.Tx, in *registry.Instance) bool {
 	source, _ := in.Metadata.Get(registry.KeyMirror)
-	return source != "" && in.Session == "" && t.State.Globals.Level >= command.LevelMirrors
+	return source != "" && in.Session == "" && t.State.Rules().EndsMirrors()
 }
 
 // settleOwner replaces an instance's owner and content, without a word about covered ones.

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/fsm/internal/displaced"
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/registry"
@@ -55,7 +54,7 @@ func lose(t *txn.Tx, id string, key registry.InstanceKey) {
 // displace is lose for a claim that has only made room for newer ones. Its node publishes it again when it is needed.
 func displace(t *txn.Tx, id string, key registry.InstanceKey) {
 	unpublish(t, id, key)
-	displaced.Tell(t.Observer, id, key)
+	t.Observer.SessionDisplaced(id, key)
 }
 
 // unpublish takes an address out of what a session publishes.

@@ -16,7 +16,7 @@ type known struct {
 }
 
 func knownOf(t *txn.Tx, key registry.InstanceKey) (k known) {
-	if t.State.Globals.Level < command.LevelHistory {
+	if !t.State.Rules().IgnoresRepeatedValues() {
 		return k
 	}
 	k.own = t.Instances.Get(key)

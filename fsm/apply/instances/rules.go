@@ -5,7 +5,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // normal checks a spec and gives it the form in which it is stored. Weights that the
@@ -24,10 +23,9 @@ func normal(t *txn.Tx, s *registry.Spec) (registry.Timeouts, error) {
 	return timeouts, atLevel(t, timeouts, s.Metadata).Validate()
 }
 
-// atLevel is an instance's timeouts as Apply counts them. Below command.LevelLateEviction an unset delete timeout
-// is the default, however long the heartbeat timeout is.
+// atLevel is an instance's timeouts as Apply counts them.
 func atLevel(t *txn.Tx, timeouts registry.Timeouts, m registry.Metadata) registry.Timeouts {
-	if t.State.Globals.Level < command.LevelLateEviction && !registry.SetsDeleteTimeout(m) {
+	if !t.State.Rules().EvictsLate() && !registry.SetsDeleteTimeout(m) {
 		timeouts.Delete = registry.DefaultDeleteTimeout
 	}
 	return timeouts

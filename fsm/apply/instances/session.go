@@ -50,7 +50,7 @@ func SessionPublish(t *txn.Tx, c command.SessionPublish) command.Result {
 		key := a.In(c.Service)
 		called[i] = calledAt(t, key, c.Call)
 		changed = withdraw(t, key, c.Session.ID, called[i]) || changed
-		if t.State.Globals.Level >= command.LevelEndedClaims && isAmong(claims, a) {
+		if t.State.Rules().CompletesWithdrawals() && isAmong(claims, a) {
 			// The node has merged a deregistration with the next registration, which must come second.
 			challenge(t, key, &c.Session, called[i])
 			if slices.Contains(had, a) {
@@ -64,7 +64,7 @@ func SessionPublish(t *txn.Tx, c command.SessionPublish) command.Result {
 		changed = take(t, c.Service, claim) || changed
 	}
 	setPublication(t, session, c.Service, claims)
-	if t.State.Globals.Level >= command.LevelClaims {
+	if t.State.Rules().SettlesClaims() {
 		challengeRivals(t, &c, claims, dropped, called)
 		for _, a := range had {
 			if !isAmong(claims, a) {

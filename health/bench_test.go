@@ -120,3 +120,5 @@ func BenchmarkBeatFollower(b *testing.B) {
 	defer stop()
 	benchBeats(b, k, &f)
 }
+
+func (*benchNode) HeartbeatRenewalDue(registry.InstanceKey, int64) bool { return false }

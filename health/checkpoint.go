@@ -13,9 +13,9 @@ import (
 )
 
 const (
-	// askPatience bounds the question to the other nodes at a take-over; until it is
+	// askTimeout bounds the question to the other nodes at a take-over; until it is
 	// answered they buffer the beats that come.
-	askPatience = 250 * time.Millisecond
+	askTimeout = 250 * time.Millisecond
 	// silentEvery is how often the list is sent to each node at most: a little less than
 	// the time between the empty batches of a node that has notes, so that none of them comes
 	// just too early for it.
@@ -28,7 +28,7 @@ const (
 func (m *Monitor) loadCheckpoints(ctx context.Context, term uint64) checkpoint.Restored {
 	var all []liveness.SilentNotes
 	if m.opts.Peers != nil {
-		ctx, cancel := context.WithTimeout(ctx, askPatience)
+		ctx, cancel := context.WithTimeout(ctx, askTimeout)
 		defer cancel()
 		all = m.opts.Peers.AskSilent(ctx)
 	}

@@ -32,8 +32,8 @@ func TestBeat_OfAListedLeaseIsAnsweredWhenOthersKnow(t *testing.T) {
 		time.Sleep(8 * time.Second) // listed again
 		began := time.Now()
 		n1.beat(key)
-		if took := time.Since(began); took != checkpoint.Patience {
-			t.Errorf("answered after %s while the others don't answer, want %s", took, checkpoint.Patience)
+		if took := time.Since(began); took != checkpoint.BroadcastTimeout {
+			t.Errorf("answered after %s while the others don't answer, want %s", took, checkpoint.BroadcastTimeout)
 		}
 	})
 }

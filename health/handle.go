@@ -11,9 +11,9 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 )
 
-// applyPatience bounds the wait for the sender's applied index. It is shorter than the
+// applyTimeout bounds the wait for the sender's applied index. It is shorter than the
 // sender's own, so that the sender learns the reason.
-const applyPatience = 500 * time.Millisecond
+const applyTimeout = 500 * time.Millisecond
 
 // HandleBeats is the leader's side of a batch: it waits until this node has applied
 // what the sender had, and gives a verdict for each beat. The beats count from the
@@ -46,7 +46,7 @@ func (m *Monitor) HandleBeats(ctx context.Context, b liveness.BeatBatch) (livene
 }
 
 func (m *Monitor) waitApplied(ctx context.Context, index uint64) error {
-	ctx, cancel := context.WithTimeout(ctx, applyPatience)
+	ctx, cancel := context.WithTimeout(ctx, applyTimeout)
 	defer cancel()
 	return m.state.WaitApplied(ctx, index)
 }

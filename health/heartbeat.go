@@ -78,7 +78,7 @@ func beats(in *registry.Instance) bool { return in.Ephemeral && in.Session == ""
 // light beat waits for it: the answer must name the instance's own interval, or a client
 // with a short one waits too long for its next beat. A full beat names it itself.
 func (m *Monitor) caughtUp(ctx context.Context, b liveness.Beat) *registry.Instance {
-	deadline := m.opts.Now() + forward.Patience
+	deadline := m.opts.Now() + forward.VerdictTimeout
 	in := m.state.Instance(b.Key)
 	for in == nil && b.Full == nil && m.opts.Now() < deadline && clock.Sleep(ctx, pendingPoll) {
 		in = m.state.Instance(b.Key)
@@ -98,7 +98,7 @@ func (m *Monitor) ask(ctx context.Context, key registry.InstanceKey, in *registr
 	if err != nil || decided(verdict) {
 		return verdict, err
 	}
-	deadline := m.opts.Now() + forward.Patience
+	deadline := m.opts.Now() + forward.VerdictTimeout
 	for {
 		if b.ByKey || verdict == liveness.BeatPending {
 			if !clock.Sleep(ctx, pendingPoll) {

@@ -108,7 +108,7 @@ func (t *leaderTerm) broadcastLoop(ctx context.Context) {
 		refs, acked := t.acks.Take()
 		for rest := refs; len(rest) > 0 && ctx.Err() == nil; {
 			n := min(len(rest), liveness.MaxSilentLeases)
-			sending, cancel := context.WithTimeout(ctx, checkpoint.Patience)
+			sending, cancel := context.WithTimeout(ctx, checkpoint.BroadcastTimeout)
 			t.opts.Peers.TellRenewed(sending, rest[:n])
 			cancel()
 			rest = rest[n:]

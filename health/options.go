@@ -44,6 +44,9 @@ type State interface {
 	Reader
 	LeaseSource
 	probe.Services
+	// HeartbeatRenewalDue reports whether the key has a claim that waits behind a session's, and a heartbeat at now, in
+	// milliseconds since 1970, should renew it.
+	HeartbeatRenewalDue(key registry.InstanceKey, now int64) bool
 }
 
 // Cluster is the way to the log and to the leader.

@@ -14,7 +14,9 @@ import (
 // refusing is a checker to which every host says no.
 type refusing struct{}
 
-func (refusing) Check(context.Context, string, registry.Checker) probe.Outcome { return probe.Refused }
+func (refusing) Check(context.Context, string, registry.Checker) (probe.Outcome, string) {
+	return probe.Refused, "failed"
+}
 
 func TestProbes_ReachTheLogAndFollowTheFeed(t *testing.T) {
 	inWorld(t, func(w *world, n1, n2, _ *node) {

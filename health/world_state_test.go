@@ -321,3 +321,5 @@ func (w *world) count(suits func(command.Command) bool) (n int) {
 	}
 	return n
 }
+
+func (*world) HeartbeatRenewalDue(registry.InstanceKey, int64) bool { return false }

@@ -9,8 +9,8 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
-// Patience bounds one broadcast of renewals to the other nodes, and the wait of a beat for it.
-const Patience = 250 * time.Millisecond
+// BroadcastTimeout bounds one broadcast of renewals to the other nodes, and the wait of a beat for it.
+const BroadcastTimeout = 250 * time.Millisecond
 
 // Acks are the renewals of listed leases that are not yet acknowledged by every other node. A
 // lease is in it once for each time that it is listed, which bounds it. Safe for concurrent
@@ -75,7 +75,7 @@ func (r *Acks) Done(refs []registry.LeaseRef, acked chan struct{}) {
 }
 
 // Wait blocks until the broadcast of a lease's renewal is over if one is under way, for
-// Patience or until ctx ends at most. The beat of a lease that other nodes note as silent is
+// BroadcastTimeout or until ctx ends at most. The beat of a lease that other nodes note as silent is
 // so never answered while only a leader that may die knows of it.
 func (r *Acks) Wait(ctx context.Context, number uint32) {
 	if r.waiting.Load() == 0 {
@@ -87,7 +87,7 @@ func (r *Acks) Wait(ctx context.Context, number uint32) {
 	if acked == nil {
 		return
 	}
-	timer := time.NewTimer(Patience)
+	timer := time.NewTimer(BroadcastTimeout)
 	defer timer.Stop()
 	select {
 	case <-acked:

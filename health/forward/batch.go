@@ -157,7 +157,7 @@ func (c *Collector) completeLocked(w *waiter, now time.Duration) {
 	case known && c.acceptsLocked(now):
 		c.bufferLocked(w.Beat, w.since)
 		w.answer(liveness.BeatRenewed, nil)
-	case known && c.hadContact, now-w.since >= Patience:
+	case known && c.hadContact, now-w.since >= VerdictTimeout:
 		if known {
 			c.bufferLocked(w.Beat, w.since) // refused, and yet a sign of life
 		}

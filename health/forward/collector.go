@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// Patience is how long a beat waits for a verdict.
-	Patience = time.Second
+	// VerdictTimeout is how long a beat waits for a verdict.
+	VerdictTimeout = time.Second
 	// AcceptWithoutLeader is how long after the last answered batch beats of known
 	// instances are still taken. An ordinary change of leaders is over by then; longer, and
 	// clients would hang on to a node that is cut off.
@@ -155,7 +155,7 @@ func New(o Options) *Collector {
 }
 
 // Submit passes a beat to the leader and waits for the verdict, until ctx ends or for
-// Patience and one exchange at most. A Deferrable beat is usually answered at once.
+// VerdictTimeout and one exchange at most. A Deferrable beat is usually answered at once.
 //
 // Errors: ErrNotReady before Run, ErrShuttingDown after it, ErrNoLeader when none was heard
 // for AcceptWithoutLeader, ErrOverloaded when too many wait, ErrTimeout when ctx ended.

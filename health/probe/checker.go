@@ -21,19 +21,16 @@ const (
 // Checker makes the probes of one type. Check must return soon after ctx ends; it is
 // called from many goroutines at once.
 type Checker interface {
-	Check(ctx context.Context, address string, settings registry.Checker) Outcome
+	// Check probes address, host:port, and says why that failed. The cause never quotes the host's response: whoever
+	// may register an instance could otherwise read the banner of any port that the leader reaches.
+	Check(ctx context.Context, address string, settings registry.Checker) (_ Outcome, cause string)
 }
 
 // TCP succeeds when a connection is made before ctx ends.
 type TCP struct{}
 
 // Check connects to address, host:port, and closes the connection at once.
-func (c TCP) Check(ctx context.Context, address string, settings registry.Checker) Outcome {
-	outcome, _ := c.probe(ctx, address, settings)
-	return outcome
-}
-
-func (TCP) probe(ctx context.Context, address string, _ registry.Checker) (Outcome, string) {
+func (TCP) Check(ctx context.Context, address string, _ registry.Checker) (Outcome, string) {
 	conn, err := sockets.Dial(ctx, "tcp", address)
 	if err != nil {
 		return failure(err)

@@ -32,7 +32,7 @@ func TestTCP(t *testing.T) {
 	}
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
-	if got := (TCP{}).Check(ended, address, registry.Checker{}); got != Down {
+	if got, _ := (TCP{}).Check(ended, address, registry.Checker{}); got != Down {
 		t.Errorf("ended context: outcome %d, want down", got)
 	}
 }

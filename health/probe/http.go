@@ -36,12 +36,7 @@ func NewHTTP() *HTTP {
 }
 
 // Check asks address, host:port, for the settings' path with their headers.
-func (h *HTTP) Check(ctx context.Context, address string, settings registry.Checker) Outcome {
-	outcome, _ := h.probe(ctx, address, settings)
-	return outcome
-}
-
-func (h *HTTP) probe(ctx context.Context, address string, settings registry.Checker) (Outcome, string) {
+func (h *HTTP) Check(ctx context.Context, address string, settings registry.Checker) (Outcome, string) {
 	req, err := request(ctx, address, settings)
 	if err != nil {
 		return Down, "the address or the path makes no valid URL" // only an operator can change that

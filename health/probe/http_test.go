@@ -19,7 +19,8 @@ func check(t *testing.T, c Checker, address string, timeout time.Duration, s reg
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
-	return c.Check(ctx, address, s)
+	outcome, _ := c.Check(ctx, address, s)
+	return outcome
 }
 
 func TestHTTP_Outcomes(t *testing.T) {

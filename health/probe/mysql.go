@@ -29,12 +29,7 @@ const (
 type MySQL struct{}
 
 // Check connects to address, host:port, and closes the connection at once.
-func (c MySQL) Check(ctx context.Context, address string, settings registry.Checker) Outcome {
-	outcome, _ := c.probe(ctx, address, settings)
-	return outcome
-}
-
-func (MySQL) probe(ctx context.Context, address string, settings registry.Checker) (Outcome, string) {
+func (MySQL) Check(ctx context.Context, address string, settings registry.Checker) (Outcome, string) {
 	cfg := mysql.NewConfig()
 	cfg.Net, cfg.Addr = "tcp", address
 	cfg.User, cfg.Passwd = settings.User, settings.Password

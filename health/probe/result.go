@@ -23,23 +23,6 @@ type Result struct {
 	Error string
 }
 
-// explainer is a Checker that also says why a probe failed. The text never quotes the host's response: whoever
-// may register an instance could otherwise read the banner of any port that the leader reaches.
-type explainer interface {
-	probe(ctx context.Context, address string, settings registry.Checker) (_ Outcome, cause string)
-}
-
-// explained makes one probe with any checker.
-func explained(ctx context.Context, c Checker, address string, settings registry.Checker) (_ Outcome, cause string) {
-	if e, ok := c.(explainer); ok {
-		return e.probe(ctx, address, settings)
-	}
-	if outcome := c.Check(ctx, address, settings); outcome != Up {
-		return outcome, "failed"
-	}
-	return Up, ""
-}
-
 // failure judges a connection that failed: refused counts at once, all else (timeouts, resets, names that are not
 // found) only in a row.
 func failure(err error) (_ Outcome, cause string) {

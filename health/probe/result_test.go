@@ -23,7 +23,7 @@ func TestExplained_NamesTheCauseAndQuotesNothingOfTheHost(t *testing.T) {
 	}))
 	expect := func(ctx context.Context, c Checker, path, want string) {
 		t.Helper()
-		if _, got := explained(ctx, c, server.Listener.Addr().String(), registry.Checker{Path: path}); got != want {
+		if _, got := c.Check(ctx, server.Listener.Addr().String(), registry.Checker{Path: path}); got != want {
 			t.Errorf("%T %s: cause %q, want %q", c, path, got, want)
 		}
 	}

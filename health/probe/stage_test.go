@@ -63,7 +63,14 @@ func (b *stage) Switches() registry.Switches {
 	return b.switches
 }
 
-func (b *stage) Check(ctx context.Context, address string, _ registry.Checker) Outcome {
+func (b *stage) Check(ctx context.Context, address string, _ registry.Checker) (Outcome, string) {
+	if outcome := b.respond(ctx, address); outcome != Up {
+		return outcome, "failed"
+	}
+	return Up, ""
+}
+
+func (b *stage) respond(ctx context.Context, address string) Outcome {
 	b.mu.Lock()
 	b.probes[address] = append(b.probes[address], time.Now())
 	b.running++

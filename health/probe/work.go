@@ -41,7 +41,7 @@ func (p *Prober) check(ctx context.Context, t *target) {
 	limited, cancel := context.WithTimeout(ctx, p.settings.timeout(kind))
 	defer cancel()
 	began := time.Now()
-	outcome, cause := explained(limited, p.settings.Checkers[kind], t.address, t.settings)
+	outcome, cause := p.settings.Checkers[kind].Check(limited, t.address, t.settings)
 	select {
 	case p.results <- result{t, outcome, cause, time.Since(began)}:
 	case <-ctx.Done(): // the result of a probe that was cut short says nothing

@@ -13,21 +13,6 @@ import (
 // With one scan interval it stays below the 3 s within which a deregistration takes effect.
 const abandonedAfter = 2 * time.Second
 
-// ChallengeState is what a State may offer besides: with it the leader decides on challenges.
-type ChallengeState interface {
-	FeatureLevel() uint32
-	// Challenges are the claims that wait for the leader's verdict.
-	Challenges() []registry.Challenge
-}
-
-// challenges returns the open challenges, and whether the cluster has that feature.
-func challenges(s State) ([]registry.Challenge, bool) {
-	if state, ok := s.(ChallengeState); ok && state.FeatureLevel() >= command.LevelClaims {
-		return state.Challenges(), true
-	}
-	return nil, false
-}
-
 // judge decides whether the connections behind challenged claims are alive. It is not safe for
 // concurrent use.
 type judge struct {

@@ -9,8 +9,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
-func (*world) FeatureLevel() uint32 { return command.LevelClaims }
-
 func (w *world) Challenges() []registry.Challenge {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -69,10 +69,8 @@ func (t *term) scan() {
 	}
 	d := t.table.scan(t.opts.State.SessionNodes())
 	t.metrics.setAges(t.table.ages())
-	if open, supported := challenges(t.opts.State); supported {
-		d.challenges, d.silent, d.disconnected = open, nil, nil
-	}
-	if len(d.lost)+len(d.excepted)+len(d.silent)+len(d.disconnected)+len(d.challenges) == 0 {
+	d.challenges = t.opts.State.Challenges()
+	if len(d.lost)+len(d.excepted)+len(d.challenges) == 0 {
 		return
 	}
 	select {
@@ -91,7 +89,7 @@ func (t *term) closeLoop(ctx context.Context) {
 		case d := <-t.due:
 			err := t.close(ctx, d)
 			if err != nil && ctx.Err() == nil && !failing {
-				t.log.Warn("sessions stay until leadership is proven and the log takes their close", "term", t.number, "err", err)
+				t.log.Warn("sessions stay until leadership is confirmed and the log takes their close", "term", t.number, "err", err)
 			}
 			failing = err != nil
 		}
@@ -114,11 +112,11 @@ func (t *term) close(ctx context.Context, d due) error {
 			}
 		}
 	}
-	return t.closeSuperseded(ctx, d)
+	return nil
 }
 
 // closeLost closes the sessions of a silent start that have no grace left, batch by batch.
-// Leadership is proven after a
+// Leadership is confirmed after a
 // batch was collected, and the silence read again.
 func (t *term) closeLost(ctx context.Context, key start, at time.Duration) error {
 	closed := 0

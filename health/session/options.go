@@ -23,8 +23,8 @@ type State interface {
 	SessionsOf(node string, epoch uint64, limit int) []registry.SessionRef
 	// Session is a session by its connection id, and whether it is there.
 	Session(id string) (s *registry.Session, found bool)
-	// Instance is a registered instance, nil when there is none.
-	Instance(registry.InstanceKey) *registry.Instance
+	// Challenges are the claims that wait for the leader's verdict.
+	Challenges() []registry.Challenge
 }
 
 // Cluster is the way to the log, to the leader and to the other nodes.
@@ -50,6 +50,8 @@ type Connections interface {
 	Fence(on bool)
 	// Shed sends the present clients away within seconds and refuses nobody.
 	Shed()
+	// StopShedding keeps the connections that Shed has not closed yet.
+	StopShedding()
 	// Connected is the number of connections.
 	Connected() int
 }

@@ -24,11 +24,6 @@ type failure struct {
 	shedAt time.Duration
 }
 
-// shedStopper is Connections whose Shed can be ended early.
-type shedStopper interface {
-	StopShedding()
-}
-
 // renewLoop renews this node's sessions until ctx ends.
 func (m *Manager) renewLoop(ctx context.Context) {
 	var f failure
@@ -119,8 +114,8 @@ func (m *Manager) renewAtLeader(ctx context.Context, r liveness.SessionRenewal) 
 
 // renewed ends a failure, the shedding that it began, and the fence.
 func (m *Manager) renewed(f *failure) {
-	if c, can := m.opts.Connections.(shedStopper); can && f.shedAt > 0 {
-		c.StopShedding()
+	if f.shedAt > 0 {
+		m.opts.Connections.StopShedding()
 	}
 	*f = failure{}
 	if m.fenced.CompareAndSwap(true, false) {

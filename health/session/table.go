@@ -140,13 +140,10 @@ func (t *table) lifetime(now time.Duration) time.Duration {
 
 // due is what one scan found to be closed, as of at in lease time.
 type due struct {
-	at       time.Duration
-	lost     []start
-	excepted map[start][]string
-	// silent starts and disconnected sessions have time left, unless they are superseded.
-	silent       []start
-	disconnected []string
-	challenges   []registry.Challenge
+	at         time.Duration
+	lost       []start
+	excepted   map[start][]string
+	challenges []registry.Challenge
 }
 
 // scan takes up what the state shows and returns what is due.
@@ -175,11 +172,6 @@ func (t *table) scan(nodes []registry.SessionNode) due {
 		case t.lostLocked(e, now):
 			d.lost = append(d.lost, key)
 		default:
-			if now-e.seen > silentAfter {
-				d.silent = append(d.silent, key)
-			} else {
-				d.disconnected = slices.AppendSeq(d.disconnected, maps.Keys(e.excepted))
-			}
 			if ids := t.overdueLocked(e, now); len(ids) > 0 {
 				d.excepted[key] = ids
 			}

@@ -338,4 +338,3 @@ func (n *node) metric(name, label string) float64 {
 }
 
 // Instance finds none: sessions publish no instances in this world.
-func (*world) Instance(registry.InstanceKey) *registry.Instance { return nil }

@@ -12,7 +12,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/grpcapi/grpcport"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/push"
-	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/security/auth"
 	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
 )
@@ -32,17 +31,6 @@ func (o Options) pushBudget() int64 {
 	return cmp.Or(int64(o.PushBudgetMiB)<<20, conn.DefaultPushBudget())
 }
 
-// grpcAccess is a grpcapi.WriteAccess.
-type grpcAccess struct{ auth.Calls }
-
-func (a grpcAccess) WritesAny(p account.Proof, configs bool) error {
-	who, err := a.Caller(p)
-	if writer, tells := who.(interface{ WritesAny(configs bool) error }); tells {
-		return writer.WritesAny(configs)
-	}
-	return cmp.Or(err, auth.ErrDenied)
-}
-
 // neverBusy is the load of a node that postpones no push.
 type neverBusy struct{}
 
@@ -58,11 +46,11 @@ func (n *Node) newGRPC(metrics prometheus.Registerer) (err error) {
 	so.State, so.Current = n.state, n.current
 	n.streams = push.NewStreams(so)
 	o := grpcapi.DefaultOptions()
-	o.State, o.Writer, o.Pushes, o.Ready = apiState{n.state}, n.grpcWriter(), n.streams, n.raft.Ready
+	o.State, o.Writer, o.Pushes = apiState{n.state}, n.grpcWriter(), n.streams
 	o.Condition, o.Configs, o.Memory = n.raft.Condition, n.configs, n.memory
 	o.Mistakes = n.mistakes
 	o.Anonymous = n.anonymous
-	o.Access = grpcAccess{auth.Calls{Authority: n.authority, Refused: n.audit.Refused, Advise: n.adviseGRPC}}
+	o.Access = auth.Calls{Authority: n.authority, Refused: n.audit.Refused, Advise: n.adviseGRPC}
 	o.Node, o.Epoch, o.AwaitCurrent = n.raft.ID(), n.epoch, n.catchUp.Await
 	o.CutOff, o.Leaving, o.Conn.Consumers = n.catchUp.Silent, n.departure.SendsAway, n.consumers
 	o.Addr, o.TLS, o.Strict = settings.Address(), n.certs.grpc, settings.Strict()

@@ -5,9 +5,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/health"
-	"github.com/rollcall-io/rollcall/health/session"
 	"github.com/rollcall-io/rollcall/httpapi/native"
-	"github.com/rollcall-io/rollcall/internal/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/server/internal/checks"
 	"github.com/rollcall-io/rollcall/server/internal/lastbeats"
 	"github.com/rollcall-io/rollcall/server/internal/peers"
@@ -29,13 +27,6 @@ func (n *Node) newMonitor(metrics prometheus.Registerer) (*health.Monitor, error
 func (n *Node) probes() peers.Probes {
 	return peers.Probes{QueryLeader: n.raft.QueryLeader, Local: n.monitor.ProbeTimes}
 }
-
-// These parts of the state are found by type assertions.
-var (
-	_ session.ChallengeState = (*fsm.FSM)(nil)
-	_ publish.ClaimState     = (*fsm.FSM)(nil)
-	_ health.WaitingClaims   = (*fsm.FSM)(nil)
-)
 
 // lastBeats tells when instances last beat, on every node.
 func (n *Node) lastBeats() lastbeats.Source {

@@ -12,13 +12,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 )
 
-// WriteAccess is what a ConfigAccess may offer besides. With it, a large write is refused before it is
-// parsed if its caller may write nothing of the kind.
-type WriteAccess interface {
-	// WritesAny is nil if the caller may write some configuration, or else some service. It does not block.
-	WritesAny(p account.Proof, configs bool) error
-}
-
 // admit decides whether the body of a call is parsed, and reserves the memory for that.
 func (c *call) admit() error {
 	if c.wire.Refused != nil {
@@ -41,10 +34,9 @@ func (c *call) admit() error {
 	return reserveParsed(c.ctx, c.in, &c.wire.Memory)
 }
 
-// authenticate proves the caller of a large body. The permission for what the body names is checked later.
+// authenticate identifies the caller of a large body. The permission for what the body names is checked later.
 func (c *call) authenticate() error {
-	callers, proves := c.access.(ConfigAccess)
-	if !proves {
+	if c.access == nil {
 		return nil
 	}
 	if isAI(c.in.Type) {
@@ -54,9 +46,9 @@ func (c *call) authenticate() error {
 	if configs {
 		proof.Signature = c.configSignature(proof.Token)
 	}
-	who, err := callers.Caller(proof)
-	if writers, tells := callers.(WriteAccess); err == nil && tells && largeTypes[c.in.Type].writes {
-		err = writers.WritesAny(proof, configs)
+	who, err := c.access.Caller(proof)
+	if err == nil && largeTypes[c.in.Type].writes {
+		err = c.access.WritesAny(proof, configs)
 	}
 	if err != nil {
 		return denied{err}
@@ -77,12 +69,12 @@ func (c *call) configSignature(token string) account.Signature {
 
 // identify has the connection's memory charged to the user of a call that was allowed.
 func (c *call) identify() {
-	if memory := c.conn.Memory(); !memory.Identified() {
-		if callers, proves := c.access.(ConfigAccess); proves {
-			if who, err := callers.Caller(c.proof()); err == nil {
-				memory.Identify(who.Name())
-			}
-		}
+	memory := c.conn.Memory()
+	if memory.Identified() {
+		return
+	}
+	if who, err := c.access.Caller(c.proof()); err == nil {
+		memory.Identify(who.Name())
 	}
 }
 
@@ -103,33 +95,13 @@ func (p port) Respond(ctx context.Context, c *wire.Call) *payload.Payload { retu
 
 func (p port) Stream(s *wire.Stream) error { return p.serveStream(s, s.Memory()) }
 
-// Request is payload.Handler. It always answers with a payload, whatever happens.
-func (s *Server) Request(ctx context.Context, p *payload.Payload) *payload.Payload {
-	c := wire.Call{In: p, Memory: port{s}.Peer(ctx).Loan()}
-	defer c.Memory.Release()
-	return s.respond(ctx, &c)
-}
-
-// Stream is payload.Handler: the stream of a connection, whose first message tells who the client is.
-func (s *Server) Stream(stream payload.Stream) error {
-	loan := port{s}.Peer(stream.Context()).Loan()
-	defer loan.Release()
-	return s.serveStream(stream, &loan)
-}
-
-// keyAwaiter is what an Access may offer besides: it blocks while a token may be of a signing key that this node has yet to learn.
-type keyAwaiter interface {
-	AwaitKey(ctx context.Context, token string) error
-}
-
 // awaitKey keeps a node that lags from refusing a token that another node has just signed. A health check needs no account.
 func (c *call) awaitKey() error {
-	keys, awaits := c.access.(keyAwaiter)
-	if !awaits || c.in.Type == message.TypeHealthCheck {
+	if c.access == nil || c.in.Type == message.TypeHealthCheck {
 		return nil
 	}
 	if shown := token(c.in); shown != "" {
-		return keys.AwaitKey(c.ctx, shown)
+		return c.access.AwaitKey(c.ctx, shown)
 	}
 	return nil
 }

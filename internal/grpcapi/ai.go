@@ -71,7 +71,7 @@ func (t *jsonText) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// aiCall is a call whose caller is proven.
+// aiCall is a call whose caller is authenticated.
 type aiCall struct {
 	*call
 	aiRequest
@@ -93,7 +93,7 @@ func withAI(handler func(aiCall) (*payload.Payload, error)) func(*call) (*payloa
 		info, _ := c.conn.Info()
 		who := airegistry.Caller{Connection: c.conn, ID: c.conn.ID(), Author: registry.Origin{Addr: c.address(), Agent: info.Version}, Reserve: c.reserve}
 		var err error
-		if who.Rights, who.Author.User, err = c.proveAI(func() string { return r.NamespaceID }); err != nil {
+		if who.Rights, who.Author.User, err = c.rightsOfCaller(func() string { return r.NamespaceID }); err != nil {
 			return nil, err
 		}
 		access, err := c.ai.For(who, r.NamespaceID)
@@ -107,20 +107,16 @@ func withAI(handler func(aiCall) (*payload.Payload, error)) func(*call) (*payloa
 
 func (c *call) reserve(bytes int) error { return c.wire.Memory.Wait(c.ctx, int64(bytes)) }
 
-// proveAI proves the caller. The rights are nil if the call needs no login. namespace is needed only for a signature.
-func (c *call) proveAI(namespace func() string) (rights airegistry.Rights, name string, _ error) {
+// rightsOfCaller authenticates the caller. The rights are nil if the call needs no login. namespace is needed only for a signature.
+func (c *call) rightsOfCaller(namespace func() string) (rights airegistry.Rights, name string, _ error) {
 	if c.access == nil {
 		return nil, "", nil
-	}
-	callers, proves := c.access.(ConfigAccess)
-	if !proves {
-		callers = noConfigAccess{}
 	}
 	proof, header := c.proof(), configmsg.Headers(c.in.Headers).Get
 	if proof.Signature = (account.Signature{}); proof.Token == "" && account.ConfigSignature(header, "", "").AccessKey != "" {
 		proof.Signature = account.ConfigSignature(header, namespace(), registry.DefaultGroup)
 	}
-	who, err := callers.Caller(proof)
+	who, err := c.access.Caller(proof)
 	if err != nil {
 		return nil, "", denied{err}
 	}
@@ -136,7 +132,7 @@ func (c *call) proveAI(namespace func() string) (rights airegistry.Rights, name 
 
 // authenticateAI is authenticate for these requests, all of whose large ones write.
 func (c *call) authenticateAI() error {
-	rights, _, err := c.proveAI(func() string { return signedNamespace(c.in.Body) })
+	rights, _, err := c.rightsOfCaller(func() string { return signedNamespace(c.in.Body) })
 	if rights != nil {
 		if err := rights.SomeAI("*", true); err != nil {
 			return denied{err}

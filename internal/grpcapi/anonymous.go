@@ -15,7 +15,7 @@ import (
 // forwardingHeaders are spelled as in gRPC's metadata.
 var forwardingHeaders = strings.Fields(strings.ToLower(strings.Join(anonymous.ForwardingHeaders, " ")))
 
-// origin is where a call comes from. As an account.Grant, it holds while that place needs no login.
+// origin is where a call comes from. As an account.Grant, it holds while that address needs no login.
 type origin struct {
 	server    *Server
 	peer      netip.Addr

@@ -15,29 +15,13 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 )
 
-// ConfigAccess is what an Access may offer besides. Without it, configurations are denied to everybody.
-type ConfigAccess interface {
-	// Caller proves who makes a call. It does not block.
-	Caller(p account.Proof) (account.Caller, error)
-}
-
-type noConfigAccess struct{}
-
-func (noConfigAccess) Caller(account.Proof) (account.Caller, error) {
-	return nil, errors.New("this node has no permissions for configurations")
-}
-
 // newConfigs is nil without a configuration service.
 func newConfigs(o Options) *configs.Handler {
 	if o.Configs == nil {
 		return nil
 	}
-	access, offered := o.Access.(ConfigAccess)
-	if !offered {
-		access = noConfigAccess{}
-	}
 	return configs.New(configs.Options{
-		Gate: configgate.New(o.Configs, o.Writer, access, o.Fuzzy), WriteTimeout: o.Publish.Hold, CacheBytes: o.Configs.CacheBytes(), Logger: o.Logger,
+		Gate: configgate.New(o.Configs, o.Writer, o.Access, o.Fuzzy), WriteTimeout: o.Publish.Hold, CacheBytes: o.Configs.CacheBytes(), Logger: o.Logger,
 	})
 }
 

@@ -155,20 +155,11 @@ func TestConfigs_WithoutAMajorityListenersWait(t *testing.T) {
 	})
 }
 
-func conditionOf(ready func() error) func() roster.Condition {
-	return func() roster.Condition {
-		if ready() != nil {
-			return roster.Starting
-		}
-		return roster.Serving
-	}
-}
-
 func TestConfigs_NodeThatIsNotReadySendsReadersToSnapshots(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		w := startConfigs(t, func(o *grpcapi.Options) { o.Condition = conditionOf(o.Ready) })
+		w := startConfigs(t, nil)
 		c := w.dialConfigs()
-		w.set(func() { w.ready = registry.ErrNotReady })
+		w.set(func() { w.condition = roster.Starting })
 		equal(t, "query", c.QueryConfig(shopConfig), "error 400")
 		equal(t, "changed", len(c.ListenConfigs(shopConfig.Holding(""))), 0)
 		kind, _ := c.Call("ConfigPublishRequest", shopConfig.With(object{"content": "v1"}))
@@ -211,16 +202,6 @@ func TestConfigPublish_WaitingRequestsAreBoundedInBytes(t *testing.T) {
 		close(release)
 		waiting.Wait()
 		equal(t, fmt.Sprint("the limit is named in ", got), contains(fmt.Sprint(got["message"]), noRequestMemory), true)
-	})
-}
-
-// namingOnly is an Access from before configurations.
-type namingOnly struct{ grpcapi.Access }
-
-func TestConfigs_AreDeniedByAnAccessThatDoesNotKnowThem(t *testing.T) {
-	memnet.Test(t, func(t *testing.T) {
-		c := startConfigs(t, func(o *grpcapi.Options) { o.Access = namingOnly{} }).dialConfigs()
-		equal(t, "query", c.QueryConfig(shopConfig), "error 403")
 	})
 }
 

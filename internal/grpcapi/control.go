@@ -15,10 +15,8 @@ func (s *Server) ready() bool { return s.opts.Condition().Serves() }
 
 // welcome tells whether new connections are taken.
 func (s *Server) welcome() bool {
-	return s.ready() && !s.draining.Load() && !s.fenced.Load() && !s.leaving()
+	return s.ready() && !s.draining.Load() && !s.fenced.Load() && !s.opts.Leaving()
 }
-
-func (s *Server) leaving() bool { return s.opts.Leaving != nil && s.opts.Leaving() }
 
 // Fence tells that this node is cut off from the others, which go on without it, or that
 // it is back. While it is cut off, new connections are turned away, and the open ones
@@ -61,7 +59,7 @@ func (s *Server) runFence(ctx context.Context) error {
 		all := s.conns.All()
 		rand.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 		start, spread := time.Now(), s.opts.FenceSpread
-		if s.leaving() {
+		if s.opts.Leaving() {
 			spread -= spread / 3 // the last client must be gone before the removal
 		}
 		for i, c := range all {

@@ -127,10 +127,9 @@ func setUp(ctx context.Context, c *conn.Conn, wait time.Duration) bool {
 	return c.AwaitSetup(ctx) && !c.Ended()
 }
 
-// unregistered tells a client to make a new connection, and ends this one, since not all
-// clients do it for the answer. A health check gets none: a client whose channel came back
-// by itself takes a 301 for good health, and the next connection's too, for ever; that the
-// check fails is what all clients understand.
+// unregistered tells a client to make a new connection. It also closes this one, because some SDKs ignore that response.
+// A health check must fail instead of getting the response: an SDK whose channel has reconnected by itself counts any
+// response as healthy, even code 301, and would stay on a connection that serves nothing.
 func (s *Server) unregistered(kind string, c *conn.Conn) *payload.Payload {
 	s.metrics.count(kind, outcomeUnregistered)
 	switch {

@@ -110,9 +110,9 @@ func (c *call) publish(change publish.Change) error {
 	}
 	c.conn.State().Deregistered.Store(deregistered)
 	replaces := backlog.Key{Connection: c.conn.ID(), Service: change.Service}
-	return c.register(change.Service, change.Specs, func() error {
+	return c.commitRegistration(change.Service, change.Specs, func() error {
 		return c.backlog.Do(c.ctx, replaces, len(change.Specs) > 0, func() error {
-			return c.sessions.Submit(c.ctx, c.conn.ID(), change)
+			return c.sessions.Publish(c.ctx, c.conn.ID(), change)
 		})
 	})
 }
@@ -130,9 +130,7 @@ func (c *call) writes(into any, of *message.Service) (registry.ServiceKey, error
 
 // reads decodes a request and asks whether the caller may read its service.
 func (c *call) reads(into any, of *message.Service) (registry.ServiceKey, error) {
-	if c.opts.AwaitCurrent != nil {
-		c.opts.AwaitCurrent(c.ctx)
-	}
+	c.opts.AwaitCurrent(c.ctx)
 	return c.about(into, of, false)
 }
 
@@ -220,7 +218,7 @@ func (c *call) persistent() (*payload.Payload, error) {
 		return nil, badType(r.Type)
 	}
 	replaces := backlog.Key{Connection: c.conn.ID(), Service: key, Persistent: spec.Address}
-	err = c.register(key, registered, func() error {
+	err = c.commitRegistration(key, registered, func() error {
 		return c.backlog.Do(c.ctx, replaces, r.Type == message.Register, commit)
 	})
 	if err != nil {

@@ -20,6 +20,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/roster"
 	"github.com/rollcall-io/rollcall/internal/testkit/grpcclient"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
@@ -119,7 +120,7 @@ func TestLifecycle_UnknownTypesAreTold302AndKeepTheConnection(t *testing.T) {
 
 func TestLifecycle_ANodeThatStartsSendsClientsAway(t *testing.T) {
 	w := start(t, nil)
-	w.set(func() { w.ready = errors.New("catching up") })
+	w.set(func() { w.condition = roster.Starting })
 	c := w.open()
 	for _, kind := range []string{"ServerCheckRequest", "HealthCheckRequest", "InstanceRequest"} {
 		if answer, got := c.Call(kind, object{}); answer != "ErrorResponse" || got["errorCode"] != 300.0 {
@@ -136,9 +137,9 @@ func TestLifecycle_ANodeThatStartsSendsClientsAway(t *testing.T) {
 	if _, err := s.Recv(); err == nil {
 		t.Error("a setup was taken")
 	}
-	w.set(func() { w.ready = nil })
+	w.set(func() { w.condition = roster.Serving })
 	ready := w.dial()
-	w.set(func() { w.ready = errors.New("no leader") })
+	w.set(func() { w.condition = roster.Stale })
 	ready.OK("ServiceQueryRequest", object{"serviceName": "a"}) // reading goes on
 	ready.OK("ServerCheckRequest", object{})
 }
@@ -421,6 +422,14 @@ func (k keys) Service(p account.Proof, s registry.ServiceKey, write bool) (accou
 
 func (k keys) Namespace(p account.Proof, _ string) (account.Grant, error) {
 	return k.Service(p, registry.ServiceKey{}, false)
+}
+
+func (keys) Caller(p account.Proof) (account.Caller, error) { return accounts{}.Caller(p) }
+func (keys) WritesAny(account.Proof, bool) error            { return nil }
+func (keys) AwaitKey(context.Context, string) error         { return nil }
+
+func (keys) Password(context.Context, string, string, string, account.Caller) (account.Verdict, error) {
+	return account.Verdict{Refusal: errUnknown}, nil
 }
 
 // lasting is a grant that is never revoked.

@@ -7,8 +7,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/grpcapi/internal/busy"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/message"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/publish"
-	"github.com/rollcall-io/rollcall/internal/grpcapi/transport"
-	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
 const (
@@ -24,14 +22,6 @@ const (
 // since an idle fleet makes thousands a second. Nor do writes, whose purpose is the push.
 func goesFirst(kind string) bool { return kind != message.TypeHealthCheck && !largeTypes[kind].writes }
 
-// SessionState is what a State may offer besides. With it, a reconnect storm lets applications that start go first.
-type SessionState interface {
-	// SessionNodes are the starts of nodes that hold sessions.
-	SessionNodes() []registry.SessionNode
-}
-
-var _ transport.Publishers = (*callDelay)(nil)
-
 // callDelay is the transport.Load of a Server.
 type callDelay struct {
 	state    State
@@ -44,15 +34,11 @@ func (d *callDelay) Delay() time.Duration {
 	return max(d.sockets.Delay(), time.Duration(min(d.sessions.Held(), maxHeldWrites))*heldWrite)
 }
 
-// Publishers implements transport.Publishers, by the addresses that the clients report. A false one changes
+// Publishers implements transport.Load, by the addresses that the clients report. A false one changes
 // only the order in which connections are admitted.
 func (d *callDelay) Publishers() map[netip.Addr]bool {
 	addrs := make(map[netip.Addr]bool)
-	all, offered := d.state.(SessionState)
-	if !offered {
-		return addrs
-	}
-	for _, start := range all.SessionNodes() {
+	for _, start := range d.state.SessionNodes() {
 		for _, ref := range d.state.SessionsOf(start.Node, start.Epoch, 0) {
 			if s, found := d.state.Session(ref.ID); found {
 				if addr, err := netip.ParseAddr(s.ClientIP); err == nil {

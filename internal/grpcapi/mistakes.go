@@ -48,7 +48,6 @@ type evidence struct{ *Server }
 func (e evidence) IsOpen(connection string) bool { return e.conns.ByID(connection) != nil }
 
 func (e evidence) Claims(q mistakes.Claims, visit func(mistakes.Claim, registry.Metadata)) {
-	state, counts := e.opts.State.(claimCounter)
 	var found []mistakes.Claim
 	var metadata []registry.Metadata
 	e.sessions.Claims(func(connection string, service registry.ServiceKey, specs []registry.Spec, since time.Time) {
@@ -57,7 +56,7 @@ func (e evidence) Claims(q mistakes.Claims, visit func(mistakes.Claim, registry.
 		}
 		for i := range specs {
 			key := specs[i].Address.In(service)
-			if q.IP != "" && ipaddr.Same(q.IP, key.IP) || q.IP == "" && counts && state.WaitingClaims(key) > 0 {
+			if q.IP != "" && ipaddr.Same(q.IP, key.IP) || q.IP == "" && e.opts.State.WaitingClaims(key) > 0 {
 				found = append(found, mistakes.Claim{Key: key, Session: connection, Age: time.Since(since)})
 				metadata = append(metadata, specs[i].Metadata)
 			}
@@ -69,11 +68,6 @@ func (e evidence) Claims(q mistakes.Claims, visit func(mistakes.Claim, registry.
 			visit(claim, metadata[i])
 		}
 	}
-}
-
-// claimCounter is what a State may offer besides.
-type claimCounter interface {
-	WaitingClaims(registry.InstanceKey) int
 }
 
 func (e evidence) Connections(visit func(mistakes.Client, *mistakes.Rehearsal)) {

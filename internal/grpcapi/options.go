@@ -25,40 +25,49 @@ import (
 // State is the applied state of this node. What it returns is immutable.
 type State interface {
 	publish.State
-	// Services are the services of a namespace in the order of their grouped names.
-	Services(namespace string) []*registry.Service
-	// DeletedStamp is the highest change stamp of a service that was deleted.
-	DeletedStamp() int64
+	conn.State
+	fuzzy.State
+	// SessionNodes are the starts of nodes that hold sessions.
+	SessionNodes() []registry.SessionNode
 }
 
-// Access tells what a caller may do. The error is what he is told; it is nil when he may.
-// Both methods are called for each call and must be cheap; they do not block.
+// Access tells what a caller may do. An error is what the caller is told.
+// The methods are called for each call and must be cheap. Only those with a context may block.
 type Access interface {
 	// Service asks for one service, to read or to write it.
 	Service(p account.Proof, key registry.ServiceKey, write bool) (account.Grant, error)
 	// Namespace asks to read a whole namespace.
 	Namespace(p account.Proof, namespace string) (account.Grant, error)
+	// Caller authenticates a call that names any number of resources.
+	Caller(p account.Proof) (account.Caller, error)
+	// WritesAny is nil if the caller may write some configuration, or else some service. A large write is refused
+	// before it is parsed if its caller may write nothing of the kind.
+	WritesAny(p account.Proof, configs bool) error
+	// Password judges the headers username and password, which a client that never logs in, such as nginx's module, sends
+	// with each call. One that was accepted before must be cheap. earlier is whom a password last authenticated on the
+	// connection, or nil. The error says that the node cannot tell now.
+	Password(ctx context.Context, user, password, address string, earlier account.Caller) (account.Verdict, error)
+	// AwaitKey blocks while a token may be of a signing key that this node has yet to learn.
+	AwaitKey(ctx context.Context, token string) error
 }
 
-// Options configure a Server. State, Writer, Pushes, Ready, Anonymous, Access, Node and Epoch are required;
+// Options configure a Server. The fields from State to Access are required, and so are Node and Epoch;
 // for the rest see DefaultOptions.
 type Options struct {
 	State  State
 	Writer publish.Writer
 	Pushes conn.Pushes
-	// Ready is nil while the node has caught up with the cluster.
-	Ready func() error
-	// Leaving, unless nil, reports that the node is about to be removed. It then takes no new connections.
+	// Leaving reports that the node is about to be removed. It then takes no new connections.
 	Leaving func() bool
 	// Condition decides whether calls are served or answered 300, so that clients take another
-	// node. If it is nil they are served once Ready has passed.
+	// node.
 	Condition func() roster.Condition
-	// AwaitCurrent, unless nil, is called before each read. It may hold the read back for a moment
+	// AwaitCurrent is called before each read. It may hold the read back for a moment
 	// while this node catches up.
 	AwaitCurrent func(context.Context)
-	// CutOff, unless nil, is when this node was last out of touch with the cluster. Its clients may have lost it too.
+	// CutOff is when this node was last out of touch with the cluster. Its clients may have lost it too.
 	CutOff func() time.Time
-	// Anonymous says who needs no login, and Access judges all other callers. See also ConfigAccess.
+	// Anonymous says who needs no login, and Access judges all other callers.
 	Anonymous anonymous.Rule
 	Access    Access
 	// Mistakes, unless nil, is told of the clients that Access refuses.
@@ -139,7 +148,8 @@ func (o Options) validate() error {
 	need(o.State != nil, "no State")
 	need(o.Writer != nil, "no Writer")
 	need(o.Pushes != nil, "no Pushes")
-	need(o.Ready != nil, "no Ready")
+	need(o.Leaving != nil && o.Condition != nil, "no Leaving or no Condition")
+	need(o.AwaitCurrent != nil && o.CutOff != nil, "no AwaitCurrent or no CutOff")
 	need(o.Anonymous != nil && o.Access != nil, "no Anonymous or no Access")
 	need(o.Listen != nil, "no Listen")
 	need(o.Logger != nil, "no Logger")

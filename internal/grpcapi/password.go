@@ -11,14 +11,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 )
 
-// PasswordAccess is what an Access may offer besides. With it, a client that never logs in, such as nginx's module, may
-// send the headers username and password with each call.
-type PasswordAccess interface {
-	// Password judges them. One that was proven before must be cheap; another may block until ctx ends.
-	// earlier is whom a password last proved on the connection, or nil. The error says that the node cannot tell now.
-	Password(ctx context.Context, user, password, address string, earlier account.Caller) (account.Verdict, error)
-}
-
 // largeBodyWait bounds how long a body above smallBody keeps its memory while its password waits.
 const largeBodyWait = time.Second
 
@@ -26,8 +18,7 @@ const largeBodyWait = time.Second
 // The headers may be a gateway's own, so any other credential wins.
 func (c *call) checkPassword() (err error) {
 	user, password := c.in.Headers["username"], c.in.Headers["password"]
-	passwords, checks := c.access.(PasswordAccess)
-	if !checks || user == "" || password == "" || c.in.Type == message.TypeHealthCheck || token(c.in) != "" || c.signed() {
+	if c.access == nil || user == "" || password == "" || c.in.Type == message.TypeHealthCheck || token(c.in) != "" || c.signed() {
 		return nil
 	}
 	ctx := c.ctx
@@ -36,7 +27,7 @@ func (c *call) checkPassword() (err error) {
 		ctx, cancel = context.WithTimeout(ctx, largeBodyWait)
 		defer cancel()
 	}
-	c.password, err = passwords.Password(ctx, user, password, c.address(), c.conn.PasswordCaller())
+	c.password, err = c.access.Password(ctx, user, password, c.address(), c.conn.PasswordCaller())
 	if c.password.Caller != nil {
 		c.conn.SetPasswordCaller(c.password.Caller)
 	}

@@ -50,9 +50,6 @@ const longestShutdown = 2 * time.Minute
 
 // wasCutOff reports whether this node has just been out of touch while a connection was open.
 func (s *Server) wasCutOff(c *conn.Conn) bool {
-	if s.opts.CutOff == nil {
-		return false
-	}
 	last := s.opts.CutOff()
 	return last.After(c.Opened()) && time.Since(last) < reconnectWindow
 }

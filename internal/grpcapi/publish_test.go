@@ -47,8 +47,8 @@ func TestPublish_DeregisteringWithdrawsTheWholeSetWhateverItNames(t *testing.T) 
 	same(t, "after a deregistration", w.instances("orders"))
 	n := proposed[command.SessionPublish](w)
 	c.Deregister("never", "10.0.0.1")
-	if got := proposed[command.SessionPublish](w); got != n {
-		t.Error("a deregistration of nothing became a command")
+	if got := proposed[command.SessionPublish](w); got != n+1 {
+		t.Error("a deregistration proposed no command, although an earlier connection may have registered the address")
 	}
 }
 

@@ -203,10 +203,13 @@ type withAccounts struct {
 	*permits
 }
 
+func (w withAccounts) Accounts() *account.Accounts { return w.permits.Accounts() }
+
 func (w withAccounts) Service(key registry.ServiceKey) *registry.Service { return w.State.Service(key) }
 
 // permits is an Access that lets all read "open", and the rest once there are accounts.
 type permits struct {
+	keys
 	accounts atomic.Pointer[account.Accounts]
 }
 

@@ -24,7 +24,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/grpcapi/render"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/transport"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
-	"github.com/rollcall-io/rollcall/internal/protocol/readyonce"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/notify"
 	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
@@ -40,7 +39,7 @@ type Server struct {
 	sessions *publish.Manager
 	backlog  *backlog.Backlog
 	lists    *render.Cache
-	floor    *stamps.Floor // may be nil
+	floor    *stamps.Floor
 	watches  *fuzzy.Watches
 	configs  *configs.Handler     // nil without Options.Configs
 	ai       *airegistry.Registry // likewise
@@ -62,11 +61,8 @@ func New(o Options) (*Server, error) {
 	if err := o.validate(); err != nil {
 		return nil, fmt.Errorf("gRPC options: %w", err)
 	}
-	if err := wire.Check(transport.NewServerWith(transport.ServerOptions{Logger: o.Logger})); err != nil {
+	if err := wire.Check(transport.NewServer(transport.ServerOptions{Logger: o.Logger})); err != nil {
 		return nil, err
-	}
-	if o.Condition == nil {
-		o.Condition = readyonce.Condition(o.Ready)
 	}
 	if o.Memory == (inflight.Allowance{}) {
 		o.Memory = inflight.New(defaultRequestMemory, defaultSubscriptionMemory)
@@ -81,14 +77,14 @@ func New(o Options) (*Server, error) {
 	}
 	// Rendering takes up to a third more than the list, and must fit into one client's request memory.
 	maxList := min(int64(cmp.Or(o.MaxListBytes, DefaultMaxListBytes)), o.Memory.Requests.Largest()/4*3)
-	lists := render.NewBounded(render.Options{
+	lists := render.New(render.Options{
 		Bytes: o.ListCacheBytes, MaxMessage: int(maxList),
 		State: o.State, Logger: o.Logger, Metrics: o.Metrics,
 	})
 	s := &Server{opts: o, load: busy.New(new(busy.Runtime)), lists: lists, configs: newConfigs(o), ai: newAI(o), fenceCh: make(chan struct{}, 1)}
 	s.assemble()
 	s.backlog = backlog.New(s.conns)
-	s.grpc = transport.NewServerWith(transport.ServerOptions{
+	s.grpc = transport.NewServer(transport.ServerOptions{
 		Certs: certs, Strict: o.Strict, Conns: s.conns, PingTimeout: o.PingTimeout, MaxMessage: s.maxMessage(),
 		Logger: o.Logger, Arrivals: s.backlog,
 	})
@@ -102,7 +98,7 @@ func (s *Server) Listen() error {
 	if err != nil {
 		return fmt.Errorf("listen for gRPC clients: %w (--grpc-addr chooses another address, off none)", err)
 	}
-	s.listener.Store(transport.ListenUnderLoad(l, s.opts.MaxConnections, s.opts.AcceptRate, &callDelay{state: s.opts.State, sessions: s.sessions}))
+	s.listener.Store(transport.Listen(l, s.opts.MaxConnections, s.opts.AcceptRate, &callDelay{state: s.opts.State, sessions: s.sessions}))
 	return nil
 }
 
@@ -121,7 +117,7 @@ func (s *Server) assemble() {
 	f := o.Fuzzy
 	f.State = o.State
 	s.watches = fuzzy.New(f)
-	s.floor = newFloor(&s.opts)
+	s.floor = stamps.NewFloor(floorLog{&s.opts})
 	c := o.Conn
 	c.State, c.Pushes, c.Lists, c.Node, c.Epoch = o.State, o.Pushes, s.lists, o.Node, o.Epoch
 	c.Logger, c.Metrics, c.Memory = o.Logger, o.Metrics, o.Memory
@@ -186,9 +182,7 @@ func (s *Server) Run(ctx context.Context) error {
 	if s.configs != nil {
 		group.Go(func() error { return s.configs.Run(ctx) })
 	}
-	if s.floor != nil {
-		group.Go(func() error { return s.floor.Run(ctx) })
-	}
+	group.Go(func() error { return s.floor.Run(ctx) })
 	group.Go(func() error { return s.runFence(ctx) })
 	group.Go(func() error { return s.sessions.Run(ctx) })
 	return group.Wait()

@@ -29,7 +29,7 @@ var lackedAbilities = []string{"lock", "agentCardV1", "mcpDraftRelease", "radV1"
 // serveStream is the stream of a connection, whose first message tells who the client is; loan holds
 // that message. Nothing here waits for anything but the client: a first call that comes before the
 // connection is known would be answered 301.
-func (s *Server) serveStream(stream payload.Stream, loan *inflight.Loan) error {
+func (s *Server) serveStream(stream conn.Stream, loan *inflight.Loan) error {
 	c := conn.From(stream.Context())
 	if c == nil {
 		return status.Error(codes.FailedPrecondition, "the connection is not known")

@@ -29,8 +29,11 @@ const nobody, withoutRoles, writer = "", "without-roles", "writer"
 
 var errUnknown, errForbidden = errors.New("unknown user"), errors.New("authorization failed")
 
-// accounts is an Access with all that it may offer, and a Caller.
-type accounts struct{ token string }
+// accounts is an Access and a Caller.
+type accounts struct {
+	keys
+	token string
+}
 
 func (a accounts) Name() string { return a.token }
 
@@ -50,7 +53,7 @@ func (accounts) Caller(p account.Proof) (account.Caller, error) {
 	if p.Token == nobody {
 		return nil, errUnknown
 	}
-	return accounts{p.Token}, nil
+	return accounts{token: p.Token}, nil
 }
 
 func (accounts) WritesAny(p account.Proof, _ bool) error {

@@ -5,19 +5,17 @@ import (
 	"hash/maphash"
 	"slices"
 
-	"github.com/rollcall-io/rollcall/internal/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 var registrationSeed = maphash.MakeSeed()
 
-// register carries out a registration of some instances. One that disables an instance anew also ends the enabled=true that a
+// commitRegistration calls do, which commits a registration of some instances. One that disables an instance anew also ends the enabled=true that a
 // hook has given it, so that an application can always take itself out of traffic. Only this node can tell that from the SDK's
 // repetition after a reconnect, which the SDK may retry until it gets a response.
-func (c *call) register(key registry.ServiceKey, specs []registry.Spec, do func() error) error {
-	state, leveled := c.opts.State.(publish.ClaimState)
-	if !slices.ContainsFunc(specs, func(s registry.Spec) bool { return !s.Enabled }) || !leveled || state.FeatureLevel() < command.LevelLastingEdits {
+func (c *call) commitRegistration(key registry.ServiceKey, specs []registry.Spec, do func() error) error {
+	if !slices.ContainsFunc(specs, func(s registry.Spec) bool { return !s.Enabled }) {
 		return do()
 	}
 	before := c.conns.Present(key)

@@ -18,8 +18,10 @@ import (
 	"github.com/rollcall-io/rollcall/internal/grpcapi"
 	"github.com/rollcall-io/rollcall/internal/push"
 	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/registry/notify"
+	"github.com/rollcall-io/rollcall/internal/registry/roster"
 	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
@@ -35,15 +37,15 @@ type world struct {
 	metrics  *prometheus.Registry
 	observer registry.SessionObserver
 
-	mu       sync.Mutex
-	ready    error
-	services map[registry.ServiceKey]*registry.Service
-	sessions map[string]*registry.Session
-	switches registry.Switches
-	deleted  int64
-	index    uint64
-	clock    int64
-	commands []command.Command
+	mu        sync.Mutex
+	condition roster.Condition
+	services  map[registry.ServiceKey]*registry.Service
+	sessions  map[string]*registry.Session
+	switches  registry.Switches
+	deleted   int64
+	index     uint64
+	clock     int64
+	commands  []command.Command
 	// before is called with each command before it is applied, without the lock. An error
 	// is the command's outcome.
 	before func(command.Command) error
@@ -70,14 +72,18 @@ func startVirtual(tb testing.TB, change func(*grpcapi.Options)) *world {
 
 func startOn(tb testing.TB, memory *bufconn.Listener, change func(*grpcapi.Options)) *world {
 	tb.Helper()
-	w := &world{tb: tb, memory: memory,
+	w := &world{tb: tb, memory: memory, condition: roster.Serving,
 		metrics: prometheus.NewRegistry(), services: make(map[registry.ServiceKey]*registry.Service),
 		sessions: make(map[string]*registry.Session), switches: registry.DefaultSwitches(), index: 10, clock: 1_790_000_000_000}
 	so := push.DefaultStreamsOptions()
 	so.State, so.Current = w, func() bool { return true }
 	w.streams = push.NewStreams(so)
 	o := grpcapi.DefaultOptions()
-	o.State, o.Writer, o.Pushes, o.Ready = w, w, w.streams, w.isReady
+	o.State, o.Writer, o.Pushes, o.Condition = w, w, w.streams, w.presentCondition
+	o.Leaving, o.AwaitCurrent = func() bool { return false }, func(context.Context) {}
+	o.CutOff = func() time.Time { return time.Time{} }
+	o.Publish.IndexAt = func(context.Context, time.Time) uint64 { return w.Applied() }
+	o.Publish.Lag = func() time.Duration { return 0 }
 	o.Node, o.Epoch, o.Addr, o.Metrics = "n1", 1_790_000_000_000, "127.0.0.1:0", w.metrics
 	o.Conn.SweepInterval = 20 * time.Millisecond
 	if change != nil {
@@ -116,10 +122,30 @@ func startOn(tb testing.TB, memory *bufconn.Listener, change func(*grpcapi.Optio
 	return w
 }
 
-func (w *world) isReady() error {
+func (w *world) presentCondition() roster.Condition {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.ready
+	return w.condition
+}
+
+func (w *world) Applied() uint64 {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.index
+}
+
+// LastTime follows the clock, as the time of a log that is written all the while.
+func (*world) LastTime() int64 { return time.Now().UnixMilli() }
+
+// The world has no members, accounts, other nodes or rival claims.
+func (*world) Members() roster.Roster                 { return nil }
+func (*world) Accounts() *account.Accounts            { return nil }
+func (*world) SessionNodes() []registry.SessionNode   { return nil }
+func (*world) WaitingClaims(registry.InstanceKey) int { return 0 }
+func (*world) HidesOldClaims(string) bool             { return false }
+
+func (*world) Returning(*registry.SessionInfo, registry.ServiceKey, []registry.Spec) []registry.Spec {
+	return nil
 }
 
 // set changes the world under its lock.
@@ -207,13 +233,11 @@ func (w *world) apply(c command.Command) (changed []registry.ServiceKey) {
 	w.index++
 	switch c := c.(type) {
 	case command.SessionPublish:
-		s := registry.Session{SessionInfo: c.Session}
-		if had := w.sessions[c.Session.ID]; had != nil {
-			s = *had
+		return w.applyPublish(c)
+	case command.PublishBatch:
+		for _, one := range c.Publishes {
+			changed = append(changed, w.applyPublish(one)...)
 		}
-		s.Published = w.index
-		w.sessions[s.ID] = &s
-		return w.publish(&s, c.Service, c.Specs)
 	case command.SessionClose:
 		for _, item := range c.Items {
 			if s := w.sessions[item.ID]; s != nil && s.Published <= item.Published {
@@ -229,6 +253,16 @@ func (w *world) apply(c command.Command) (changed []registry.ServiceKey) {
 		return w.edit(c.Key.Service, func(d *registry.Draft) { d.Remove(c.Key.Address(), w.clock) })
 	}
 	return changed
+}
+
+func (w *world) applyPublish(c command.SessionPublish) []registry.ServiceKey {
+	s := registry.Session{SessionInfo: c.Session}
+	if had := w.sessions[c.Session.ID]; had != nil {
+		s = *had
+	}
+	s.Published = w.index
+	w.sessions[s.ID] = &s
+	return w.publish(&s, c.Service, c.Specs)
 }
 
 // publish makes specs what a session publishes in a service.

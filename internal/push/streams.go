@@ -75,16 +75,10 @@ func (s *Streams) Current() bool { return s.current() }
 // ServiceChanged takes a task of the change feed.
 func (s *Streams) ServiceChanged(task notify.ChangeTask) { s.schedule.Changed(task) }
 
-// Subscribe has due called when the service changed, and soon again while it goes on
-// changing, with when this node applied the oldest change since the call before. due must
-// not block; it reads the service's present value itself, for calls stand for any number
-// of changes. It is called without a lock held, by one goroutine at a time, and may be
+// Follow has due called whenever a service's subscribers are to be told of it, until cancel is called. since is the time of
+// the oldest change since the call before, and onlyAdded is notify.ChangeTask's OnlyAdded for all those changes. due must not
+// block, and reads the service's present value itself. It is called without a lock held, by one goroutine at a time, and may be
 // called once more while cancel runs.
-func (s *Streams) Subscribe(key registry.ServiceKey, due func(since time.Time)) (cancel func()) {
-	return s.Follow(key, func(since time.Time, _ bool) { due(since) })
-}
-
-// Follow is Subscribe that also passes on notify.ChangeTask's OnlyAdded, for all changes since the call before.
 func (s *Streams) Follow(key registry.ServiceKey, due func(since time.Time, onlyAdded bool)) (cancel func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

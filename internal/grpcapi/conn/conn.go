@@ -24,21 +24,30 @@ const answering = 200 * time.Millisecond
 // ErrEnded says that a connection has ended.
 var ErrEnded = errors.New("connection ended")
 
+// Stream is the server's side of a connection's stream.
+type Stream interface {
+	payload.Stream
+	// UseGzip switches to gzip if the client offers that and nothing was sent yet. Every message must then come from
+	// payload.Gzipped.
+	UseGzip() bool
+}
+
 // Conn is one client's connection. All methods are safe for concurrent use, and none waits
 // for the client.
 type Conn struct {
 	identity
-	table    *Table
-	proven   atomic.Bool
-	password atomic.Pointer[account.Caller]
-	grants   grants
-	refusals refusal.Ledger
-	known    chan struct{} // closed when the client has told who it is
+	table      *Table
+	authorized atomic.Bool
+	password   atomic.Pointer[account.Caller]
+	grants     grants
+	refusals   refusal.Ledger
+	known      chan struct{} // closed when the client has told who it is
 
 	peer  *wire.Peer
 	state connstate.State
 
-	// ending sets why and stays for the first Close. It is apart from mu because Options.Stays may call the connection.
+	// Only the first Close records its reason, and whether the client may go on using its lists. That happens outside mu,
+	// because Options.Stays may call the connection.
 	ending sync.Once
 	why    Reason
 	stays  bool
@@ -49,8 +58,8 @@ type Conn struct {
 
 	// mu guards all below. The table's locks may be taken under it.
 	mu        sync.Mutex
-	stream    payload.Stream // nil before the setup
-	gzip      bool           // the stream is compressed; set with it
+	stream    Stream // nil before the setup
+	gzip      bool   // the stream is compressed; set with it
 	ended     bool
 	writing   bool
 	since     time.Time // when the message that is being sent was begun
@@ -78,7 +87,7 @@ func (c *Conn) SDK() *sdk.Traits { return c.refusals.SDK() }
 // State is what package grpcapi keeps on the connection.
 func (c *Conn) State() *connstate.State { return &c.state }
 
-// PasswordCaller is whom password headers last proved on the connection, or nil.
+// PasswordCaller is whom password headers last authenticated on the connection, or nil.
 func (c *Conn) PasswordCaller() account.Caller {
 	if who := c.password.Load(); who != nil {
 		return *who
@@ -94,7 +103,7 @@ func (c *Conn) Proven(grant account.Grant) {
 	if !c.grants.add(grant) {
 		c.CloseSoon(Revoked) // Close calls out, and the caller may hold a lock
 	}
-	if !c.proven.Swap(true) {
+	if !c.authorized.Swap(true) {
 		c.table.unnamed(c)
 	}
 }
@@ -191,14 +200,14 @@ func (c *Conn) IsSetUp() bool {
 // is known to the Table it calls begun. It hands on what the client sends to took until the
 // stream ends, and ends the connection with it. A second stream on the same connection is
 // refused.
-func (c *Conn) Serve(s payload.Stream, info Info, begun func(), took func(*payload.Payload)) error {
+func (c *Conn) Serve(s Stream, info Info, begun func(), took func(*payload.Payload)) error {
 	c.mu.Lock()
 	if c.ended || c.stream != nil {
 		c.mu.Unlock()
 		return ErrEnded
 	}
 	traits := sdk.Of(info.Version)
-	c.stream, c.gzip = s, !traits.NoGzip && payload.UseGzip(s)
+	c.stream, c.gzip = s, !traits.NoGzip && s.UseGzip()
 	c.mu.Unlock()
 	c.refusals.Open(traits, subscriber{c})
 	defer c.writer.Wait()

@@ -166,7 +166,7 @@ func (c *Conn) prepare(d *delivery) (*payload.Payload, *awaited, time.Time) {
 	c.mu.Unlock()
 
 	m, ok := d.source.render(newerThan)
-	behind := ok && late && !c.table.current()
+	behind := ok && late && !c.table.opts.Pushes.Current()
 
 	c.mu.Lock()
 	if (behind || m.starved) && !d.gone {

@@ -1,6 +1,15 @@
 package conn
 
-import "github.com/rollcall-io/rollcall/internal/grpcapi/payload"
+import (
+	"net/netip"
+	"time"
+)
 
 // fakeStream is a stream on which nothing happens.
-type fakeStream struct{ payload.Stream }
+type fakeStream struct{ Stream }
+
+// idle is the load of a node that has nothing to do.
+type idle struct{}
+
+func (idle) Delay() time.Duration            { return 0 }
+func (idle) Publishers() map[netip.Addr]bool { return nil }

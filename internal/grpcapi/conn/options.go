@@ -7,10 +7,12 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/rollcall-io/rollcall/internal/grpcapi/message"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/render"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/roster"
 )
 
 // State is the applied state of this node. Services that it returns are immutable.
@@ -19,20 +21,21 @@ type State interface {
 	Service(registry.ServiceKey) *registry.Service
 	// DeletedStamp is the highest change stamp of a service that was deleted.
 	DeletedStamp() int64
+	// LastTime is the time of the last entry applied, in milliseconds since 1970.
+	LastTime() int64
+	Members() roster.Roster
+	// Accounts returns a new value after each change of the accounts.
+	Accounts() *account.Accounts
 }
 
-// Pushes says when the subscribers of a service are due. If it has a method Current() bool, a push
-// that had to wait since it was due goes on waiting while that is false.
+// Pushes says when the subscribers of a service are due.
 type Pushes interface {
-	// Subscribe has due called whenever the service's subscribers are to be told of it,
-	// since the oldest change that they may not have seen, until cancel is called. due must
-	// not block. It may be called once more while cancel runs.
-	Subscribe(key registry.ServiceKey, due func(since time.Time)) (cancel func())
-}
-
-// Lists renders. The bytes are shared and not modified.
-type Lists interface {
-	List(s *registry.Service, v message.View) []byte
+	// Follow has due called whenever the service's subscribers are to be told of it, until cancel is called. since is
+	// the time of the oldest change that they may not have seen, and onlyAdded says that all such changes added
+	// instances. due must not block. It may be called once more while cancel runs.
+	Follow(key registry.ServiceKey, due func(since time.Time, onlyAdded bool)) (cancel func())
+	// Current reports whether this node may push changes now. A push that had to wait goes on waiting while it is false.
+	Current() bool
 }
 
 // Options configure a Table. State, Pushes, Lists, Node and Epoch are required; for the
@@ -40,7 +43,7 @@ type Lists interface {
 type Options struct {
 	State  State
 	Pushes Pushes
-	Lists  Lists
+	Lists  *render.Cache
 	// Node and Epoch are part of each connection's id.
 	Node  string
 	Epoch uint64

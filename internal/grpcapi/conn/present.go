@@ -2,14 +2,7 @@ package conn
 
 import (
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/roster"
 )
-
-// datedState is a State with the times that clusterStamp needs; fsm.Reader documents the methods.
-type datedState interface {
-	LastTime() int64
-	Members() roster.Roster
-}
 
 // Present is the service of a key; one that does not exist is empty, with a stamp that is
 // not below the last one that it had, nor below clusterStamp.
@@ -28,12 +21,8 @@ func (t *Table) Present(key registry.ServiceKey) *registry.Service {
 // clusterStamp is just before the earliest time at which a member entered its present state. That is after the lists that
 // clients may have from a lost cluster and before any service yet to be created, and ordinary writes do not change it.
 func clusterStamp(state State) int64 {
-	dated, is := state.(datedState)
-	if !is {
-		return 0
-	}
-	oldest := dated.LastTime()
-	for _, m := range dated.Members() {
+	oldest := state.LastTime()
+	for _, m := range state.Members() {
 		oldest = min(oldest, m.Since)
 	}
 	return oldest - 1

@@ -35,9 +35,6 @@ func (c *Conn) redo(now, accountsChanged time.Time) {
 	}
 }
 
-// accountState is what a State may offer besides. Each change of the accounts makes a new value.
-type accountState interface{ Accounts() *account.Accounts }
-
 // accountWatch notices changes of the accounts. Only the sweeper uses it.
 type accountWatch struct {
 	seen    *account.Accounts
@@ -46,10 +43,8 @@ type accountWatch struct {
 
 // lastChange is when a call last found the accounts changed.
 func (w *accountWatch) lastChange(s State, now time.Time) time.Time {
-	if state, has := s.(accountState); has {
-		if present := state.Accounts(); present != w.seen {
-			w.seen, w.changed = present, now
-		}
+	if present := s.Accounts(); present != w.seen {
+		w.seen, w.changed = present, now
 	}
 	return w.changed
 }

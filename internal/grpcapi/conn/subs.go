@@ -44,7 +44,7 @@ func (v *view) render(newerThan int64) (m rendered, ok bool) {
 		return m, false
 	}
 	v.conn.pushing.Again(v.starved)
-	list, deflated, err := t.lists.LendUndated(s, message.View{Clusters: v.clusters}, cmp.Or(v.conn.SDK().MaxMessage, math.MaxInt), v.conn.gzip, &v.conn.pushing)
+	list, deflated, err := t.opts.Lists.LendPushed(s, message.View{Clusters: v.clusters}, cmp.Or(v.conn.SDK().MaxMessage, math.MaxInt), v.conn.gzip, &v.conn.pushing)
 	if v.starved = errors.Is(err, registry.ErrOverloaded); v.starved {
 		return rendered{version: s.Stamp, starved: true}, true
 	}
@@ -153,7 +153,7 @@ func (c *Conn) endView(v *view) {
 
 // listen has the subscription hear of changes. Two calls may do it at a time: one is undone.
 func (c *Conn) listen(sub *subscription) {
-	cancel := c.table.changes.Follow(sub.key, func(since time.Time, onlyAdded bool) { c.due(sub, since, onlyAdded) })
+	cancel := c.table.opts.Pushes.Follow(sub.key, func(since time.Time, onlyAdded bool) { c.due(sub, since, onlyAdded) })
 	c.mu.Lock()
 	keep := !c.ended && sub.cancel == nil && len(sub.views) > 0
 	if keep {
@@ -210,23 +210,4 @@ func (c *Conn) due(sub *subscription, since time.Time, onlyAdded bool) {
 			c.changed(&v.delivery, since)
 		}
 	}
-}
-
-// changes are Pushes that tell additions from other changes; push.Streams documents the method.
-type changes interface {
-	Follow(key registry.ServiceKey, due func(since time.Time, onlyAdded bool)) (cancel func())
-}
-
-// plainChanges are Pushes that do not.
-type plainChanges struct{ Pushes }
-
-func (p plainChanges) Follow(key registry.ServiceKey, due func(time.Time, bool)) (cancel func()) {
-	return p.Subscribe(key, func(since time.Time) { due(since, false) })
-}
-
-func changesOf(p Pushes) changes {
-	if c, is := p.(changes); is {
-		return c
-	}
-	return plainChanges{p}
 }

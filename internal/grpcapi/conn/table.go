@@ -27,10 +27,8 @@ type Table struct {
 	subscriptions atomic.Int64
 	demand        demand
 	pauses        pause.Detector
-	lists         boundedLists
 	budget        *fairshare.Budget
 	holds         *holds
-	changes       changes
 	postponed     *postponed
 	memory        *inflight.Port
 	accounts      accountWatch
@@ -55,8 +53,8 @@ func New(o Options) *Table {
 	t := &Table{opts: o, conns: make(map[*Conn]struct{}), byID: make(map[string]*Conn), versions: make(map[string]int), watched: make(map[*Conn]struct{})}
 	t.anonymous = make(map[*Conn]struct{})
 	t.pauses.Shortest = longPause
-	t.lists, t.holds, t.memory = bounded(o.Lists), newHolds(), inflight.NewPort(o.Memory.Requests)
-	t.changes, t.postponed = changesOf(o.Pushes), newPostponed(o.Load)
+	t.holds, t.memory = newHolds(), inflight.NewPort(o.Memory.Requests)
+	t.postponed = newPostponed(o.Load)
 	t.budget = fairshare.New(cmp.Or(o.PushBudget, DefaultPushBudget()))
 	t.metrics = newMetrics(o.Metrics, t)
 	return t
@@ -115,7 +113,7 @@ func (t *Table) setUp(c *Conn, info Info) bool {
 	t.byID[c.id] = c
 	t.countVersion(c, 1)
 	var oldest *Conn
-	if !c.proven.Load() {
+	if !c.authorized.Load() {
 		oldest = t.crowdedOut()
 		t.anonymous[c] = struct{}{}
 	}
@@ -187,12 +185,6 @@ func (t *Table) watch(c *Conn) {
 	t.watchMu.Lock()
 	defer t.watchMu.Unlock()
 	t.watched[c] = struct{}{}
-}
-
-// current reports whether this node may push changes now.
-func (t *Table) current() bool {
-	gate, gated := t.opts.Pushes.(interface{ Current() bool })
-	return !gated || gate.Current()
 }
 
 func (t *Table) stamp(s *registry.Service) int64 {

@@ -25,7 +25,7 @@ func pair(t *testing.T, table *Table, address string) *Conn {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l := transport.Listen(&oneConn{conn: fromAddress{near, remote}, closed: make(chan struct{})}, 1, 1000)
+	l := transport.Listen(&oneConn{conn: fromAddress{near, remote}, closed: make(chan struct{})}, 1, 1000, idle{})
 	defer l.Close()
 	c, err := l.Accept()
 	if err != nil {

@@ -4,12 +4,6 @@ package fuzzy
 // message until that is acknowledged.
 const watchBytes, keyBytes = 1 << 10, 128
 
-// payer is a Sender whose watches draw on the node's subscription memory; see conn.Conn.
-type payer interface {
-	Reserve(bytes int64) error
-	Unreserve(bytes int64)
-}
-
 func keyCost(key string) int64 { return int64(keyBytes + len(key)) }
 
 // needs is what the watch costs with the keys that its client knows.
@@ -50,11 +44,10 @@ func (w *watch) afford(items []item) (told []item) {
 }
 
 func (w *watch) grow(bytes int64) error {
-	p, pays := w.to.(payer)
-	if !pays || bytes <= w.reserved {
+	if bytes <= w.reserved {
 		return nil
 	}
-	if err := p.Reserve(bytes - w.reserved); err != nil {
+	if err := w.to.Reserve(bytes - w.reserved); err != nil {
 		return err
 	}
 	w.reserved = bytes
@@ -62,8 +55,8 @@ func (w *watch) grow(bytes int64) error {
 }
 
 func (w *watch) shrink(bytes int64) {
-	if p, pays := w.to.(payer); pays && bytes < w.reserved {
-		p.Unreserve(w.reserved - bytes)
+	if bytes < w.reserved {
+		w.to.Unreserve(w.reserved - bytes)
 		w.reserved = bytes
 	}
 }

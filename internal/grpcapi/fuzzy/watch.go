@@ -15,6 +15,9 @@ import (
 // ended, or too much waits, and done is not called.
 type Sender interface {
 	Send(build func(id string) *payload.Payload, done func(acked bool)) bool
+	// Reserve and Unreserve draw on the node's subscription memory.
+	Reserve(bytes int64) error
+	Unreserve(bytes int64)
 }
 
 // watch is one pattern of one connection. The lock of Watches guards it.

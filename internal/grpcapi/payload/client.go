@@ -22,7 +22,7 @@ func (c Client) Request(ctx context.Context, p *Payload) (*Payload, error) {
 
 // Stream opens the stream; it ends with ctx.
 func (c Client) Stream(ctx context.Context) (Stream, error) {
-	s, err := c.Conn.NewStream(ctx, &streamService.Streams[0], MethodStream)
+	s, err := c.Conn.NewStream(ctx, &grpc.StreamDesc{ServerStreams: true, ClientStreams: true}, MethodStream)
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,6 @@ import (
 	"sync"
 
 	"github.com/klauspost/compress/flate"
-	"google.golang.org/grpc"
 )
 
 // GzipMagic begins every payload that Gzipped returns. No protobuf message begins so: 0x1f would be
@@ -21,18 +20,6 @@ const gzipHeader = GzipMagic + "\x08\x00\x00\x00\x00\x00\x00\xff"
 
 // lastBlock is an empty stored block that ends a deflate stream.
 const lastBlock = "\x01\x00\x00\xff\xff"
-
-// UseGzip switches a server's stream to gzip if its client offers that and nothing was sent yet.
-// Every message must then come from Gzipped.
-func UseGzip(s Stream) bool {
-	switch s := s.(type) {
-	case serverStream:
-		return grpc.SetSendCompressor(s.Context(), "gzip") == nil
-	case interface{ UseGzip() bool }:
-		return s.UseGzip()
-	}
-	return false
-}
 
 var deflaters = sync.Pool{New: func() any {
 	w, _ := flate.NewWriter(nil, flate.BestSpeed) // fails only for an unknown level
@@ -53,7 +40,7 @@ func Deflate(shared []byte) []byte {
 }
 
 // Gzipped returns a payload whose wire form is that of p as one gzip member, for a stream on which
-// UseGzip succeeded. The compressor of package transport passes it on unchanged. deflated is
+// the switch to gzip succeeded. The compressor of package transport passes it on unchanged. deflated is
 // Deflate(p.More[0]), or nil. Neither it nor p.More[0] is copied. The rest is stored without compression.
 func (p *Payload) Gzipped(deflated []byte) *Payload {
 	head := p.head()

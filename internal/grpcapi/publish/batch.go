@@ -3,8 +3,6 @@ package publish
 import (
 	"cmp"
 	"time"
-
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 const (
@@ -27,14 +25,6 @@ type part struct {
 	version    uint64
 	withdrawal *withdrawal // nil if there is none
 	err        error       // the outcome
-}
-
-// perCommand is how many services one command may carry at the cluster's feature level.
-func (m *Manager) perCommand() int {
-	if state, ok := m.opts.State.(ClaimState); ok && state.FeatureLevel() >= command.LevelPublishBatch {
-		return batchServices
-	}
-	return 1
 }
 
 // next appends to parts the first want that waits and those that can share its command, up to most.
@@ -76,7 +66,7 @@ func (s *session) next(parts []part, most int) []part {
 // call would last two commits. A quiet connection never waits.
 func (s *session) gather() {
 	s.mu.Lock()
-	if s.expected == 0 || len(s.queue)+s.expected < gatherFrom || s.m.perCommand() == 1 {
+	if s.expected == 0 || len(s.queue)+s.expected < gatherFrom {
 		s.mu.Unlock()
 		return
 	}

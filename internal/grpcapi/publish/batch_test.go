@@ -36,12 +36,13 @@ type slowLog struct {
 	commands []string // the services of each
 }
 
-func withSlowLog(t *testing.T, level uint32, test func(*testing.T, *slowLog)) {
+func withSlowLog(t *testing.T, test func(*testing.T, *slowLog)) {
 	synctest.Test(t, func(t *testing.T) {
 		l, o := &slowLog{FSM: fsm.New(fsm.Options{}), t: t}, DefaultOptions()
 		defer l.FSM.Close()
-		l.apply(command.FeatureLevel{Level: level})
+		l.apply(command.FeatureLevel{Level: fsm.Level})
 		o.State, o.Writer, o.Node, o.Epoch = l.FSM, l, "n1", 1
+		o.IndexAt = func(context.Context, time.Time) uint64 { return l.Applied() }
 		l.Manager = New(o)
 		l.Open("c1", "127.0.0.1", "", "")
 		defer l.reconcilers.Wait()
@@ -66,8 +67,8 @@ func (l *slowLog) Propose(ctx context.Context, c command.Command) (command.Resul
 	if !isBatch {
 		batch.Publishes = []command.SessionPublish{c.(command.SessionPublish)}
 	}
-	if command.LevelOf(c) > l.FeatureLevel() || isBatch && len(batch.Publishes) < 2 {
-		l.t.Errorf("a batch of %d at level %d", len(batch.Publishes), l.FeatureLevel())
+	if isBatch && len(batch.Publishes) < 2 {
+		l.t.Errorf("a batch of %d", len(batch.Publishes))
 	}
 	number := l.begin(batch)
 	defer func() { l.mu.Lock(); l.flying--; l.mu.Unlock() }()
@@ -131,7 +132,7 @@ func (l *slowLog) send(changes ...Change) (wait func() []call) {
 	var group sync.WaitGroup
 	calls, began := make([]call, len(changes)), time.Now()
 	for i, c := range changes {
-		group.Go(func() { calls[i] = call{l.Submit(l.t.Context(), "c1", c), time.Since(began)} })
+		group.Go(func() { calls[i] = call{l.Publish(l.t.Context(), "c1", c), time.Since(began)} })
 		synctest.Wait()
 	}
 	return func() []call { group.Wait(); synctest.Wait(); return calls }
@@ -160,34 +161,30 @@ func (l *slowLog) wantListed(service string, ports ...uint16) {
 	}
 }
 
-func TestBatch_CarriesWhatWaitsFromItsLevelOn(t *testing.T) {
-	for level, want := range map[uint32][]string{
-		command.LevelPublishBatch - 1: {"a", "b", "c", "a"}, command.LevelPublishBatch: {"a", "b c a"},
-	} {
-		withSlowLog(t, level, func(t *testing.T, l *slowLog) {
-			for _, c := range l.send(set("a", 1), set("b", 1), set("c", 1), set("b", 2), set("a", 3))() {
-				if c.err != nil {
-					t.Error(c.err)
-				}
+func TestBatch_CarriesWhatWaits(t *testing.T) {
+	withSlowLog(t, func(t *testing.T, l *slowLog) {
+		for _, c := range l.send(set("a", 1), set("b", 1), set("c", 1), set("b", 2), set("a", 3))() {
+			if c.err != nil {
+				t.Error(c.err)
 			}
-			l.wantCommands(want...)
-			l.wantListed("a", 3)
-			l.wantListed("b", 2)
-			l.wantListed("c", 1)
-		})
-	}
+		}
+		l.wantCommands("a", "b c a")
+		l.wantListed("a", 3)
+		l.wantListed("b", 2)
+		l.wantListed("c", 1)
+	})
 }
 
 func TestBatch_ThreadsShareEveryCommit(t *testing.T) {
 	const rounds = 20
 	for _, threads := range []int{1, 16, 200} {
-		withSlowLog(t, fsm.Level, func(t *testing.T, l *slowLog) {
+		withSlowLog(t, func(t *testing.T, l *slowLog) {
 			var group sync.WaitGroup
 			began := time.Now()
 			for k := range threads {
 				group.Go(func() {
 					for port := range uint16(rounds) {
-						if err := l.Submit(t.Context(), "c1", set(fmt.Sprint("s", k), 1+port)); err != nil {
+						if err := l.Publish(t.Context(), "c1", set(fmt.Sprint("s", k), 1+port)); err != nil {
 							t.Error(err)
 						}
 						time.Sleep(time.Microsecond) // the way to the client and back
@@ -203,7 +200,7 @@ func TestBatch_ThreadsShareEveryCommit(t *testing.T) {
 }
 
 func TestBatch_ARefusalNeitherFailsNorDelaysTheOthers(t *testing.T) {
-	withSlowLog(t, fsm.Level, func(t *testing.T, l *slowLog) {
+	withSlowLog(t, func(t *testing.T, l *slowLog) {
 		old := set("returns", 1)
 		l.apply(command.SessionPublish{Session: registry.SessionInfo{ID: "c0", Node: "n2", Epoch: 1, ClientIP: "127.0.0.1"}, Service: old.Service, Specs: old.Specs})
 		roomAt := time.Now().Add(time.Second)
@@ -235,7 +232,7 @@ func TestBatch_ARefusalNeitherFailsNorDelaysTheOthers(t *testing.T) {
 }
 
 func TestBatch_StaysWithinWhatTheLogTakes(t *testing.T) {
-	withSlowLog(t, fsm.Level, func(t *testing.T, l *slowLog) {
+	withSlowLog(t, func(t *testing.T, l *slowLog) {
 		changes := []Change{set("first", 1), set("no-encoding", 1)}
 		changes[1].Specs[0].App = "\xff"
 		for i := range 60 { // 1.8 MB
@@ -257,7 +254,7 @@ func TestBatch_StaysWithinWhatTheLogTakes(t *testing.T) {
 }
 
 func TestBatch_LeavesOutRepeatsUnlessAnOutcomeIsUnknown(t *testing.T) {
-	withSlowLog(t, fsm.Level, func(t *testing.T, l *slowLog) {
+	withSlowLog(t, func(t *testing.T, l *slowLog) {
 		l.send(set("same", 1))()
 		l.send(set("a", 1), set("b", 1), set("same", 1), set("c", 1))()
 		l.wantCommands("same", "a", "b c")
@@ -278,7 +275,7 @@ func TestBatch_LeavesOutRepeatsUnlessAnOutcomeIsUnknown(t *testing.T) {
 
 func TestBatch_OnlyWithdrawalsOutliveTheirConnection(t *testing.T) {
 	for _, withdrawalFirst := range []bool{true, false} {
-		withSlowLog(t, fsm.Level, func(t *testing.T, l *slowLog) {
+		withSlowLog(t, func(t *testing.T, l *slowLog) {
 			l.send(set("x", 1), set("y", 1))()
 			changes, left := []Change{set("a", 1), set("x"), set("b", 1), set("y"), set("c", 1)}, []uint16(nil)
 			if !withdrawalFirst {

@@ -53,13 +53,12 @@ func (c *closer) batch() []registry.SessionRef {
 	c.mu.Lock()
 	ids := slices.Collect(maps.Keys(c.waiting))
 	c.mu.Unlock()
-	claims, _ := c.m.opts.State.(interface{ HidesOldClaims(session string) bool })
 	items := make([]registry.SessionRef, 0, min(len(ids), registry.MaxSessionClose))
 	for _, id := range ids {
 		if len(items) == registry.MaxSessionClose {
 			break
 		}
-		if claims == nil || !claims.HidesOldClaims(id) {
+		if !c.m.opts.State.HidesOldClaims(id) {
 			items = append(items, registry.SessionRef{ID: id, Published: anyPublish})
 		}
 	}
@@ -113,7 +112,7 @@ func (c *closer) closeBatch(ctx context.Context) bool {
 	defer cancel()
 	_, err := c.m.opts.Writer.Propose(limited, command.SessionClose{Items: items})
 	var refused *registry.Error
-	if err != nil && !(errors.As(err, &refused) && permanent(err)) {
+	if err != nil && !(errors.As(err, &refused) && Permanent(err)) {
 		c.m.opts.Logger.Debug("sessions are not closed yet", "sessions", len(items), "err", err)
 		return false
 	}

@@ -119,16 +119,6 @@ func (m *Manager) settled(s *session) {
 	}
 }
 
-// Publish makes specs all that the connection publishes in a service; an empty list
-// withdraws it. It waits for the commit, at most Options.Hold.
-//
-// The error is one of registry: a refusal is final, and the set stays what it was.
-// ErrSessionClosed says that the connection is to be ended, ErrOverloaded that the wish was not
-// taken. Any other, ErrTimeout among them, says that the wish stands and is carried out as soon as it can be.
-func (m *Manager) Publish(ctx context.Context, id string, key registry.ServiceKey, specs []registry.Spec) error {
-	return m.Submit(ctx, id, Change{Service: key, Specs: specs})
-}
-
 // Change is what a client asks for in one service; see command.SessionPublish.
 type Change struct {
 	Service   registry.ServiceKey
@@ -139,18 +129,19 @@ type Change struct {
 	Client inflight.Client
 }
 
-// Submit is Publish with all that the client's request tells.
-func (m *Manager) Submit(ctx context.Context, id string, change Change) error {
-	if !m.challenges() {
-		change.Withdrawn, change.Batch = nil, false
-	}
+// Publish makes a change's specs the connection's desired set in a service; an empty list withdraws it. It waits for
+// the commit, at most Options.Hold.
+//
+// After a refusal the set stays what it was. ErrSessionClosed says that the connection is to be ended, and ErrOverloaded
+// that the change was not taken. After any other error, such as ErrTimeout, the reconciler goes on trying.
+func (m *Manager) Publish(ctx context.Context, id string, change Change) error {
 	m.mu.Lock()
 	s := m.open[id]
 	m.mu.Unlock()
 	if s == nil {
 		return registry.ErrSessionClosed
 	}
-	outcome, wasIdle, err := s.wish(change)
+	outcome, wasIdle, err := s.setDesired(change)
 	if err != nil || outcome == nil {
 		if err == nil {
 			m.metrics.unchanged.Inc()
@@ -178,20 +169,10 @@ func (m *Manager) Submit(ctx context.Context, id string, change Change) error {
 	return registry.ErrTimeout.Because("not committed in time; this node goes on trying while the connection lives")
 }
 
-// challenges reports whether a publish can affect the claims of a client's earlier connections.
-func (m *Manager) challenges() bool {
-	state, ok := m.opts.State.(ClaimState)
-	return ok && state.FeatureLevel() >= command.LevelClaims
-}
-
 // deadline is the entry time at which a command that is proposed now times out. If this node's
 // clock is behind the leader's, the refusal brings the state's time forward for the next attempt.
 func (m *Manager) deadline() int64 {
-	state, ok := m.opts.State.(ClaimState)
-	if !ok {
-		return 0
-	}
-	return max(time.Now().UnixMilli(), state.LastTime()) + m.opts.CommandTimeout.Milliseconds()
+	return max(time.Now().UnixMilli(), m.opts.State.LastTime()) + m.opts.CommandTimeout.Milliseconds()
 }
 
 // Persist commits a command that belongs to no connection, within Options.Hold.
@@ -206,9 +187,6 @@ func (m *Manager) Persist(ctx context.Context, c command.Command) error {
 
 // Held is how many calls wait for their commit.
 func (m *Manager) Held() int64 { return m.held.Load() }
-
-// Permanent tells whether an error of Publish or Persist is final.
-func Permanent(err error) bool { return permanent(err) }
 
 // Publishing is how many open connections have something in the registry.
 func (m *Manager) Publishing() int {
@@ -242,10 +220,7 @@ const lateFor = 10 * time.Second
 // or may still get them, and their connections have ended. In no order.
 func (m *Manager) Exceptions() []string {
 	// A node that is behind, as with a failing disk, cannot see a session that was committed meanwhile.
-	uncertainFor := lateFor
-	if m.opts.Lag != nil {
-		uncertainFor += m.opts.Lag()
-	}
+	uncertainFor := lateFor + m.opts.Lag()
 	refs := m.opts.State.SessionsOf(m.opts.Node, m.opts.Epoch, 0)
 	there := make(map[string]bool, len(refs))
 	for _, ref := range refs {

@@ -33,7 +33,7 @@ func (r refusing) Propose(context.Context, command.Command) (command.Result, err
 func TestRefusedSet_IsNeitherKeptNorRepeated(t *testing.T) {
 	r := newReplica(t)
 	r.manager.opts.Writer = refusing{err: registry.ErrTooManyInstances}
-	if err := r.manager.Publish(t.Context(), "c1", orders, large(5)); !errors.Is(err, registry.ErrTooManyInstances) {
+	if err := r.manager.Publish(t.Context(), "c1", Change{Service: orders, Specs: large(5)}); !errors.Is(err, registry.ErrTooManyInstances) {
 		t.Fatalf("got %v, want the refusal", err)
 	}
 	r.manager.reconcilers.Wait()
@@ -51,7 +51,7 @@ func TestBacklog_IsBoundedAndLeavesRoomForSmallClients(t *testing.T) {
 		ids = append(ids, id)
 		m.Open(id, "", "", "")
 		for i := range 20 {
-			_ = m.Publish(t.Context(), id, registry.NewServiceKey("", "", strconv.Itoa(i)), set) // kept or not, it fails
+			_ = m.Publish(t.Context(), id, Change{Service: registry.NewServiceKey("", "", strconv.Itoa(i)), Specs: set}) // kept or not, it fails
 		}
 	}
 	kept := int64(0)
@@ -64,7 +64,7 @@ func TestBacklog_IsBoundedAndLeavesRoomForSmallClients(t *testing.T) {
 		t.Errorf("%d bytes wait, the limit is %d", kept, limit)
 	}
 	m.Open("small", "", "", "")
-	if err := m.Publish(t.Context(), "small", orders, large(1)); !errors.Is(err, registry.ErrTimeout) {
+	if err := m.Publish(t.Context(), "small", Change{Service: orders, Specs: large(1)}); !errors.Is(err, registry.ErrTimeout) {
 		t.Errorf("a small set: %v, want it to wait", err)
 	}
 	for _, id := range ids {
@@ -85,7 +85,7 @@ func (c copying) Propose(ctx context.Context, cmd command.Command) (command.Resu
 func TestCommittedSet_SharesLargeMetadataWithTheState(t *testing.T) {
 	r := newReplica(t)
 	r.manager.opts.Writer = copying{r}
-	if err := r.manager.Publish(t.Context(), "c1", orders, large(1)); err != nil {
+	if err := r.manager.Publish(t.Context(), "c1", Change{Service: orders, Specs: large(1)}); err != nil {
 		t.Fatal(err)
 	}
 	w, stored := r.manager.open["c1"].wants[orders], &r.applied[0].Metadata[0]

@@ -22,14 +22,15 @@ type State interface {
 	SessionsOf(node string, epoch uint64, limit int) []registry.SessionRef
 	// WaitApplied blocks until this node has applied the index, or ctx ends.
 	WaitApplied(ctx context.Context, index uint64) error
-}
-
-// ClaimState is what a State may offer besides. With it, deregistrations reach the claims of a
-// client's earlier connections, and registrations have a deadline.
-type ClaimState interface {
-	FeatureLevel() uint32
-	// LastTime is the time of the last entry applied, in milliseconds since 1970.
+	// Applied is the index of the last entry applied, and LastTime its time in milliseconds since 1970.
+	Applied() uint64
 	LastTime() int64
+	// Returning is the part of a set that a client had before it reconnected, in the form that was accepted.
+	Returning(*registry.SessionInfo, registry.ServiceKey, []registry.Spec) []registry.Spec
+	// WaitingClaims counts the claims on a key that wait behind the one that is listed.
+	WaitingClaims(registry.InstanceKey) int
+	// HidesOldClaims reports whether a session covers challenged claims of its client's earlier connections.
+	HidesOldClaims(session string) bool
 }
 
 // Writer commits commands. Propose returns once the command is applied on this node; a
@@ -40,7 +41,7 @@ type Writer interface {
 	ReadIndex(ctx context.Context) (uint64, error)
 }
 
-// Options configure a Manager. State, Writer, Node and Epoch are required; for the
+// Options configure a Manager. State, Writer, Node, Epoch, IndexAt and Lag are required; for the
 // rest see DefaultOptions.
 type Options struct {
 	State  State
@@ -50,10 +51,9 @@ type Options struct {
 	// Closed is told of a session that the cluster closed: its connection is to be ended. It
 	// must not block.
 	Closed func(id string)
-	// IndexAt finds the exact index of a command.Call that Apply has refused. Without it, or with a State that has no method
-	// Applied, a deregistration counts from its commit.
+	// IndexAt finds the exact index of a command.Call that Apply has refused.
 	IndexAt func(ctx context.Context, moment time.Time) uint64
-	// Lag is how old State may be. Without it, State is taken to be current.
+	// Lag is how old State may be.
 	Lag func() time.Duration
 	// Memory bounds the sets that wait for their commit; nil does not.
 	Memory *inflight.Pool

@@ -10,13 +10,11 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
-// RemovePersistent is Persist for a deregistration, whose key may name a wrong cluster.
+// RemovePersistent commits the deregistration of a persistent instance, whose key may name a wrong cluster.
 func (m *Manager) RemovePersistent(ctx context.Context, key registry.InstanceKey) error {
 	ctx, cancel := context.WithTimeout(ctx, m.opts.Hold)
 	defer cancel()
-	if state, ok := m.opts.State.(appliedState); ok {
-		ctx = note.WithArrival(ctx, note.Arrival{At: time.Now(), Applied: state.Applied()})
-	}
+	ctx = note.WithArrival(ctx, note.Arrival{At: time.Now(), Applied: m.opts.State.Applied()})
 	c := command.Deregister{Key: key, Kind: registry.KindPersistent}
 	if !anycluster.Holds(m.opts.State, key) {
 		current := m.catchUp(ctx)

@@ -30,7 +30,7 @@ func (s *session) propose(call context.Context, parts []part, timeout time.Durat
 	}
 	defer func() { <-s.m.gate }()
 	s.commit(ctx, s.withoutRepeats(ctx, parts), deadline)
-	s.commitUnplaced(ctx, parts, deadline)
+	s.commitWithExactIndex(ctx, parts, deadline)
 }
 
 func failAll(parts []part, err error) {
@@ -64,7 +64,7 @@ func (s *session) commit(ctx context.Context, parts []part, deadline int64) {
 		return
 	}
 	result, err := s.m.opts.Writer.Propose(ctx, s.command(parts, deadline))
-	if half := len(parts) / 2; half > 0 && len(result.Refusals) == 0 && permanent(err) {
+	if half := len(parts) / 2; half > 0 && len(result.Refusals) == 0 && Permanent(err) {
 		// The batch has no encoding. That is the fault of one set, or of their size together.
 		s.commit(ctx, parts[:half], deadline)
 		s.commit(ctx, parts[half:], deadline)
@@ -88,7 +88,7 @@ func (s *session) commit(ctx context.Context, parts []part, deadline int64) {
 	}
 }
 
-// command numbers the parts. One alone goes as a plain publish, which every feature level has.
+// command numbers the parts. One alone goes as a plain publish.
 func (s *session) command(parts []part, deadline int64) command.Command {
 	if len(parts) == 1 {
 		return s.numbered(&parts[0], deadline)
@@ -113,7 +113,7 @@ func (s *session) numbered(p *part, deadline int64) command.SessionPublish {
 	}
 }
 
-// enterGate takes one of the node's places for commands in flight.
+// enterGate takes one of the node's slots for commands in flight.
 func (s *session) enterGate(ctx context.Context) error {
 	select {
 	case s.m.gate <- struct{}{}:

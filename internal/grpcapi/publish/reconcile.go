@@ -25,7 +25,7 @@ func (s *session) start(call context.Context, registers bool) {
 
 // reconcile publishes what is wanted until nothing is left or the connection has ended.
 func (s *session) reconcile(failed bool) {
-	for pause := s.m.opts.RetryFirst; ; failed = s.attempt(context.Background(), s.m.opts.CommandTimeout, s.m.perCommand()) {
+	for pause := s.m.opts.RetryFirst; ; failed = s.attempt(context.Background(), s.m.opts.CommandTimeout, batchServices) {
 		if failed {
 			s.wait(pause)
 			pause = min(2*pause, s.m.opts.RetryMost)
@@ -108,7 +108,7 @@ func (s *session) settle(p *part) (again bool) {
 		s.answer(w, w.version, err)
 		s.m.SessionClosed(s.info.ID)
 		return true // nothing to do until the connection has ended
-	case permanent(err):
+	case Permanent(err):
 		if version == w.refill {
 			s.refillAfter = time.Now().Add(refillPause).UnixNano()
 		}

@@ -8,12 +8,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
-// returnState is what a State may offer besides.
-type returnState interface {
-	// Returning is the part of a set that a client had before it reconnected, in the form that was accepted.
-	Returning(*registry.SessionInfo, registry.ServiceKey, []registry.Spec) []registry.Spec
-}
-
 // accepted is what a client had before it reconnected, if a limit has refused the first set of its new
 // connection. SDKs repeat only their last request, even a refused one, so the instances that were
 // accepted before it would end with the old connection.
@@ -22,15 +16,14 @@ func (s *session) accepted(refused *part) (_ part, had bool) {
 		return part{}, false
 	}
 	w := refused.w
-	state, ok := s.m.opts.State.(returnState)
 	s.mu.Lock()
 	first := len(w.committed) == 0
 	s.mu.Unlock()
-	if !ok || !first {
+	if !first {
 		return part{}, false
 	}
-	kept := Change{Service: w.key, Specs: state.Returning(&s.info, w.key, refused.change.Specs), Batch: refused.change.Batch}
-	// No want has version 0, so the part is never taken for a repeat, and keeps its place in propose.
+	kept := Change{Service: w.key, Specs: s.m.opts.State.Returning(&s.info, w.key, refused.change.Specs), Batch: refused.change.Batch}
+	// No want has version 0, so the part is never taken for a repeat, and keeps its position in propose.
 	return part{w: w, change: kept, withdrawal: refused.withdrawal}, len(kept.Specs) > 0 && !equal(kept.Specs, refused.change.Specs)
 }
 
@@ -46,7 +39,7 @@ func (s *session) keepAccepted(call context.Context, refused, kept []part, timeo
 	for i, p := range kept {
 		if p.err == nil {
 			p.w.committed = s.shared(p.w.key, p.change.Specs)
-		} else if !permanent(p.err) {
+		} else if !Permanent(p.err) {
 			refused[i].err = p.err
 		}
 	}

@@ -85,9 +85,9 @@ type waiter struct {
 	outcome chan<- error // holds one
 }
 
-// wish makes a change's specs the set that the client wants. The channel tells the outcome; it is nil
+// setDesired makes a change's specs the set that the client wants. The channel tells the outcome; it is nil
 // for the withdrawal of nothing. If the reconciler was idle, the caller must start it.
-func (s *session) wish(change Change) (_ <-chan error, wasIdle bool, _ error) {
+func (s *session) setDesired(change Change) (_ <-chan error, wasIdle bool, _ error) {
 	key, specs := change.Service, change.Specs
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -175,9 +175,6 @@ func (s *session) shows(w *want) bool {
 			return false
 		}
 		spec.Weight = registry.ClampWeight(spec.Weight)
-		if !s.m.challenges() {
-			spec.InstanceID = "" // not stored below that level
-		}
 		if !in.Spec.Equal(spec) {
 			return false
 		}
@@ -282,10 +279,10 @@ func (s *session) forget(key registry.InstanceKey) {
 	}
 }
 
-// permanent tells whether trying again cannot help.
-func permanent(err error) bool {
-	var e *registry.Error
-	if !errors.As(err, &e) {
+// Permanent reports whether an error of Publish or Persist is final, so that trying again cannot help.
+func Permanent(err error) bool {
+	e, coded := errors.AsType[*registry.Error](err)
+	if !coded {
 		return errors.As(err, new(*inflight.TooLargeError))
 	}
 	return e.Code < registry.CodeNotLeader && e.Code != registry.CodeUnsupported && e.Code != registry.CodeSessionClosed

@@ -26,6 +26,7 @@ type replica struct {
 func newReplica(t *testing.T) *replica {
 	r, o := &replica{t: t}, DefaultOptions()
 	o.State, o.Writer, o.Hold = r, r, time.Hour
+	o.Lag = func() time.Duration { return 0 }
 	r.manager = New(o)
 	r.manager.Open("c1", "", "", "")
 	return r
@@ -36,6 +37,13 @@ func (r *replica) Propose(_ context.Context, c command.Command) (command.Result,
 	r.committed = c.(command.SessionPublish).Specs
 	r.applied = r.committed
 	return command.Result{}, nil
+}
+
+func (*replica) Applied() uint64 { return 1 }
+func (*replica) LastTime() int64 { return 0 }
+
+func (*replica) Returning(*registry.SessionInfo, registry.ServiceKey, []registry.Spec) []registry.Spec {
+	return nil
 }
 
 func (r *replica) ReadIndex(context.Context) (uint64, error) { return 1, nil }
@@ -71,7 +79,7 @@ func specs(ports ...uint16) (all []registry.Spec) {
 // publish fails the test unless the cluster has exactly these ports afterwards.
 func (r *replica) publish(ports ...uint16) {
 	r.t.Helper()
-	err := r.manager.Publish(r.t.Context(), "c1", orders, specs(ports...))
+	err := r.manager.Publish(r.t.Context(), "c1", Change{Service: orders, Specs: specs(ports...)})
 	r.manager.reconcilers.Wait()
 	if err != nil || !equal(r.committed, specs(ports...)) {
 		r.t.Fatalf("publish of %v: error %v, and the cluster has %v", ports, err, r.committed)
@@ -133,7 +141,7 @@ func TestReset_WhileACommandIsOnItsWayEndsTheConnection(t *testing.T) {
 	r := newReplica(t)
 	var closed []string
 	r.manager.opts.Writer, r.manager.opts.Closed = restoring{r}, func(id string) { closed = append(closed, id) }
-	err := r.manager.Publish(t.Context(), "c1", orders, specs(1))
+	err := r.manager.Publish(t.Context(), "c1", Change{Service: orders, Specs: specs(1)})
 	r.manager.reconcilers.Wait()
 	r.handleEvents()
 	if err != nil || len(closed) != 1 {
@@ -164,7 +172,7 @@ func TestPublish_ReturnsWhenItsCallerLeavesAndTheWishStands(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	writer := &leaving{replica: r, leave: cancel, again: make(chan struct{})}
 	r.manager.opts.Writer, r.manager.opts.Hold, r.manager.opts.CommandTimeout = writer, time.Hour, time.Hour
-	if err := r.manager.Publish(ctx, "c1", orders, specs(1)); !errors.Is(err, registry.ErrTimeout) {
+	if err := r.manager.Publish(ctx, "c1", Change{Service: orders, Specs: specs(1)}); !errors.Is(err, registry.ErrTimeout) {
 		t.Errorf("got %v, want a timeout", err)
 	}
 	<-writer.again

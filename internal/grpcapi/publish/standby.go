@@ -19,11 +19,6 @@ const (
 	refillBelow = registry.MaxCovered / 2
 )
 
-// waitingState is what a State may offer besides. Without it a claim returns only when its address has gone.
-type waitingState interface {
-	WaitingClaims(registry.InstanceKey) int
-}
-
 // standby has the sessions whose claim on a key was displaced. Only runEvents uses it.
 type standby map[registry.InstanceKey]map[*session]bool
 
@@ -66,8 +61,7 @@ func (m *Manager) shortOfClaims(key registry.InstanceKey) bool {
 	if !service.Holds(key.Address()) {
 		return true
 	}
-	state, ok := m.opts.State.(waitingState)
-	return ok && service.Instance(key.Address()).Ephemeral && state.WaitingClaims(key) < refillBelow
+	return service.Instance(key.Address()).Ephemeral && m.opts.State.WaitingClaims(key) < refillBelow
 }
 
 // misses reports whether the client wants a key that the state does not have from it.

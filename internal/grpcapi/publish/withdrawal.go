@@ -12,10 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
-// appliedState is what a State may offer besides.
-type appliedState interface{ Applied() uint64 }
-
-// withdrawal is a call that takes an address away. It keeps its place in the log however often it is sent.
+// withdrawal is a call that takes an address away. It keeps its position in the log however often it is sent.
 type withdrawal struct {
 	at   time.Time
 	call command.Call // only the reconciler uses it
@@ -33,10 +30,8 @@ func (s *session) noteWithdrawal(w *want, change *Change) {
 	if len(change.Withdrawn) == 0 && !leavesOut(w.specs, change.Specs) && (!change.Batch || w.withdrawal != nil) {
 		return
 	}
-	if state, ok := s.m.opts.State.(appliedState); ok && s.m.opts.IndexAt != nil {
-		arrival := note.Arrival{At: time.Now(), Applied: state.Applied()}
-		w.withdrawal = &withdrawal{at: arrival.At, call: arrival.Call()}
-	}
+	arrival := note.Arrival{At: time.Now(), Applied: s.m.opts.State.Applied()}
+	w.withdrawal = &withdrawal{at: arrival.At, call: arrival.Call()}
 }
 
 // leavesOut reports whether a set lacks an address of the one before it. Both are in the same order.
@@ -65,14 +60,14 @@ func (w *want) landed(committed bool) {
 	w.carried = 0
 }
 
-// commitUnplaced sends the parts again that Apply has refused for want of their call's exact index.
-func (s *session) commitUnplaced(ctx context.Context, parts []part, deadline int64) {
+// commitWithExactIndex sends the parts again that Apply has refused for want of their call's exact index.
+func (s *session) commitWithExactIndex(ctx context.Context, parts []part, deadline int64) {
 	var again []part
-	var places []int
+	var positions []int
 	for i, p := range parts {
 		if p.withdrawal != nil && errors.Is(p.err, registry.ErrGuardFailed) {
 			again = append(again, p)
-			places = append(places, i)
+			positions = append(positions, i)
 		}
 	}
 	if len(again) == 0 {
@@ -87,7 +82,7 @@ func (s *session) commitUnplaced(ctx context.Context, parts []part, deadline int
 	}
 	group.Wait()
 	s.commit(ctx, again, deadline)
-	for i, place := range places {
-		parts[place].err = again[i].err
+	for i, position := range positions {
+		parts[position].err = again[i].err
 	}
 }

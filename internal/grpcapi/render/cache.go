@@ -4,13 +4,13 @@ package render
 
 import (
 	"hash/maphash"
-	"math"
 	"strings"
 	"sync"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/rollcall-io/rollcall/internal/grpcapi/internal/stamps"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/message"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/protocol/listcache"
@@ -63,13 +63,8 @@ type list struct {
 	size  int
 }
 
-// New is an empty cache of so many bytes, which refuses no list for a limit of its own.
-func New(bytes int64) *Cache {
-	return NewBounded(Options{Bytes: bytes, MaxMessage: math.MaxInt, Logger: hclog.NewNullLogger()})
-}
-
-// NewBounded is an empty cache that refuses and reports lists that are too large.
-func NewBounded(o Options) *Cache {
+// New is an empty cache that refuses and reports lists that are too large.
+func New(o Options) *Cache {
 	c := &Cache{
 		lists:      listcache.New[form, list](listcache.Options{Limit: func() int64 { return o.Bytes }}),
 		maxMessage: o.MaxMessage,
@@ -79,16 +74,8 @@ func NewBounded(o Options) *Cache {
 	return c
 }
 
-// List is the list of a service in a view, as AppendList of package message builds it. The
-// bytes are shared: do not modify them.
-func (c *Cache) List(s *registry.Service, v message.View) []byte {
-	if l, _ := c.get(s, v, false, new(room)); l.bytes != nil {
-		return l.bytes
-	}
-	return message.AppendList(nil, s, v)
-}
-
-// Within is List for a client that accepts messages of so many bytes. The error is an Oversized.
+// Within returns the list of a service in a view, for a client that accepts messages of so many bytes. The bytes are
+// shared: do not modify them. The error is an Oversized.
 func (c *Cache) Within(s *registry.Service, v message.View, accepted int) ([]byte, error) {
 	return c.within(s, v, accepted, new(room))
 }
@@ -101,18 +88,9 @@ func (c *Cache) within(s *registry.Service, v message.View, accepted int, r *roo
 	return c.check(s, v, l, accepted)
 }
 
-// Pushed is Within for a subscriber, whose view is always worth keeping. With deflate set, it also
-// returns payload.Deflate of a large list if there is room for that.
-func (c *Cache) Pushed(
-	s *registry.Service, v message.View, accepted int, deflate bool,
-) (plain, deflated []byte, err error) {
-	return c.pushed(s, v, accepted, deflate, whole, new(room))
-}
-
-// pushed compresses the start of the list that part returns.
-func (c *Cache) pushed(
-	s *registry.Service, v message.View, accepted int, deflate bool, part func([]byte) []byte, r *room,
-) (plain, deflated []byte, err error) {
+// pushed renders a subscriber's list, whose view is always worth keeping. With deflate set, it also compresses a large
+// list if there is room for that.
+func (c *Cache) pushed(s *registry.Service, v message.View, accepted int, deflate bool, r *room) (plain, deflated []byte, err error) {
 	l, err := c.get(s, v, true, r)
 	if err == nil {
 		plain, err = c.check(s, v, l, accepted)
@@ -120,7 +98,7 @@ func (c *Cache) pushed(
 	if !deflate || len(plain) < minDeflated {
 		return plain, nil, err
 	}
-	start := part(plain)
+	start := stamps.Shared(plain)
 	compressed := form{v, len(start)}
 	if l, found := c.lists.Get(s, compressed); found {
 		return plain, l.bytes, nil

@@ -2,7 +2,10 @@ package render
 
 import (
 	"fmt"
+	"math"
 	"testing"
+
+	"github.com/hashicorp/go-hclog"
 
 	"github.com/rollcall-io/rollcall/internal/grpcapi/message"
 	"github.com/rollcall-io/rollcall/internal/registry"
@@ -18,41 +21,54 @@ func service(name string, revision uint64, instances int) *registry.Service {
 }
 
 func TestCache_AListIsBuiltOncePerStateAndView(t *testing.T) {
-	c := New(1 << 20)
+	c := unbounded(1 << 20)
 	s := service("a", 1, 3)
 	all := message.View{}
-	first := c.List(s, all)
-	if &c.List(s, all)[0] != &first[0] {
+	first := listOf(t, c, s, all)
+	if &listOf(t, c, s, all)[0] != &first[0] {
 		t.Error("built twice")
 	}
-	if &c.List(s, message.View{Clusters: "A"})[0] == &first[0] {
+	if &listOf(t, c, s, message.View{Clusters: "A"})[0] == &first[0] {
 		t.Error("two views share bytes")
 	}
 	next := service("a", 2, 4)
-	second := c.List(next, all)
-	if string(second) == string(first) || &c.List(next, all)[0] != &second[0] {
+	second := listOf(t, c, next, all)
+	if string(second) == string(first) || &listOf(t, c, next, all)[0] != &second[0] {
 		t.Error("the next state is not kept")
 	}
-	if old := c.List(s, all); string(old) != string(first) || &c.List(next, all)[0] != &second[0] {
+	if old := listOf(t, c, s, all); string(old) != string(first) || &listOf(t, c, next, all)[0] != &second[0] {
 		t.Error("a late reader of the state before drove it out")
 	}
 }
 
 func TestCache_WhatClientsInventIsNotKept(t *testing.T) {
-	c := New(1 << 20)
+	c := unbounded(1 << 20)
 	s := service("a", 1, 3)
 	invented := message.View{Clusters: "A,x"}
-	c.List(s, invented)
+	listOf(t, c, s, invented)
 	if _, kept := c.lists.Get(s, form{View: invented}); kept {
 		t.Error("a view of an unknown cluster is kept")
 	}
 }
 
 func TestCache_KeepsAListThatIsLongerThanItsShare(t *testing.T) {
-	c := New(160_000)
+	c := unbounded(160_000)
 	long := service("long", 1, 1000)
-	first := c.List(long, message.View{})
-	if &c.List(long, message.View{})[0] != &first[0] {
+	first := listOf(t, c, long, message.View{})
+	if &listOf(t, c, long, message.View{})[0] != &first[0] {
 		t.Error("a long list is built for each that asks")
 	}
+}
+
+func unbounded(bytes int64) *Cache {
+	return New(Options{Bytes: bytes, MaxMessage: math.MaxInt, Logger: hclog.NewNullLogger()})
+}
+
+func listOf(t *testing.T, c *Cache, s *registry.Service, v message.View) []byte {
+	t.Helper()
+	list, err := c.Within(s, v, math.MaxInt)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return list
 }

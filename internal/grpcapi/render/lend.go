@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 
-	"github.com/rollcall-io/rollcall/internal/grpcapi/internal/stamps"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/message"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/internal/registry"
@@ -19,7 +18,7 @@ var errWouldWait = errors.New("no room at once")
 // room is what a loan holds for rendering. The zero value has no limit.
 type room struct {
 	loan    *inflight.Loan
-	patient bool // a lack of room is errWouldWait
+	mayWait bool // a lack of room is errWouldWait
 	paid    int64
 	lacks   int64
 }
@@ -30,7 +29,7 @@ func (r *room) cover(bytes int) error {
 	switch {
 	case r.loan == nil || r.lacks <= 0 || bytes < small:
 		return nil
-	case !r.patient:
+	case !r.mayWait:
 		if err := r.loan.Take(r.lacks); err != nil {
 			return err
 		}
@@ -41,19 +40,19 @@ func (r *room) cover(bytes int) error {
 	return nil
 }
 
-// offer is cover for work that can be left out, so a lack of room is no refusal.
+// offer reserves memory for work that can be left out, so a lack of room is no refusal.
 func (r *room) offer(bytes int) bool {
 	optional := *r
-	optional.patient = true
+	optional.mayWait = true
 	err := optional.cover(bytes)
 	r.paid = optional.paid
 	return err == nil
 }
 
-// Lend is Within for a response. The loan pays for rendering, for which it may wait a moment, and then
+// Lend renders a list for a response. The loan pays for rendering, for which it may wait a moment, and then
 // shares the list. Errors other than Oversized are the loan's.
 func (c *Cache) Lend(ctx context.Context, s *registry.Service, v message.View, accepted int, loan *inflight.Loan) ([]byte, error) {
-	r := room{loan: loan, patient: true}
+	r := room{loan: loan, mayWait: true}
 	list, err := c.within(s, v, accepted, &r)
 	if errors.Is(err, errWouldWait) {
 		if err = loan.Wait(ctx, r.lacks); err == nil {
@@ -68,28 +67,14 @@ func (c *Cache) Lend(ctx context.Context, s *registry.Service, v message.View, a
 	return list, loan.Share(list, r.paid)
 }
 
-// LendPushed is Pushed as Lend is Within, but does not wait. The loan shares the compressed list if there
-// is one, and stays empty for a small push. A list that the loan could never hold is reported as Oversized.
+// LendPushed renders a list for a push, and never waits for memory. The compressed list ends before the value of
+// lastRefTime, which differs between pushes. The loan shares the compressed list if there is one, and stays empty for
+// a small push. A list that the loan could never hold is reported as Oversized.
 func (c *Cache) LendPushed(
 	s *registry.Service, v message.View, accepted int, deflate bool, loan *inflight.Loan,
 ) (plain, deflated []byte, err error) {
-	return c.lendPushed(s, v, accepted, deflate, whole, loan)
-}
-
-// LendUndated is LendPushed, but the compressed list ends before the value of lastRefTime, which differs between pushes.
-func (c *Cache) LendUndated(
-	s *registry.Service, v message.View, accepted int, deflate bool, loan *inflight.Loan,
-) (plain, deflated []byte, err error) {
-	return c.lendPushed(s, v, accepted, deflate, stamps.Shared, loan)
-}
-
-func whole(list []byte) []byte { return list }
-
-func (c *Cache) lendPushed(
-	s *registry.Service, v message.View, accepted int, deflate bool, part func([]byte) []byte, loan *inflight.Loan,
-) (plain, deflated []byte, err error) {
 	r := room{loan: loan}
-	plain, deflated, err = c.pushed(s, v, accepted, deflate, part, &r)
+	plain, deflated, err = c.pushed(s, v, accepted, deflate, &r)
 	if errors.As(err, new(*inflight.TooLargeError)) {
 		size, _ := estimate(s, v)
 		tooLarge := Oversized{Service: s.Key, Size: size, Limit: min(accepted, c.maxMessage)}

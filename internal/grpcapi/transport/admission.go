@@ -21,19 +21,18 @@ const (
 	publishersFor = 10 * time.Second
 )
 
-// Load tells how long a call that arrives now would wait. It is called by Accept, and may take that long.
-type Load interface{ Delay() time.Duration }
-
-// Publishers is what a Load may offer besides. With it, a storm's connections from other addresses hardly wait.
-type Publishers interface {
-	// Publishers returns the addresses of the clients that have instances registered, at any node.
-	// It is called by Accept, seldom and only in a storm.
+// Load describes the node to Accept, which calls its methods.
+type Load interface {
+	// Delay is how long a call that arrives now would wait. It may take that long.
+	Delay() time.Duration
+	// Publishers returns the addresses of the clients that have instances registered, at any node. It is called seldom,
+	// and only in a storm, in which connections from other addresses hardly wait.
 	Publishers() map[netip.Addr]bool
 }
 
 // admission decides when the connections that have arrived are served, and in which order.
 type admission struct {
-	load   Load // may be nil
+	load   Load
 	line   line
 	stopCh chan struct{}
 
@@ -62,17 +61,14 @@ func (a *admission) admit() (*Socket, error) {
 		return a.line.takeOldest(now), nil
 	}
 	a.closeAbandoned(now)
-	if source, offered := a.load.(Publishers); offered && (a.publishers == nil || now.Sub(a.publishersRead) >= publishersFor) {
-		a.publishers, a.publishersRead = source.Publishers(), now
+	if a.publishers == nil || now.Sub(a.publishersRead) >= publishersFor {
+		a.publishers, a.publishersRead = a.load.Publishers(), now
 	}
 	return a.line.takeInStorm(a.publishers), nil
 }
 
 func (a *admission) awaitTurn() error {
-	var delay time.Duration
-	if a.load != nil {
-		delay = a.load.Delay()
-	}
+	delay := a.load.Delay()
 	now := time.Now()
 	if burst := now.Add(-acceptBurst * a.pace.shortest); a.free.Before(burst) {
 		a.free = burst

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"net/netip"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -14,6 +15,8 @@ import (
 )
 
 type fixedDelay time.Duration
+
+func (fixedDelay) Publishers() map[netip.Addr]bool { return nil }
 
 func (d fixedDelay) Delay() time.Duration { return time.Duration(d) }
 
@@ -26,7 +29,7 @@ type storm struct {
 
 func newStorm(t *testing.T, clients int, perSecond float64, load Load) *storm {
 	network := bufconn.Listen(1)
-	s := &storm{Listener: ListenUnderLoad(network, clients, perSecond, load)}
+	s := &storm{Listener: Listen(network, clients, perSecond, load)}
 	s.wg.Go(func() {
 		for {
 			c, err := s.Accept()
@@ -135,6 +138,8 @@ func TestAdmission_AbandonedConnectionsDoNotPileUp(t *testing.T) {
 // stalled is a node that gets no CPU for as long as it says.
 type stalled time.Duration
 
+func (stalled) Publishers() map[netip.Addr]bool { return nil }
+
 func (d stalled) Delay() time.Duration {
 	time.Sleep(time.Duration(d))
 	return time.Duration(d)
@@ -152,7 +157,7 @@ func TestAdmission_ClosesNobodyOutsideAStorm(t *testing.T) {
 
 func TestAdmission_CloseEndsAcceptAndClosesWhoWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newStorm(t, acceptBurst+10, 0.001, nil)
+		s := newStorm(t, acceptBurst+10, 0.001, fixedDelay(0))
 		s.after(0)
 		if err := s.Close(); err != nil {
 			t.Error(err)
@@ -185,7 +190,7 @@ func (l *failingOnce) Accept() (net.Conn, error) {
 
 func TestAdmission_GoesOnAfterAnError(t *testing.T) {
 	network := bufconn.Listen(1)
-	l := Listen(&failingOnce{Listener: network}, 1, 1000)
+	l := Listen(&failingOnce{Listener: network}, 1, 1000, fixedDelay(0))
 	defer l.Close()
 	if _, err := l.Accept(); !errors.Is(err, errNoDescriptor) {
 		t.Fatalf("first Accept: %v", err)

@@ -52,7 +52,7 @@ func (a arrivals) connect(from netip.Addr, count int) {
 // inStorm returns a node at which 1,000 publishers wait, and a function that admits one connection.
 func inStorm(t *testing.T) (arrivals, func() netip.AddrPort) {
 	network := arrivals{conns: make(chan net.Conn, 1000)}
-	l := ListenUnderLoad(network, 5000, 2000, overloaded{fixedDelay(time.Second)})
+	l := Listen(network, 5000, 2000, overloaded{fixedDelay(time.Second)})
 	t.Cleanup(func() { _ = l.Close() })
 	next := func() netip.AddrPort {
 		c, err := l.Accept()

@@ -27,13 +27,8 @@ type Listener struct {
 	start, stop sync.Once
 }
 
-// Listen wraps a listener. perSecond is how many connections are let in a second.
-func Listen(l net.Listener, max int, perSecond float64) *Listener {
-	return ListenUnderLoad(l, max, perSecond, nil)
-}
-
-// ListenUnderLoad is Listen with a pace that slows as the load rises. load may be nil.
-func ListenUnderLoad(l net.Listener, most int, perSecond float64, load Load) *Listener {
+// Listen wraps a listener. perSecond is how many connections are let in a second; the pace slows as the load rises.
+func Listen(l net.Listener, most int, perSecond float64, load Load) *Listener {
 	return &Listener{
 		Listener: l, max: int64(most), arrived: make(chan struct{}, 1), failed: make(chan error),
 		admission: &admission{load: load, pace: pace{shortest: time.Duration(float64(time.Second) / perSecond)}, stopCh: make(chan struct{})},
@@ -129,7 +124,7 @@ type Socket struct {
 	tagged    context.Context // see watched
 }
 
-// Close closes the connection and frees its place; it does so once and may be called by
+// Close closes the connection and frees its slot; it does so once and may be called by
 // anybody at any time.
 func (s *Socket) Close() error {
 	s.once.Do(func() {

@@ -10,7 +10,7 @@ func TestPeer_LeadsBackToItsConnection(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l := Listen(inner, 10, 1000)
+	l := Listen(inner, 10, 1000, fixedDelay(0))
 	defer l.Close()
 	c, err := net.Dial("tcp", inner.Addr().String())
 	if err != nil {

@@ -8,7 +8,6 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/keepalive"
-	"google.golang.org/grpc/stats"
 	"google.golang.org/grpc/tap"
 
 	"github.com/rollcall-io/rollcall/internal/grpcapi/payload"
@@ -38,26 +37,14 @@ const (
 	minPing = 5 * time.Second
 )
 
-// NewServer is a gRPC server with the settings of the protocol. certs is nil without TLS;
-// strict refuses plain text then. Connections have no age limit: each would end what
-// their clients publish.
-func NewServer(certs *tlsconf.Certificates, strict bool, watch stats.Handler) *grpc.Server {
-	return NewServerWithPingTimeout(certs, strict, watch, 0)
-}
-
-// NewServerWithPingTimeout is NewServer with the time that a client has to respond to a ping;
-// 0 means the default.
-func NewServerWithPingTimeout(certs *tlsconf.Certificates, strict bool, watch stats.Handler, timeout time.Duration) *grpc.Server {
-	return NewServerWith(ServerOptions{Certs: certs, Strict: strict, Watch: watch, PingTimeout: timeout})
-}
-
-// ServerOptions are the arguments of NewServerWithPingTimeout, and more.
+// ServerOptions configure NewServer.
 type ServerOptions struct {
+	// Certs is nil without TLS. Strict refuses plain text beside TLS.
 	Certs  *tlsconf.Certificates
 	Strict bool
-	Watch  stats.Handler // may be nil
-	// Conns is cheaper than Watch, and hears only of the connections of a Listener. It may be nil.
-	Conns       ConnWatcher
+	// Conns hears of the connections of a Listener. It may be nil.
+	Conns ConnWatcher
+	// PingTimeout is how long a client has to respond to a ping; 0 means the default.
 	PingTimeout time.Duration
 	// MaxMessage replaces the constant of that name unless it is 0.
 	MaxMessage int
@@ -83,17 +70,13 @@ func (o ServerOptions) tap(hints *proxyhint.Log) tap.ServerInHandle {
 	}
 }
 
-// NewServerWith is NewServer with options.
-func NewServerWith(o ServerOptions) *grpc.Server {
+// NewServer makes a gRPC server with the settings of the protocol. Connections have no age limit, because the end of one
+// ends what its client publishes.
+func NewServer(o ServerOptions) *grpc.Server {
 	hints := proxyhint.New(o.Logger)
-	var watch grpc.ServerOption = grpc.EmptyServerOption{}
-	if o.Watch != nil {
-		watch = grpc.StatsHandler(o.Watch)
-	}
 	return grpc.NewServer(
 		grpc.Creds(sniffing{o.Certs, o.Strict, hints, o.Conns}),
 		grpc.ForceServerCodecV2(payload.Codec{}),
-		watch,
 		boundUnzipped(),
 		grpc.InTapHandle(o.tap(hints)),
 		grpc.MaxRecvMsgSize(cmp.Or(o.MaxMessage, MaxMessage)),

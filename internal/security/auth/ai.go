@@ -27,17 +27,17 @@ func actionOf(write bool) Action {
 }
 
 // AI asks for the MCP server and the agent of a name.
-func (c provenCaller) AI(namespace, name string, write bool) (account.Grant, error) {
+func (c knownCaller) AI(namespace, name string, write bool) (account.Grant, error) {
 	return c.may(actionOf(write), AI(namespace, name))
 }
 
 // SomeAI asks for any one name in the namespaces that match.
-func (c provenCaller) SomeAI(namespace string, write bool) error {
+func (c knownCaller) SomeAI(namespace string, write bool) error {
 	return c.calls.Authority.AuthorizeSome(c.id, actionOf(write), AI(namespace, Any))
 }
 
 // Referenced asks for a service that an MCP server refers to.
-func (c provenCaller) Referenced(key registry.ServiceKey, write bool) (account.Grant, error) {
+func (c knownCaller) Referenced(key registry.ServiceKey, write bool) (account.Grant, error) {
 	c.id = c.id.Throughout(key.Namespace)
 	return c.may(actionOf(write), Service(key))
 }

@@ -8,21 +8,33 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 )
 
-// Caller proves who makes a call, for requests that name any number of resources.
+// Caller authenticates a call, for requests that name any number of resources.
 func (c Calls) Caller(p account.Proof) (account.Caller, error) {
-	who, err := c.prove(p)
+	who, err := c.authenticate(p)
 	if err != nil {
 		return nil, err
 	}
 	return who, nil
 }
 
+// WritesAny is nil if the caller may write some configuration, or else some service.
+func (c Calls) WritesAny(p account.Proof, configs bool) error {
+	who, err := c.authenticate(p)
+	if err != nil {
+		return err
+	}
+	if configs {
+		return c.Authority.AuthorizeAny(who.id, Write, KindConfig)
+	}
+	return c.Authority.AuthorizeAny(who.id, Write, KindNaming)
+}
+
 // Password judges the user and password that came with a call from an address. It blocks like Authority.Authenticate.
-// earlier is the caller that a password last proved on the same connection, or nil. The error says that this node cannot tell now.
+// earlier is the caller that a password last authenticated on the same connection, or nil. The error says that this node cannot tell now.
 func (c Calls) Password(ctx context.Context, user, password, address string, earlier account.Caller) (account.Verdict, error) {
 	a, shown := c.Authority, Credentials{User: user, Password: password, Address: address}
 	by := shownPassword{user, a.proven.digest(password)}
-	if who, proven := earlier.(provenCaller); proven {
+	if who, known := earlier.(knownCaller); known {
 		shown.repeated = who.by == by
 	}
 	id, err := a.Authenticate(ctx, shown)
@@ -38,10 +50,10 @@ func (c Calls) Password(ctx context.Context, user, password, address string, ear
 	case id.outside: // the connection lasts as it would after a login
 		a.renewals.note(id.Name, a.wall().Add(a.ttl).Unix(), a.wall)
 	}
-	return account.Verdict{Caller: provenCaller{calls: c, id: id, by: by}}, nil
+	return account.Verdict{Caller: knownCaller{calls: c, id: id, by: by}}, nil
 }
 
-func (c Calls) prove(p account.Proof) (provenCaller, error) {
+func (c Calls) authenticate(p account.Proof) (knownCaller, error) {
 	who, err := c.identify(p)
 	if err != nil && c.Advise != nil {
 		err = c.Advise(err)
@@ -49,20 +61,20 @@ func (c Calls) prove(p account.Proof) (provenCaller, error) {
 	return who, err
 }
 
-func (c Calls) identify(p account.Proof) (provenCaller, error) {
-	if who, proven := p.Password.Caller.(provenCaller); proven || p.Password.Refusal != nil {
+func (c Calls) identify(p account.Proof) (knownCaller, error) {
+	if who, known := p.Password.Caller.(knownCaller); known || p.Password.Refusal != nil {
 		return who, p.Password.Refusal
 	}
 	id, err := c.Authority.withoutPassword(Credentials{Token: p.Token, Signature: p.Signature})
-	who := provenCaller{calls: c, proof: p, id: id}
+	who := knownCaller{calls: c, proof: p, id: id}
 	if err != nil {
 		who.report(err)
 	}
 	return who, err
 }
 
-// provenCaller implements account.Caller.
-type provenCaller struct {
+// knownCaller implements account.Caller.
+type knownCaller struct {
 	calls Calls
 	proof account.Proof
 	id    Identity
@@ -74,9 +86,9 @@ type shownPassword struct {
 	digest [sha256.Size]byte
 }
 
-func (c provenCaller) Name() string { return c.id.Name }
+func (c knownCaller) Name() string { return c.id.Name }
 
-func (c provenCaller) Config(namespace, group, dataID string, write bool) (account.Grant, error) {
+func (c knownCaller) Config(namespace, group, dataID string, write bool) (account.Grant, error) {
 	action := Read
 	if write {
 		action = Write
@@ -85,23 +97,15 @@ func (c provenCaller) Config(namespace, group, dataID string, write bool) (accou
 }
 
 // SomeConfig asks to read any one of the configurations that match, where `*` stands for any text.
-func (c provenCaller) SomeConfig(namespace, group, dataID string) (account.Grant, error) {
+func (c knownCaller) SomeConfig(namespace, group, dataID string) (account.Grant, error) {
 	return c.granted(c.calls.Authority.permissionForSome(c.id, Read, Config(namespace, group, dataID)))
 }
 
-// WritesAny is nil if the caller may write some configuration, or else some service.
-func (c provenCaller) WritesAny(configs bool) error {
-	if configs {
-		return c.calls.Authority.AuthorizeAny(c.id, Write, KindConfig)
-	}
-	return c.calls.Authority.AuthorizeAny(c.id, Write, KindNaming)
-}
-
-func (c provenCaller) may(action Action, r Resource) (account.Grant, error) {
+func (c knownCaller) may(action Action, r Resource) (account.Grant, error) {
 	return c.granted(c.calls.Authority.permission(c.id, action, r))
 }
 
-func (c provenCaller) granted(by account.Permission, err error) (account.Grant, error) {
+func (c knownCaller) granted(by account.Permission, err error) (account.Grant, error) {
 	if err != nil {
 		c.report(err)
 		return nil, err
@@ -111,7 +115,7 @@ func (c provenCaller) granted(by account.Permission, err error) (account.Grant, 
 }
 
 // report passes on a credential that was not accepted.
-func (c provenCaller) report(err error) {
+func (c knownCaller) report(err error) {
 	if shown := (Credentials{Token: c.proof.Token, Signature: c.proof.Signature}); !shown.Empty() && !errors.Is(err, ErrDenied) {
 		c.calls.Refused(c.calls.Authority.Claimed(shown), c.proof.Address, err)
 	}

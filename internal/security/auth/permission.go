@@ -160,7 +160,7 @@ func (c Calls) Namespace(p account.Proof, namespace string) (account.Grant, erro
 }
 
 func (c Calls) may(p account.Proof, action Action, r Resource) (account.Grant, error) {
-	who, err := c.prove(p)
+	who, err := c.authenticate(p)
 	if err != nil {
 		return nil, err
 	}

@@ -86,7 +86,7 @@ func serve(t *testing.T, addr string, j *journal) *node {
 		t.Fatal(err)
 	}
 	n := &node{Server: grpc.NewServer(grpc.ForceServerCodecV2(payload.Codec{})), journal: j}
-	payload.Register(n, n)
+	n.register()
 	var serving sync.WaitGroup
 	serving.Go(func() { _ = n.Serve(l) })
 	t.Cleanup(func() { n.Stop(); serving.Wait() })

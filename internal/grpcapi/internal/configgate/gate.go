@@ -1,4 +1,4 @@
-// Package configgate proves the callers of gRPC requests about configurations, and binds the configuration
+// Package configgate authenticates the callers of gRPC requests about configurations, and binds the configuration
 // service to them. It is all that the handlers of those requests can reach. Gate.Run is its only goroutine.
 package configgate
 
@@ -13,7 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 )
 
-// Accounts proves callers. It does not block.
+// Accounts authenticates callers. It does not block.
 type Accounts interface {
 	Caller(p account.Proof) (account.Caller, error)
 }
@@ -36,9 +36,9 @@ func (g *Gate) Anonymous(from *conn.Conn) configservice.Access {
 	return g.gate.For(configservice.Principal{Connection: from})
 }
 
-// Prove binds the service to the caller of a request. The connection ends when a permission that it has
+// Authenticate binds the service to the caller of a request. The connection ends when a permission that it has
 // used is revoked. The error is a *configservice.Denied.
-func (g *Gate) Prove(from *conn.Conn, p account.Proof) (configservice.Access, error) {
+func (g *Gate) Authenticate(from *conn.Conn, p account.Proof) (configservice.Access, error) {
 	caller, err := g.accounts.Caller(p)
 	if err != nil {
 		return configservice.Access{}, &configservice.Denied{Cause: err}

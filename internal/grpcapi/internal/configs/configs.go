@@ -105,7 +105,7 @@ func (c *call) respond() (*payload.Payload, error) {
 
 // open is the key of a query.
 func (c *call) open() (configservice.Entry, error) {
-	who, err := c.prove(c.Tenant, c.Group)
+	who, err := c.authenticate(c.Tenant, c.Group)
 	if err != nil {
 		return configservice.Entry{}, err
 	}

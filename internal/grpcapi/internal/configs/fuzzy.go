@@ -32,7 +32,7 @@ func (c *call) fuzzyWatch() (*payload.Payload, error) {
 }
 
 func (c *call) watchPattern(pattern fuzzy.Pattern) (*payload.Payload, error) {
-	who, err := c.prove(pattern.Namespace, "")
+	who, err := c.authenticate(pattern.Namespace, "")
 	if err != nil {
 		return nil, err
 	}

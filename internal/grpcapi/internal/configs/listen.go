@@ -28,7 +28,7 @@ func (c *call) listen() (*payload.Payload, error) {
 	for _, w := range c.Watches {
 		c.client.conn.State().Reads.Watch(w.Key())
 	}
-	who, err := c.prove(c.Watches[0].Tenant, "")
+	who, err := c.authenticate(c.Watches[0].Tenant, "")
 	if err != nil {
 		listener.Refuse(c.ctx, c.Watches)
 		return nil, err

@@ -6,8 +6,8 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 )
 
-// prove binds the service to the caller. tenant and group are what a signature must name.
-func (c *call) prove(tenant, group string) (configservice.Access, error) {
+// authenticate binds the service to the caller. tenant and group are what a signature must name.
+func (c *call) authenticate(tenant, group string) (configservice.Access, error) {
 	if !c.witness.NeedsLogin() {
 		return c.opts.Gate.Anonymous(c.client.conn), nil
 	}
@@ -16,5 +16,5 @@ func (c *call) prove(tenant, group string) (configservice.Access, error) {
 	if proof.Token == "" {
 		proof.Signature = account.ConfigSignature(configmsg.Headers(c.in.Headers).Get, tenant, group)
 	}
-	return c.opts.Gate.Prove(c.client.conn, proof)
+	return c.opts.Gate.Authenticate(c.client.conn, proof)
 }

@@ -56,7 +56,7 @@ func (c *call) delete() config.Op {
 }
 
 func (c *call) write(op config.Op) (*payload.Payload, error) {
-	who, err := c.prove(c.Tenant, c.Group)
+	who, err := c.authenticate(c.Tenant, c.Group)
 	if err != nil {
 		return nil, err
 	}

@@ -31,7 +31,7 @@ func TestBuiltFor_IsTheVersionInGoMod(t *testing.T) {
 func TestCheck_PassesWithoutWaitingOrLeavingAGoroutine(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
-		if err := Check(transport.NewServerWith(transport.ServerOptions{})); err != nil || time.Since(start) > 0 {
+		if err := Check(transport.NewServer(transport.ServerOptions{})); err != nil || time.Since(start) > 0 {
 			t.Errorf("after %s: %v", time.Since(start), err)
 		}
 	})

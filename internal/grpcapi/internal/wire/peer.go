@@ -11,7 +11,7 @@ import (
 type Peer struct {
 	*inflight.Connection
 	// spare is for one call at a time that has no room, if the port's overflow is full too.
-	spare seats
+	spare spareSlots
 
 	mu     sync.Mutex
 	unsent map[*outgoing]time.Time // those that draw on the pool, with when gRPC got them

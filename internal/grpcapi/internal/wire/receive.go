@@ -52,8 +52,8 @@ type receiver struct {
 	*service
 	raw      rawStream
 	peer     *Peer
-	overhead int64  // what the stream costs without its handler
-	seat     *seats // what it has instead of a reservation, or nil
+	overhead int64       // what the stream costs without its handler
+	slot     *spareSlots // what it has instead of a reservation, or nil
 	timer    *time.Timer
 	prefix   [5]byte
 }
@@ -68,41 +68,41 @@ func (r *receiver) open(ctx context.Context, s *service) error {
 	}
 	if r.Refused = r.reserveStream(ctx); r.Refused == nil {
 		r.leaveSeat()
-	} else if r.seat == nil {
-		if r.seat = r.peer.spare.take(1); r.seat == nil {
+	} else if r.slot == nil {
+		if r.slot = r.peer.spare.take(1); r.slot == nil {
 			return status.Error(codes.Unavailable, r.Refused.Error())
 		}
 	}
 	return plainResponses(ctx, r.raw)
 }
 
-// reserveStream takes one of the connection's places, or else room in the pool, or else a seat on which it
-// waits for a place.
+// reserveStream takes one of the connection's stream slots, or else room in the pool, or else a spare slot on which it
+// waits for a stream slot.
 func (r *receiver) reserveStream(ctx context.Context) error {
 	bytes := r.overhead + stackBytes
 	if !r.Memory.TryPlace() {
 		if r.Memory.TryPool(bytes) {
 			return nil
 		}
-		if r.seat = r.overflow.take(maxOverflow); r.seat != nil {
+		if r.slot = r.overflow.take(maxOverflow); r.slot != nil {
 			r.Memory.WaitPlace(ctx)
 		}
 	}
 	return r.Memory.Take(bytes)
 }
 
-// stepAside leaves the place of a refused call to others, since skipping its message may take long.
+// stepAside leaves the stream slot of a refused call to others, since skipping its message may take long.
 func (r *receiver) stepAside() {
-	if r.seat == nil && !r.Memory.Counted() {
-		if r.seat = r.overflow.take(maxOverflow); r.seat != nil {
+	if r.slot == nil && !r.Memory.Counted() {
+		if r.slot = r.overflow.take(maxOverflow); r.slot != nil {
 			r.Memory.Release()
 		}
 	}
 }
 
 func (r *receiver) leaveSeat() {
-	r.seat.leave()
-	r.seat = nil
+	r.slot.leave()
+	r.slot = nil
 }
 
 // release returns all that the receiver holds.
@@ -112,9 +112,9 @@ func (r *receiver) release() {
 	r.leaveSeat()
 }
 
-// limitTime ends the stream if it holds a seat or a part of the pool for too long.
+// limitTime ends the stream if it holds a spare slot or a part of the pool for too long.
 func (r *receiver) limitTime() {
-	if raw := r.raw; r.timer == nil && (r.seat != nil || r.Memory.Counted()) {
+	if raw := r.raw; r.timer == nil && (r.slot != nil || r.Memory.Counted()) {
 		r.timer = time.AfterFunc(MessageTimeout, func() {
 			// It fails only if the stream has ended anyway.
 			_ = raw.WriteStatus(status.Newf(codes.DeadlineExceeded, "the message was not complete after %v", MessageTimeout))

@@ -19,7 +19,7 @@ type outgoing struct {
 	released atomic.Bool
 	peer     *Peer
 	loan     inflight.Loan
-	seat     *seats
+	slot     *spareSlots
 }
 
 // ownBytes is what a message keeps besides the buffer that its loan shares.
@@ -34,12 +34,12 @@ func ownBytes(p *payload.Payload, loan *inflight.Loan) int64 {
 }
 
 // lend encodes a message and takes its loan over, which is empty afterwards.
-func (o *outgoing) lend(peer *Peer, p *payload.Payload, loan *inflight.Loan, seat *seats) {
+func (o *outgoing) lend(peer *Peer, p *payload.Payload, loan *inflight.Loan, slot *spareSlots) {
 	o.buffers, _ = payload.Codec{}.Marshal(p) // it fails only for another type
 	last := &o.buffers[len(o.buffers)-1]
 	o.Buffer, *last = *last, o
 	o.refs.Store(1)
-	o.peer, o.loan, o.seat, *loan = peer, *loan, seat, peer.Loan()
+	o.peer, o.loan, o.slot, *loan = peer, *loan, slot, peer.Loan()
 	if o.holdsShared() && !peer.add(o) {
 		o.release()
 	}
@@ -72,8 +72,8 @@ func (o *outgoing) release() {
 		o.peer.remove(o)
 	}
 	o.loan.Release()
-	o.seat.leave()
+	o.slot.leave()
 }
 
-// holdsShared reports whether the message keeps something that other connections need: a part of the pool, or a seat.
-func (o *outgoing) holdsShared() bool { return o.loan.Counted() || o.seat != nil }
+// holdsShared reports whether the message keeps something that other connections need: a part of the pool, or a spare slot.
+func (o *outgoing) holdsShared() bool { return o.loan.Counted() || o.slot != nil }

@@ -47,7 +47,7 @@ type Limits struct{ Message, Unzipped int }
 type service struct {
 	handler  Handler
 	limits   Limits
-	overflow seats
+	overflow spareSlots
 }
 
 // Register adds both services of the protocol to a gRPC server that uses payload.Codec.
@@ -85,8 +85,8 @@ func (s *service) unary(_ any, stream grpc.ServerStream) error {
 		response = s.handler.Respond(ctx, &x.Call)
 	}
 	x.In = nil
-	x.out.lend(x.peer, response, &x.Memory, x.seat)
-	x.seat = nil
+	x.out.lend(x.peer, response, &x.Memory, x.slot)
+	x.slot = nil
 	return x.out.sent(ctx, stream.SendMsg(&x.out.buffers))
 }
 

@@ -54,7 +54,7 @@ func (r *Reader) ServiceAt(k registry.ServiceKey) (*registry.Service, uint64) {
 	return r.state.Reg.Service(k), r.state.Index
 }
 
-// ServicesAt is ServiceAt for all services of a namespace, sorted by grouped name.
+// ServicesAt returns the services of a namespace, sorted by grouped name, and the index at which they were read.
 func (r *Reader) ServicesAt(namespace string) ([]*registry.Service, uint64) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()

@@ -15,4 +15,6 @@
 // The package starts no goroutine of its own accord. Monitor.Run (every node) and
 // Monitor.Lead (a term of the leader) block, and have stopped and waited for all goroutines
 // that they started when they return.
+//
+// This package and those below it are no API: any release may change them.
 package health

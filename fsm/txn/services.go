@@ -55,7 +55,7 @@ type Edit struct {
 // Get is a service as it stands after the commands so far, nil when it is not there.
 func (s *Services) Get(k registry.ServiceKey) *registry.Service { return s.present(k, s.find(k)) }
 
-// present is Get for a caller that has looked for the service's edit already.
+// present returns a service as the commands so far have left it. The caller has already looked up its edit.
 func (s *Services) present(k registry.ServiceKey, e *Edit) *registry.Service {
 	switch {
 	case e == nil:

@@ -186,7 +186,7 @@ func (c *Conn) AwaitSetup(ctx context.Context) bool {
 	}
 }
 
-// IsSetUp is AwaitSetup without the wait.
+// IsSetUp reports whether the client has told who it is. It does not block.
 func (c *Conn) IsSetUp() bool {
 	select {
 	case <-c.known:

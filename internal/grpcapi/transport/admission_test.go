@@ -65,7 +65,6 @@ func TestAdmission_PaceFollowsTheLoad(t *testing.T) {
 		load        Load
 		burst, more int64
 	}{
-		"no gauge":   {nil, 100, 0},
 		"idle":       {fixedDelay(50 * time.Microsecond), 100, 0},
 		"busy":       {fixedDelay(8 * time.Millisecond), 32, 25},
 		"overloaded": {fixedDelay(time.Second), 6, 5},

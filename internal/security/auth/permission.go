@@ -53,7 +53,7 @@ func Allowed(a *account.Accounts, user string, r Resource, action Action) bool {
 	return allowed
 }
 
-// allowedBy is Allowed with the permission that decides; that of an administrator has only the role.
+// allowedBy returns the permission that allows the action. That of an administrator has only the role.
 func allowedBy(a *account.Accounts, user string, r Resource, action Action, need extent) (by account.Permission, allowed bool) {
 	if Admin(a, user) {
 		return account.Permission{Role: account.RoleAdmin}, r.Kind.rules() != nil

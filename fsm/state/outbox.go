@@ -50,7 +50,7 @@ func (s *State) adoptOutbox(live *State) {
 	for _, namespace := range live.Reg.Namespaces() {
 		for _, svc := range live.Reg.Services(namespace) {
 			if outbox.Serves(svc) && !outbox.Serves(s.Reg.Service(svc.Key)) && !s.Mirrors.Has(namespace) {
-				s.Outbox.FailOver(d, svc.Key, at, outbox.ByRestore, fallback.From(s.Reg.Service(svc.Key)), s.Rules().RecordsOutages())
+				s.Outbox.Down(d, svc.Key, at, outbox.ByRestore, fallback.From(s.Reg.Service(svc.Key)), s.Rules().RecordsOutages())
 			}
 		}
 	}

@@ -53,9 +53,6 @@ func (s InstanceEdits) set(given registry.InstanceEdit, since int64, origin *reg
 	return visible
 }
 
-// Clear removes the edit of a key, if it has one.
-func (s InstanceEdits) Clear(k registry.InstanceKey) { s.Set(registry.InstanceEdit{Key: k}) }
-
 // resume hands a retained edit to the key's new instance. A persistent one starts without.
 func (s InstanceEdits) resume(k registry.InstanceKey, in *registry.Instance) {
 	e := s.Get(k)

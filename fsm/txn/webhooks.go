@@ -67,7 +67,7 @@ func (w Webhooks) endEntry(e *Edit) {
 	case change.gained > 0 && s.Outbox.IsDown(e.Key) && outbox.Serves(w.tx.Services.Get(e.Key)):
 		s.EndOutage(e.Key, w.Stamp(), "")
 	case change.gained < 0 && !outbox.Serves(w.tx.Services.Get(e.Key)):
-		s.Outbox.FailOver(s.OutboxDigest(), e.Key, w.Stamp(), change.cause, fallback.From(w.tx.Services.Get(e.Key)), s.Rules().RecordsOutages())
+		s.Outbox.Down(s.OutboxDigest(), e.Key, w.Stamp(), change.cause, fallback.From(w.tx.Services.Get(e.Key)), s.Rules().RecordsOutages())
 	}
 }
 

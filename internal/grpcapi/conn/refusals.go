@@ -1,31 +1,16 @@
 package conn
 
 import (
-	"context"
-	"errors"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/grpcapi/internal/refusal"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/message"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/payload"
-	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 )
 
 // Refusals is what the connection was refused.
 func (c *Conn) Refusals() *refusal.Ledger { return &c.refusals }
-
-// Refuse is the response to a read whose list is too large or that finds no memory, in the form that suits the
-// client's SDK. It does not block.
-//
-// Deprecated: it does not know the service, which the response to the Go SDK depends on. Package grpcapi refuses calls.
-func (c *Conn) Refuse(_ context.Context, request string, why error) *payload.Payload {
-	r := refusal.Refusal{Request: request, Cause: refusal.Deferred, Code: refusal.CodeTooLarge, Text: why.Error()}
-	if errors.Is(why, registry.ErrOverloaded) {
-		r.Cause, r.Code = refusal.Overloaded, message.ErrorServer
-	}
-	return c.refusals.Respond(r)
-}
 
 // redo asks a client to repeat what it was refused, if that is due. The Go SDK takes a request to move that names no
 // server as a reason to check its connection, which it keeps, and then repeats its subscriptions and registrations.

@@ -93,12 +93,6 @@ func (t *Table) HandleConn(ctx context.Context, s stats.ConnStats) {
 	}
 }
 
-// TagRPC takes no part.
-func (t *Table) TagRPC(ctx context.Context, _ *stats.RPCTagInfo) context.Context { return ctx }
-
-// HandleRPC takes no part.
-func (*Table) HandleRPC(context.Context, stats.RPCStats) {}
-
 // setUp makes a connection known under its id; false when it has ended meanwhile.
 func (t *Table) setUp(c *Conn, info Info) bool {
 	c.info.Store(&info)

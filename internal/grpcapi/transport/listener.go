@@ -134,11 +134,6 @@ func (s *Socket) Close() error {
 	return s.err
 }
 
-// Decoded does nothing.
-//
-// Deprecated: messages are reserved before they are read.
-func (*Socket) Decoded(int) {}
-
 // Secure tells whether the client chose TLS.
 func (s *Socket) Secure() bool { return s.secure.Load() }
 

@@ -39,12 +39,8 @@ func Drains(o *registry.Override) bool {
 }
 
 // Down records that a service has lost its last usable instance: always, or only for a webhook and without the cause.
-func (o *Outbox) Down(d Digest, k registry.ServiceKey, at Stamp, cause string, always bool) {
-	o.FailOver(d, k, at, cause, "", always)
-}
-
-// FailOver is Down with the source that serves in its place, so that a receiver need not raise an alarm.
-func (o *Outbox) FailOver(d Digest, k registry.ServiceKey, at Stamp, cause, source string, always bool) {
+// source is the fallback that serves instead, if there is one, so that a receiver need not raise an alarm.
+func (o *Outbox) Down(d Digest, k registry.ServiceKey, at Stamp, cause, source string, always bool) {
 	outage := Outage{Service: k, Since: at.Time}
 	if always {
 		outage.Cause = cause

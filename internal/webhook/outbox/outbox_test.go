@@ -146,7 +146,7 @@ func TestOutbox_ForgetsTheOldestOutage(t *testing.T) {
 	f.must(f.Subscribe(f.d, Subscribe{"up", Filter{Kinds: KindsNamed("service.up")}}))
 	service := func(i int) registry.ServiceKey { return registry.NewServiceKey("", "", fmt.Sprint(i)) }
 	for i := range MaxOutages + 1 {
-		f.Down(f.d, service(i), Stamp{Time: 7}, ByHealth, false)
+		f.Down(f.d, service(i), Stamp{Time: 7}, ByHealth, "", false)
 	}
 	f.Up(f.d, service(0), Stamp{}, "")
 	f.want("up", 0, 0)

@@ -3,13 +3,10 @@ package raftnode
 import (
 	"context"
 	"fmt"
-	"io"
 	"sync"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
-
-	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/internal/codec/peermsg"
 	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
@@ -182,32 +179,8 @@ func (n *Node) QueryPeers(ctx context.Context, topic string, payload []byte) map
 	return answers
 }
 
-// HoldsLoneRestore reports whether this node is known to hold a snapshot from Install that the
-// majority did not take. It then acknowledges no entry, and must be wiped.
+// HoldsLoneRestore reports whether this node is known to hold a restore that the majority did not take, as
+// a data directory from below feature level 6 can. It then acknowledges no entry, and must be wiped.
 func (n *Node) HoldsLoneRestore() bool {
 	return n.local.Raft() != nil && n.core.transport.HoldsLoneRestore()
-}
-
-// Install is the restore below command.LevelRestore. It is not one committed decision.
-//
-// It replaces the state of all members by a snapshot of size bytes, which the FSM must be
-// known to accept: Raft panics otherwise. index must lie far beyond the log. It blocks until a
-// majority holds the snapshot. Errors: registry.ErrNotLeader unless this node leads in term,
-// and nothing changed; registry.ErrUncertain when some members may hold it.
-func (n *Node) Install(ctx context.Context, term, index uint64, snapshot io.Reader, size int64) error {
-	r := n.local.Raft()
-	if r == nil || n.VerifyLeader(ctx) != nil || r.CurrentTerm() != term || r.LastIndex() >= index {
-		return registry.ErrNotLeader
-	}
-	// Raft puts the snapshot one index above the one that it is given.
-	meta := &raft.SnapshotMeta{Version: raft.SnapshotVersionMax, Index: index - 1, Size: size}
-	if err := r.Restore(meta, snapshot, 0); err != nil {
-		return registry.ErrUncertain.Because("install the snapshot: " + err.Error())
-	}
-	// While the replaced log is on disk or in the cache, Raft keeps offering it to a member
-	// that rejects it, and never sends the snapshot.
-	if err := n.store.Log.DeleteRange(0, index); err != nil {
-		n.log.Warn("delete the log that a restore replaced", "err", err)
-	}
-	return nil
 }

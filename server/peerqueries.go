@@ -3,7 +3,6 @@ package server
 import (
 	"context"
 
-	"github.com/rollcall-io/rollcall/internal/backup"
 	"github.com/rollcall-io/rollcall/internal/limits/quotaedit"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/liveness"
@@ -46,7 +45,6 @@ func (n *Node) queryHandlers() map[string]raftnode.QueryHandler {
 		diagnostics.Topic:  func(ctx context.Context, q []byte) ([]byte, error) { return n.diagnoser().Answer(ctx, q) },
 		peers.TopicSilent:  peers.AnswerSilent(func() liveness.SilentNotes { return n.monitor.Silent() }),
 		peers.TopicRenewed: peers.AnswerRenewed(func(refs []registry.LeaseRef) { n.monitor.Renewed(refs) }),
-		backup.Topic:       func(ctx context.Context, q []byte) ([]byte, error) { return n.backups.Answer(ctx, q) },
 		lastbeats.Topic:    func(ctx context.Context, q []byte) ([]byte, error) { return n.lastBeats().Answer(ctx, q) },
 		peers.TopicRenewSessions: peers.AnswerRenewal(func(r liveness.SessionRenewal) (liveness.SessionRenewalAnswer, error) {
 			return n.sessions.HandleRenewal(r)

@@ -12,11 +12,15 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/backup/archive"
+	"github.com/rollcall-io/rollcall/internal/backup/internal/standby"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // State is this node's replicated state.
 type State interface {
+	standby.Live
+	Configs() *config.View
 	Capture() *state.Capture
 	WaitApplied(ctx context.Context, index uint64) error
 }
@@ -26,17 +30,13 @@ type Cluster interface {
 	ID() string
 	ReadIndex(ctx context.Context) (uint64, error)
 	Propose(ctx context.Context, cmd command.Command) (command.Result, error)
-	QueryLeader(ctx context.Context, topic string, payload []byte) ([]byte, error)
-	// Install replaces the state of all members by a snapshot of the given index, below
-	// command.LevelRestore. It returns registry.ErrNotLeader, and changes nothing, unless this node leads in term.
-	Install(ctx context.Context, term, index uint64, snapshot io.Reader, size int64) error
 }
 
-// Options make a Service. All but Memory are required.
+// Options make a Service. All are required.
 type Options struct {
 	State   State
 	Cluster Cluster
-	// Memory is what a restore must fit. With nil every restore counts as fitting.
+	// Memory is what a restore must fit.
 	Memory Memory
 	// Dir holds the files of a restore in progress. The Service owns and empties it.
 	Dir     string
@@ -48,14 +48,14 @@ type Options struct {
 // Service is one node's part in backups and restores. It is safe for concurrent use and
 // runs nothing in the background.
 type Service struct {
-	opts    Options
-	staging staging
+	opts  Options
+	spool spool
 }
 
 // New makes a Service and removes what an interrupted restore left in o.Dir.
 func New(o Options) *Service {
-	s := &Service{opts: o, staging: staging{opts: o}}
-	s.staging.discard()
+	s := &Service{opts: o, spool: spool{dir: o.Dir, log: o.Log}}
+	s.spool.clear()
 	return s
 }
 

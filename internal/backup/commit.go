@@ -10,7 +10,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/backup/archive"
-	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
@@ -21,16 +20,27 @@ const (
 	logChunkSize = 240 << 10
 	// chunkTimeout is how long a chunk waits for a leader.
 	chunkTimeout = 30 * time.Second
+	// switchTimeout bounds the wait for the switch, in which a majority loads the state.
+	switchTimeout = 2 * time.Minute
+	retryPause    = 100 * time.Millisecond
 )
 
-// restoreThroughLog verifies a backup on this node, writes it to the log and commits the switch. Both
-// commands may be repeated, so a change of leader only delays it.
-func (s *Service) restoreThroughLog(ctx context.Context, from io.Reader, o RestoreOptions) (Result, error) {
-	upload, err := s.staging.spool()
+// Restore replaces the state of the cluster by the backup in from, apart from what running clients have registered,
+// unless o.Exact is set. It verifies the backup on this node, writes it to the log and commits the switch. Both
+// commands may be repeated, so a change of leader only delays it. It blocks until a majority and this node hold the backup.
+//
+// After registry.ErrUncertain the restore may or may not take effect. Any other error changed nothing: registry.ErrInvalid
+// refuses the file, ErrUnsupported its feature level, ErrGuardFailed means that another restore has displaced this one or that
+// a member lacks the memory, and ErrOverloaded and ErrNoLeader say to try again.
+func (s *Service) Restore(ctx context.Context, from io.Reader, o RestoreOptions) (Result, error) {
+	if err := s.opts.catchUp(ctx); err != nil { // before the upload, which may take minutes
+		return Result{}, err
+	}
+	upload, err := s.spool.create()
 	if err != nil {
 		return Result{}, err
 	}
-	defer s.staging.release(upload)
+	defer s.spool.release(upload)
 	size, err := io.Copy(upload, io.LimitReader(uploadReader{from}, archive.MaxSize+1))
 	if err != nil {
 		return Result{}, err
@@ -42,7 +52,7 @@ func (s *Service) restoreThroughLog(ctx context.Context, from io.Reader, o Resto
 	if err != nil {
 		return Result{}, registry.ErrInvalid.Because(err.Error())
 	}
-	_, result, err := s.opts.plan(ctx, file, o)
+	result, err := s.opts.plan(ctx, file, o)
 	if err != nil {
 		return Result{}, err
 	}
@@ -69,10 +79,10 @@ func (s *Service) restoreThroughLog(ctx context.Context, from io.Reader, o Resto
 		return Result{}, err
 	}
 	if !archive.KeepsDrafts(file.Manifest.BackupContents, result.Replaced) {
-		result.DroppedDrafts = s.drafts()
+		result.DroppedDrafts = len(s.opts.State.Configs().Drafts)
 	}
-	logReplacement(log, "restore: switching", result)
-	switched, err := s.commit(ctx, confirmTimeout, command.RestoreSwitch{
+	logSwitch(log, result)
+	switched, err := s.commit(ctx, switchTimeout, command.RestoreSwitch{
 		ID: id, Size: uint64(stateBytes), KeepAccounts: result.KeptAccounts, KeepLive: result.KeptLive,
 	})
 	if errors.Is(err, registry.ErrUncertain) {
@@ -83,14 +93,6 @@ func (s *Service) restoreThroughLog(ctx context.Context, from io.Reader, o Resto
 	}
 	result.Index = switched.Index
 	return result, nil
-}
-
-// drafts counts the drafts of configurations.
-func (s *Service) drafts() int {
-	if state, ok := s.opts.State.(interface{ Configs() *config.View }); ok && state.Configs() != nil {
-		return len(state.Configs().Drafts)
-	}
-	return 0
 }
 
 // uploadReader tells the client's faults from those of the disk.
@@ -135,7 +137,7 @@ func (s *Service) commit(ctx context.Context, timeout time.Duration, cmd command
 		if errors.Is(err, registry.ErrUncertain) {
 			uncertain = err
 		}
-		if temporary(err) && clock.Sleep(ctx, confirmPause) {
+		if temporary(err) && clock.Sleep(ctx, retryPause) {
 			continue
 		}
 		if uncertain != nil {

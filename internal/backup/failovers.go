@@ -8,17 +8,11 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/backup/internal/standby"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // keepFailovers takes the ephemeral instances of the services whose fallback serves out of saved, and adds them to the result.
-// It leaves all in if the State cannot tell, and while a member may be of 1.2.0: the command line then expects them back.
 func (s *Service) keepFailovers(saved *state.State, result *Result) {
-	live, tells := s.opts.State.(standby.Live)
-	if !tells || result.Replaced.Level < command.LevelCalls {
-		return
-	}
-	restore := standby.Restore{Live: live, ClusterID: result.Replaced.ClusterID, Now: s.opts.Now().UnixMilli(), Saved: saved}
+	restore := standby.Restore{Live: s.opts.State, ClusterID: result.Replaced.ClusterID, Now: s.opts.Now().UnixMilli(), Saved: saved}
 	services, instances := restore.LeaveOut()
 	result.LeftOut = instances
 	for _, k := range services {

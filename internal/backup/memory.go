@@ -25,9 +25,6 @@ type Memory interface {
 // tell. A member that dies of a committed switch applies it again at every start. The backup is not
 // loaded for this, since this node may be the one without the memory.
 func (o Options) checkMemory(ctx context.Context, file *archive.File) (unknown []string, err error) {
-	if o.Memory == nil {
-		return nil, nil
-	}
 	loaded, err := file.LoadedBytes()
 	if err != nil {
 		return nil, registry.ErrInvalid.Because("the backup holds no valid state: " + err.Error())

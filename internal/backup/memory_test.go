@@ -22,10 +22,10 @@ func TestRestore_CountsThePresentStateAndNamesUnknownMembers(t *testing.T) {
 	restore := func(present int64, o RestoreOptions) (Result, error) {
 		w.opts.Memory = memory{present, rooms}
 		w.Service = New(w.opts)
-		return w.RestoreWith(t.Context(), w.file(t), o)
+		return w.Restore(t.Context(), w.file(t), o)
 	}
-	if _, err := restore(1<<20, RestoreOptions{}); !errors.Is(err, registry.ErrGuardFailed) || w.state.Index != 0 {
-		t.Errorf("beside a full state: %v at index %d", err, w.state.Index)
+	if _, err := restore(1<<20, RestoreOptions{}); !errors.Is(err, registry.ErrGuardFailed) || w.commands != 0 {
+		t.Errorf("beside a full state: %v after %d commands", err, w.commands)
 	}
 	if _, err := restore(1<<20, RestoreOptions{IgnoreMemory: true}); err != nil {
 		t.Errorf("insisted on: %v", err)

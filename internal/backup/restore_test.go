@@ -8,54 +8,48 @@ import (
 	"errors"
 	"io"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rollcall-io/rollcall/fsm/state"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 )
 
-// world is a leader that is its own cluster. Its log follows what is installed, unless lost.
+// world is a leader that is its own cluster. It counts the commands, and keeps the snapshot that they carry.
 type world struct {
 	*Service
-	state      *state.State
-	installErr error
-	lost       bool
+	state    *state.State
+	commands int
+	staged   bytes.Buffer
 }
 
 func newWorld(t *testing.T) *world {
 	w := &world{state: state.New()}
 	w.state.Globals.ClusterID = "c1"
-	w.Service = New(Options{State: w, Cluster: w, Dir: t.TempDir(), Now: time.Now, Log: hclog.NewNullLogger()})
+	w.Service = New(Options{State: w, Cluster: w, Memory: memory{}, Dir: t.TempDir(), Now: time.Now, Log: hclog.NewNullLogger()})
 	return w
 }
 
-func (w *world) Capture() *state.Capture                 { return w.state.Capture() }
-func (*world) WaitApplied(context.Context, uint64) error { return nil }
-func (*world) ID() string                                { return "n1" }
-func (*world) ReadIndex(context.Context) (uint64, error) { return 0, nil }
+func (w *world) Capture() *state.Capture                     { return w.state.Capture() }
+func (*world) Configs() *config.View                         { return new(config.View) }
+func (*world) Service(registry.ServiceKey) *registry.Service { return nil }
+func (*world) Fallbacks() fallback.Rules                     { return fallback.Rules{} }
+func (*world) IsMirror(string) bool                          { return false }
+func (*world) WaitApplied(context.Context, uint64) error     { return nil }
+func (*world) ID() string                                    { return "n1" }
+func (*world) ReadIndex(context.Context) (uint64, error)     { return 0, nil }
 
-func (w *world) Propose(context.Context, command.Command) (command.Result, error) {
-	return command.Result{Index: w.state.Index + 1}, nil
-}
-
-func (w *world) QueryLeader(ctx context.Context, _ string, payload []byte) ([]byte, error) {
-	return w.Answer(ctx, payload)
-}
-
-func (w *world) Install(_ context.Context, _, _ uint64, snapshot io.Reader, size int64) error {
-	s, _, err := state.Read(io.LimitReader(snapshot, size))
-	if err != nil {
-		panic(err) // as Raft does
+func (w *world) Propose(_ context.Context, cmd command.Command) (command.Result, error) {
+	w.commands++
+	if chunk, is := cmd.(command.RestoreChunk); is && chunk.Offset == uint64(w.staged.Len()) {
+		w.staged.WriteString(chunk.Data)
 	}
-	if !w.lost {
-		w.state = s
-	}
-	return w.installErr
+	return command.Result{Index: uint64(w.commands)}, nil
 }
 
 func (w *world) file(t *testing.T) *bytes.Buffer {
@@ -66,30 +60,16 @@ func (w *world) file(t *testing.T) *bytes.Buffer {
 	return &b
 }
 
-func TestRestore_TheLogDecidesAnUnknownOutcome(t *testing.T) {
-	for name, row := range map[string]struct {
-		install, want error
-		lost          bool
-	}{
-		"leader deposed after the others installed": {install: registry.ErrUncertain},
-		"leader deposed before":                     {install: registry.ErrUncertain, lost: true, want: registry.ErrUncertain},
-		"not the leader any more":                   {install: registry.ErrNotLeader, lost: true, want: registry.ErrNoLeader},
-	} {
-		w := newWorld(t)
-		w.installErr, w.lost = row.install, row.lost
-		if _, err := w.RestoreWith(t.Context(), w.file(t), RestoreOptions{}); !errors.Is(err, row.want) {
-			t.Errorf("%s: %v, want %v", name, err, row.want)
-		}
-	}
-}
-
 func TestRestore_CarriesABackupOfSeveralChunks(t *testing.T) {
 	source, w := newWorld(t), newWorld(t)
-	noise := make([]byte, 2*chunkSize)
+	noise := make([]byte, 2*logChunkSize)
 	rand.Read(noise)
 	want := registry.Namespace{ID: "big", Description: hex.EncodeToString(noise)}
 	source.state.Namespaces["big"] = want
-	if _, err := w.RestoreWith(t.Context(), source.file(t), RestoreOptions{}); err != nil || w.state.Namespaces["big"] != want {
+	if _, err := w.Restore(t.Context(), source.file(t), RestoreOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	if got, _, err := state.Read(&w.staged); err != nil || got.Namespaces["big"] != want {
 		t.Errorf("not restored: %v", err)
 	}
 }
@@ -97,26 +77,8 @@ func TestRestore_CarriesABackupOfSeveralChunks(t *testing.T) {
 func TestRestore_InconsistentStateNeverReachesRaft(t *testing.T) {
 	source := newWorld(t)
 	source.state.Accounts = &account.Accounts{Bindings: []account.RoleBinding{{Role: "dev", User: "nobody"}}}
-	if _, err := newWorld(t).RestoreWith(t.Context(), source.file(t), RestoreOptions{Exact: true}); !errors.Is(err, registry.ErrInvalid) {
-		t.Errorf("got %v", err)
+	w := newWorld(t)
+	if _, err := w.Restore(t.Context(), source.file(t), RestoreOptions{Exact: true}); !errors.Is(err, registry.ErrInvalid) || w.commands != 0 {
+		t.Errorf("got %v after %d commands", err, w.commands)
 	}
-}
-
-func TestRestore_OneAtATimeUnlessAbandoned(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t)
-		if err := w.upload(t.Context(), "first", w.file(t)); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := w.RestoreWith(t.Context(), w.file(t), RestoreOptions{}); !errors.Is(err, registry.ErrOverloaded) {
-			t.Errorf("beside another: %v", err)
-		}
-		time.Sleep(abandonAfter)
-		if _, err := w.RestoreWith(t.Context(), w.file(t), RestoreOptions{}); err != nil {
-			t.Errorf("after the other fell silent: %v", err)
-		}
-		if _, err := w.ask(t.Context(), request{ID: "first", Step: stepPrepare}); err == nil {
-			t.Error("the abandoned restore goes on")
-		}
-	})
 }

@@ -29,7 +29,7 @@ type Service interface {
 	Manifest() (apiv1.BackupManifest, error)
 	// Save writes a backup to what open returns for its size in bytes.
 	Save(open func(size int64) io.Writer) error
-	RestoreWith(ctx context.Context, from io.Reader, o apiv1.RestoreOptions) (apiv1.RestoreResult, error)
+	Restore(ctx context.Context, from io.Reader, o apiv1.RestoreOptions) (apiv1.RestoreResult, error)
 }
 
 // Endpoints returns the routes.
@@ -105,7 +105,7 @@ func (h handlers) restore(c *rest.Call, in *restoreInput) (result apiv1.RestoreR
 		return result, rest.Errorf(apiv1.CodeMediaType, "send the backup with Content-Type: %s", mediaType)
 	}
 	err = h.transfer(c, func() error {
-		result, err = h.service.RestoreWith(c.Context, c.Request.Gin.Request.Body, in.options(c))
+		result, err = h.service.Restore(c.Context, c.Request.Gin.Request.Body, in.options(c))
 		return err
 	})
 	c.Audit("backup.restore", "cluster", result.Replaced, result.Restored, err)

@@ -16,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/registry/roster"
 )
 
@@ -55,6 +56,13 @@ func bytesOf(write func(io.Writer) error) []byte {
 func backupOf(s *state.State) *Backup { return must(New(s.Capture(), "n1", "v1", noon)) }
 
 func open(file []byte) (*File, error) { return Open(bytes.NewReader(file), int64(len(file))) }
+
+// restore does what Apply does with an exact restore, and reads the result back from its snapshot.
+func restore(file *File, live *state.State) *state.State {
+	next, _, err := state.Read(file.Snapshot())
+	must(next, err).Succeed(live, command.RestoreSwitch{ID: "r1"}, noon.UnixMilli())
+	return must(stateOf(bytesOf(next.Capture().Write)))
+}
 
 func sealed(body []byte) []byte {
 	sum := sha256.Sum256(body)
@@ -108,22 +116,22 @@ func TestOpen_ReadsTheReleasedFormat(t *testing.T) {
 	}
 }
 
-func TestPlan_KeepsTheContentsAndTheClustersOwn(t *testing.T) {
+func TestRestore_KeepsTheContentsAndTheClustersOwn(t *testing.T) {
 	for _, source := range released() {
 		source.SetMembers(roster.Roster{{ID: "lost", Address: "lost:1", Incarnation: "1", State: roster.Voter}})
 		live := state.New()
-		live.Index, live.Globals = 5*indexJump-1, codec.Globals{ClusterID: "own", Level: codec.Level, DeletedStamp: 1 << 50}
+		live.Index, live.Globals = 5_000_000_000, codec.Globals{ClusterID: "own", Level: codec.Level, DeletedStamp: 1 << 50}
 		live.SetMembers(roster.Roster{{ID: "here", Address: "here:1", Incarnation: "2", State: roster.Voter}})
 		file := must(open(bytesOf(backupOf(source).Write)))
 
-		got := must(stateOf(bytesOf(must(file.Plan(live.Capture(), noon, exact)).Write)))
+		got := restore(file, live)
 		if m := backupOf(got).Manifest; m.Digest != file.Manifest.Digest || m.ClusterID != "own" || m.Level != codec.Level {
 			t.Errorf("restored %+v from %+v", m, file.Manifest)
 		}
 		if backupOf(live).Manifest.Digest == file.Manifest.Digest {
 			t.Error("an empty state has the same digest")
 		}
-		if !slices.Equal(got.Members, live.Members) || got.Index < live.Index+indexJump {
+		if !slices.Equal(got.Members, live.Members) || got.Index < live.Index+1_000_000_000 {
 			t.Errorf("members %v, index %d", got.Members, got.Index)
 		}
 		for _, svc := range got.Reg.Services(got.Reg.Namespaces()[0]) {
@@ -136,7 +144,7 @@ func TestPlan_KeepsTheContentsAndTheClustersOwn(t *testing.T) {
 
 func TestPlan_RefusesAClusterOfALowerLevel(t *testing.T) {
 	file := must(open(bytesOf(backupOf(newest()).Write)))
-	if _, err := file.Plan(released()[0].Capture(), noon, exact); !errors.Is(err, registry.ErrUnsupported) {
+	if _, err := file.Plan(released()[0].Capture(), exact); !errors.Is(err, registry.ErrUnsupported) {
 		t.Errorf("got %v", err)
 	}
 }

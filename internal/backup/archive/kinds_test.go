@@ -25,8 +25,8 @@ func TestEveryRecordKind_PassesThroughSnapshotBackupAndRestore(t *testing.T) {
 	written := countKinds(bytesOf(source.Capture().Write))
 	live := state.New()
 	live.Globals = codec.Globals{ClusterID: "own", Level: codec.Level}
-	plan := must(must(open(bytesOf(backupOf(source).Write))).Plan(live.Capture(), noon, exact))
-	restored := countKinds(bytesOf(must(stateOf(bytesOf(plan.Write))).Capture().Write))
+	file := must(open(bytesOf(backupOf(source).Write)))
+	restored := countKinds(bytesOf(restore(file, live).Capture().Write))
 
 	for _, kind := range codec.RecordKinds() {
 		info, want := kind.Info(), 0

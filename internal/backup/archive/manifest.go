@@ -1,5 +1,5 @@
 // Package archive is the backup file: it writes one from a snapshot of the state, verifies
-// one, and turns one into the snapshot that a cluster installs. docs/formats.md has the layout.
+// one, and compares one with the cluster that it would replace. docs/formats.md has the layout.
 //
 // It works on streams of snapshot records, so a new kind of record is backed up, digested and
 // restored without a change here.
@@ -66,7 +66,6 @@ type survey struct {
 	Contents
 	sum      state.Sum
 	globals  codec.Globals
-	stamp    int64 // the highest change stamp
 	accounts accountSet
 	config   *keySurvey // whose versions are being read
 }
@@ -86,7 +85,7 @@ func (s *survey) add(r record) error {
 	switch r.kind {
 	case codec.RecordGlobals:
 		decoded, err := r.decode()
-		s.globals, s.stamp = decoded.Globals, decoded.Globals.DeletedStamp
+		s.globals = decoded.Globals
 		return err
 	case codec.RecordService:
 		decoded, err := r.decode()
@@ -94,7 +93,6 @@ func (s *survey) add(r record) error {
 			return err
 		}
 		s.Services++
-		s.stamp = max(s.stamp, decoded.Service.Stamp)
 		decoded.Service.Revision, decoded.Service.Stamp = 0, 0
 		r.bytes = codec.AppendService(nil, decoded.Service)
 	case codec.RecordInstance:

@@ -15,6 +15,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/internal/backup"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry"
@@ -23,6 +24,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/security/auth"
 	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/raftnode"
 	"github.com/rollcall-io/rollcall/server"
 )
@@ -37,10 +39,21 @@ func (d disturbed) Propose(ctx context.Context, cmd command.Command) (command.Re
 	return d.around(cmd, func() (command.Result, error) { return d.Node.Propose(ctx, cmd) })
 }
 
+type withFallbacks struct{ *fsm.FSM }
+
+func (s withFallbacks) Fallbacks() fallback.Rules { return s.Inspector().Fallbacks() }
+
+type unknownMemory struct{}
+
+func (unknownMemory) StateBytes() int64                      { return 0 }
+func (unknownMemory) Rooms(context.Context) map[string]int64 { return nil }
+
 func (r *rig) restoreVia(m *cluster.Member, d disturbed, file []byte) error {
 	d.Node = m.Node.Raft()
-	s := backup.New(backup.Options{State: m.Node.State(), Cluster: d, Dir: r.t.TempDir(), Now: time.Now, Log: hclog.NewNullLogger()})
-	_, err := s.RestoreWith(r.t.Context(), bytes.NewReader(file), backup.RestoreOptions{Exact: true})
+	s := backup.New(backup.Options{
+		State: withFallbacks{m.Node.State()}, Cluster: d, Memory: unknownMemory{}, Dir: r.t.TempDir(), Now: time.Now, Log: hclog.NewNullLogger(),
+	})
+	_, err := s.Restore(r.t.Context(), bytes.NewReader(file), backup.RestoreOptions{Exact: true})
 	return err
 }
 

@@ -12,8 +12,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
-	"github.com/rollcall-io/rollcall/internal/backup"
-	"github.com/rollcall-io/rollcall/internal/backup/archive"
+	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/raftnode/store"
@@ -26,14 +25,18 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// planOn plans the restore of file as the leader m would now.
-func planOn(m *cluster.Member, file []byte) *archive.Plan {
-	return must(must(archive.Open(bytes.NewReader(file), int64(len(file)))).Plan(m.Node.State().Capture(), time.Now(), backup.RestoreOptions{Exact: true}))
+// farAhead is the state of the leader m at the index to which a restore by Raft's snapshot jumped, below feature level 6.
+func farAhead(m *cluster.Member) *state.Capture {
+	var snapshot bytes.Buffer
+	must(0, m.Node.State().Capture().Write(&snapshot))
+	s, _, err := state.Read(&snapshot)
+	must(s, err).SkipAhead(0)
+	return s.Capture()
 }
 
 // leaveSnapshot gives the stopped m the directory of a leader that was killed while it loaded a
 // restore: the snapshot is the newest on disk, and the log is untouched.
-func (r *rig) leaveSnapshot(m *cluster.Member, plan *archive.Plan) {
+func (r *rig) leaveSnapshot(m *cluster.Member, restored *state.Capture) {
 	s := must(store.Open(store.Options{
 		Dir: m.Dir, Retain: 2, CacheEntries: 1, LockTimeout: time.Second, Log: hclog.NewNullLogger(), Fatal: func(error) {},
 	}))
@@ -44,8 +47,8 @@ func (r *rig) leaveSnapshot(m *cluster.Member, plan *archive.Plan) {
 	}
 	last := taken[0]
 	_, addresses := raft.NewInmemTransport("")
-	sink := must(s.Snapshots.Create(last.Version, plan.Index, plan.Replaces.Term, last.Configuration, last.ConfigurationIndex, addresses))
-	if err := errors.Join(err, plan.Write(sink), sink.Close(), s.Close()); err != nil {
+	sink := must(s.Snapshots.Create(last.Version, restored.Header.Index, restored.Header.Term, last.Configuration, last.ConfigurationIndex, addresses))
+	if err := errors.Join(err, restored.Write(sink), sink.Close(), s.Close()); err != nil {
 		r.t.Fatal(err)
 	}
 }
@@ -62,10 +65,10 @@ func TestLoneRestore_AcknowledgesNothingUntilItIsWiped(t *testing.T) {
 	onEachLogStore(t, func(t *testing.T, r *rig) {
 		r.add("orders", "10.0.0.1")
 		lone := r.Leader()
-		plan := planOn(lone, r.save(lone))
+		restored := farAhead(lone)
 		lone.Stop()
 		r.add("orders", "10.0.0.2")
-		r.leaveSnapshot(lone, plan)
+		r.leaveSnapshot(lone, restored)
 		lone.Start()
 		for _, m := range r.Others(lone) {
 			m.Stop()
@@ -102,7 +105,7 @@ func TestLoneRestore_KeepsWhatAnOlderVersionAcknowledged(t *testing.T) {
 	onEachLogStore(t, func(t *testing.T, r *rig) {
 		r.add("orders", "10.0.0.1")
 		lone := r.Leader()
-		plan := planOn(lone, r.save(lone))
+		restored := farAhead(lone)
 		lone.Stop()
 		r.add("orders", "10.0.0.2")
 		lone.Start()
@@ -116,7 +119,7 @@ func TestLoneRestore_KeepsWhatAnOlderVersionAcknowledged(t *testing.T) {
 		r.add("orders", "10.0.0.3")
 		lone.Stop()
 		holder.Stop()
-		r.leaveSnapshot(lone, plan)
+		r.leaveSnapshot(lone, restored)
 
 		lone.Start()
 		lacking.Start()
@@ -135,13 +138,13 @@ func TestLoneRestore_AfterAllNodesStoppedEndsInOneHistory(t *testing.T) {
 	onEachLogStore(t, func(_ *testing.T, r *rig) {
 		r.add("orders", "10.0.0.1")
 		lone := r.Leader()
-		file := r.save(lone)
+		restored := farAhead(lone)
 		r.add("orders", "10.0.0.2")
-		plan, others := planOn(lone, file), r.Others(lone)
+		others := r.Others(lone)
 		for _, m := range append(others, lone) {
 			m.Stop()
 		}
-		r.leaveSnapshot(lone, plan)
+		r.leaveSnapshot(lone, restored)
 		lone.Start()
 		others[0].Start()
 		r.add("orders", "10.0.0.3")

@@ -245,7 +245,7 @@ func (n *Node) assembleWays() {
 		Log: appliedLog{n.store.Log, n.position}, Timeout: o.WriteTimeout, CheckTimeout: o.ElectionTimeout, Metrics: o.Metrics,
 	})
 	n.router = proposer.NewRouter(n.proposer, n.forwarder, proposer.RouterOptions{
-		State: n.fsm, Level: n.fsm.FeatureLevel, Observer: n.observer, Leads: n.leadership.leads, Verify: n.reader.VerifyLeader, Confirmed: n.reader.Confirmed,
+		State: n.fsm, Observer: n.observer, Leads: n.leadership.leads, Verify: n.reader.VerifyLeader, Confirmed: n.reader.Confirmed,
 		Full: n.disk.RefusesWrites, Visible: n.visible.Await, VisibleConfig: n.visible.AwaitResponsive, IndexOffset: n.position.Offset,
 		BeforeWrite: o.BeforeWrite, Unchanged: o.Unchanged, Gate: o.Gate, WriteTimeout: o.WriteTimeout, Metrics: ways, Tracer: o.Tracer,
 	})

@@ -132,9 +132,9 @@ type Options struct {
 	QueryHandlers map[string]QueryHandler
 	// LeaderJobs run during each term of this node.
 	LeaderJobs []LeaderJob
-	// BeforeWrite, unless nil, runs on a leader before it proposes clients' commands, which need that feature level. If it fails
+	// BeforeWrite, unless nil, runs on a leader before it proposes clients' commands. If it fails
 	// they look for a leader again. It may call ProposeAsLeader, and is called concurrently.
-	BeforeWrite func(ctx context.Context, term uint64, level uint32) error
+	BeforeWrite func(ctx context.Context, term uint64) error
 	// Unchanged answers a registration that would change nothing, refreshing its lease.
 	// It is asked on a leader whose leadership was checked. Nil: all go through the log.
 	Unchanged func(command.Register) (command.Result, bool)

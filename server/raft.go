@@ -41,7 +41,7 @@ func (n *Node) raftOptions(metrics prometheus.Registerer) (raftnode.Options, err
 		n.deliverWebhooks,
 		func(ctx context.Context, term uint64) { n.links.Lead(ctx, term) },
 	}
-	if len(n.opts.Webhooks.Hooks) > 0 && n.opts.featureLevel() >= command.LevelWebhooks {
+	if len(n.opts.Webhooks.Hooks) > 0 {
 		o.BeforeWrite = n.storeWebhooks
 	}
 	o.Unchanged = n.unchanged

@@ -11,7 +11,6 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/webhook"
 	"github.com/rollcall-io/rollcall/internal/webhook/dispatch"
 	"github.com/rollcall-io/rollcall/raftnode"
@@ -20,13 +19,8 @@ import (
 // webhooks is the node's part in them.
 type webhooks struct {
 	*dispatch.Dispatcher
-	// stored says when this node has last stored them. A new feature level can widen their filters.
-	stored atomic.Pointer[termAndLevel]
-}
-
-type termAndLevel struct {
-	term  uint64
-	level uint32
+	// storedIn is the last term in which this node has stored them.
+	storedIn atomic.Uint64
 }
 
 func (n *Node) newWebhooks(metrics prometheus.Registerer) error {
@@ -37,22 +31,9 @@ func (n *Node) newWebhooks(metrics prometheus.Registerer) error {
 	return n.opts.Webhooks.CheckFiles()
 }
 
-// storeWebhooks precedes each write on a leader with webhooks, so that from their feature level on none is acknowledged without its event.
-func (n *Node) storeWebhooks(ctx context.Context, term uint64, level uint32) error {
-	if last := n.webhooks.stored.Load(); last != nil && last.term == term && last.level >= level {
-		return nil
-	}
-	if n.state.FeatureLevel() < level { // the node that has sent the write has applied a new level first
-		index, err := n.raft.ReadIndex(ctx)
-		if err == nil {
-			err = n.state.WaitApplied(ctx, index)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	level = n.state.FeatureLevel()
-	if level < command.LevelWebhooks {
+// storeWebhooks precedes each write on a leader with webhooks, so that none is acknowledged without its event.
+func (n *Node) storeWebhooks(ctx context.Context, term uint64) error {
+	if n.webhooks.storedIn.Load() == term {
 		return nil
 	}
 	for _, c := range n.webhooks.Unstored() {
@@ -62,7 +43,7 @@ func (n *Node) storeWebhooks(ctx context.Context, term uint64, level uint32) err
 			return err
 		}
 	}
-	n.webhooks.stored.Store(&termAndLevel{term, level})
+	n.webhooks.storedIn.Store(term)
 	return nil
 }
 

@@ -3,10 +3,8 @@ package membership
 import (
 	"cmp"
 	"context"
-	"fmt"
 
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/registry/roster"
 	"github.com/rollcall-io/rollcall/raftnode/maintenance"
 )
@@ -24,12 +22,6 @@ func (l *leader) change(ctx context.Context, c roster.Change) (roster.Plan, erro
 	}
 	m := plan.Member
 	switch {
-	// Without records a running node would undo either by itself. A dead one must be
-	// removable: it holds the feature level back.
-	case !l.keepsRecords() && (c.Action == roster.Demote || c.Action == roster.Remove && m.Reachable):
-		return plan, registry.ErrMemberChange.Because(fmt.Sprintf(
-			"below feature level %d a member cannot be demoted, and removed only while it is stopped",
-			command.KindMembersSet.Level()))
 	case c.DryRun, c.Action == roster.Transfer && m.Leader, c.Action == roster.Allow && m.State != roster.Removed:
 		return plan, nil
 	case c.Action == roster.Transfer:

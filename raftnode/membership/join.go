@@ -9,7 +9,6 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/registry/roster"
 	"github.com/rollcall-io/rollcall/raftnode/member"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
@@ -43,8 +42,7 @@ func checkJoin(req *peerpb.JoinRequest, state State) error {
 	if state.Members().Get(node.Id).State == roster.Removed {
 		return errors.New(roster.Refusal(node.Id))
 	}
-	// Versions up to LevelSessions do not tell their level.
-	if level := state.FeatureLevel(); max(req.Level, command.LevelSessions) < level {
+	if level := state.FeatureLevel(); req.Level < level {
 		return fmt.Errorf("the cluster uses feature level %d, which this node does not know: upgrade it", level)
 	}
 	return nil

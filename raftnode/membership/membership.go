@@ -132,14 +132,8 @@ func serially[T any](ctx context.Context, m *Manager, task func(context.Context,
 	}
 }
 
-// keepsRecords tells whether all members can read member records.
-func (l *leader) keepsRecords() bool { return l.State.FeatureLevel() >= command.KindMembersSet.Level() }
-
-// write replicates records. Below their feature level the configuration is all there is.
+// write replicates records.
 func (l *leader) write(ctx context.Context, records ...roster.Record) error {
-	if len(records) == 0 || !l.keepsRecords() {
-		return nil
-	}
 	_, err := l.Propose(ctx, l.term, command.MembersSet{Records: records})
 	return err
 }

@@ -6,9 +6,6 @@ import (
 	"errors"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
 	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/internal/registry"
@@ -39,7 +36,7 @@ type verdict struct {
 func (m *Manager) View(ctx context.Context) roster.View { return m.opts.survey(ctx, everyone) }
 
 // Change has the leader carry out a change, from any node, and blocks for up to 8 s. Errors
-// are those of roster.View.Plan, ErrUnsupported, ErrNoLeader (nothing was changed) and
+// are those of roster.View.Plan, ErrNoLeader (nothing was changed) and
 // ErrUncertain (the change may take effect).
 func (m *Manager) Change(ctx context.Context, c roster.Change) (roster.Plan, error) {
 	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
@@ -94,9 +91,6 @@ func (m *Manager) askLeader(ctx context.Context, c roster.Change) (v verdict) {
 	}
 	question, _ := json.Marshal(c) // plain values always have a JSON form
 	resp, err := client.Ask(ctx, &peerpb.AskRequest{Topic: Topic, Question: question})
-	if status.Code(err) == codes.Unimplemented {
-		return verdict{Err: registry.ErrUnsupported.Because("the leader " + leader.ID + " runs an older version")}
-	}
 	if err == nil {
 		err = json.Unmarshal(resp.Answer, &v)
 	}

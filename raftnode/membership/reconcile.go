@@ -39,7 +39,7 @@ func unfinished(m roster.Member) bool {
 }
 
 func (l *leader) outdated(m roster.Member) bool {
-	return l.keepsRecords() && m.Record != l.State.Members().Get(m.ID)
+	return m.Record != l.State.Members().Get(m.ID)
 }
 
 // corrections are the records to write so that they describe the view. The record of a join

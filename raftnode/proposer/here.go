@@ -66,7 +66,7 @@ func (r *Router) ProposeHere(ctx context.Context, commands []Pending, sender *pe
 		last = max(last, outcomes[i].LogIndex())
 	}
 	r.opts.Visible(ctx, last)
-	if r.opts.VisibleConfig != nil && slices.ContainsFunc(commands, Pending.writesConfigs) {
+	if slices.ContainsFunc(commands, Pending.writesConfigs) {
 		r.opts.VisibleConfig(ctx, last)
 	}
 	if r.opts.Tracer != nil {
@@ -89,7 +89,7 @@ func (r *Router) trace(c tracing.Commit, commands []Pending, outcomes []peermsg.
 
 func (r *Router) propose(ctx context.Context, commands []Pending, sender *peerpb.TermResponse) ([]peermsg.Outcome, error) {
 	outcomes := make([]peermsg.Outcome, len(commands))
-	if r.opts.BeforeWrite != nil && !r.prepared(ctx, commands) {
+	if r.opts.BeforeWrite != nil && !r.prepared(ctx) {
 		for i := range outcomes {
 			outcomes[i].Err = registry.ErrNotLeader
 		}
@@ -121,15 +121,9 @@ func (r *Router) propose(ctx context.Context, commands []Pending, sender *peerpb
 }
 
 // prepared runs BeforeWrite, and reports whether the commands may follow.
-func (r *Router) prepared(ctx context.Context, commands []Pending) bool {
-	var level uint32
-	for _, p := range commands {
-		if p.Cmd != nil {
-			level = max(level, command.LevelOf(p.Cmd))
-		}
-	}
+func (r *Router) prepared(ctx context.Context) bool {
 	term := r.proposer.Term()
-	return term != 0 && r.opts.BeforeWrite(ctx, term, level) == nil
+	return term != 0 && r.opts.BeforeWrite(ctx, term) == nil
 }
 
 // admit gives each command without an outcome a ticket or a refusal, and counts the refusals. The state
@@ -183,16 +177,16 @@ func (r *Router) confirmRefusals(ctx context.Context, commands []Pending, sender
 // proposeRest proposes the commands that have no outcome yet.
 func (r *Router) proposeRest(ctx context.Context, commands []Pending, outcomes []peermsg.Outcome) error {
 	var rest []Pending
-	var places []int
+	var positions []int
 	for i := range commands {
 		if outcomes[i].Result.Index == 0 && outcomes[i].Err == nil {
-			rest, places = append(rest, commands[i]), append(places, i)
+			rest, positions = append(rest, commands[i]), append(positions, i)
 		}
 	}
 	proposed := make([]peermsg.Outcome, len(rest))
 	err := r.proposer.queue.submit(ctx, Client, rest, proposed)
-	for i, place := range places {
-		outcomes[place] = proposed[i]
+	for i, position := range positions {
+		outcomes[position] = proposed[i]
 	}
 	return err
 }
@@ -202,7 +196,7 @@ func (r *Router) proposeRest(ctx context.Context, commands []Pending, outcomes [
 // then for good once leadership is checked. A refusal is final: asking renews the lease, so one
 // that other nodes note as silent is refused only once.
 func (r *Router) answerUnchanged(ctx context.Context, commands []Pending, sender *peerpb.TermResponse, outcomes []peermsg.Outcome) int {
-	if r.opts.Unchanged == nil || r.opts.Leads() == 0 {
+	if r.opts.Leads() == 0 {
 		return 0
 	}
 	first := slices.IndexFunc(commands, func(p Pending) bool {
@@ -212,10 +206,7 @@ func (r *Router) answerUnchanged(ctx context.Context, commands []Pending, sender
 	if first < 0 || !r.leads(ctx, commands, sender) {
 		return 0
 	}
-	count, offset := 0, uint64(0)
-	if r.opts.IndexOffset != nil {
-		offset = r.opts.IndexOffset()
-	}
+	count, offset := 0, r.opts.IndexOffset()
 	logged := make(map[registry.InstanceKey]bool) // by earlier commands of the batch, which are not Busy yet
 	for i := range commands {
 		key, _ := command.KeyOf(commands[i].Cmd)

@@ -12,18 +12,15 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
-// Watch wraps the state machine that Raft applies entries to. A router with RouterOptions.Level learns from it what
+// Watch wraps the state machine that Raft applies entries to. The router learns from it what
 // became of a registration or deregistration whose leader did not answer.
 func (r *Router) Watch(fsm raft.BatchingFSM) raft.BatchingFSM { return watchedFSM{fsm, r.attempts} }
 
 // repeats tells whether a command is forwarded as a command.Attempt.
-func (r *Router) repeats(cmd command.Command) bool {
+func repeats(cmd command.Command) bool {
 	switch command.Open(cmd).Command.(type) {
 	case command.Register, command.Deregister, command.SessionPublish, command.PublishBatch:
-		if !r.guarded.Load() && r.opts.Level != nil && r.opts.Level() >= command.LevelAttempts {
-			r.guarded.Store(true)
-		}
-		return r.guarded.Load()
+		return true
 	}
 	return false
 }

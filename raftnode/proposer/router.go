@@ -2,7 +2,6 @@ package proposer
 
 import (
 	"context"
-	"sync/atomic"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
@@ -23,14 +22,12 @@ type State interface {
 	WaitApplied(ctx context.Context, index uint64) error
 }
 
-// RouterOptions make a Router. All but Level, VisibleConfig, IndexOffset, BeforeWrite, Unchanged, Gate and Tracer are needed.
+// RouterOptions make a Router. All but BeforeWrite, Gate and Tracer are needed.
 type RouterOptions struct {
 	State    State
 	Observer *leaderview.Observer
-	// Level is the cluster's feature level. Without it nothing is repeated; see Router.Watch.
-	Level func() uint32
-	// Leads is the term that this node leads and may prove to lead, 0 without one; Verify
-	// proves it. Confirmed tells whether the term of the node that forwarded, if any, already does.
+	// Leads is the term that this node believes to lead, 0 without one. Verify asks a majority to confirm that.
+	// Confirmed tells whether the term of the node that forwarded, if any, is confirmation enough.
 	Leads     func() uint64
 	Verify    func(ctx context.Context) error
 	Confirmed func(sender *peerpb.TermResponse) bool
@@ -43,7 +40,7 @@ type RouterOptions struct {
 	// IndexOffset is what restores have added to Raft's indexes in State.
 	IndexOffset func() uint64
 	// BeforeWrite runs in a term of this node before clients' commands are proposed.
-	BeforeWrite func(ctx context.Context, term uint64, level uint32) error
+	BeforeWrite func(ctx context.Context, term uint64) error
 	// Unchanged answers a registration that would change nothing; see ProposeHere.
 	Unchanged func(command.Register) (command.Result, bool)
 	// Gate refuses clients' commands that would grow the state beyond a limit.
@@ -63,8 +60,6 @@ type Router struct {
 	forwarder  *Forwarder
 	attempts   *attempts
 	overtaking overtaking
-	// guarded is set once the level allows attempts. Levels never fall, and reading one waits for Apply.
-	guarded atomic.Bool
 }
 
 // NewRouter makes a router over a node's proposer and forwarder.
@@ -140,7 +135,7 @@ func (r *Router) route(ctx context.Context, p *Pending) peermsg.Outcome {
 // try hands the command to the leader of a view.
 func (r *Router) try(ctx context.Context, v *leaderview.View, p *Pending) peermsg.Outcome {
 	if !v.Self {
-		if r.repeats(p.Cmd) {
+		if repeats(p.Cmd) {
 			return r.attempt(ctx, v.Term, p)
 		}
 		return r.forwarder.Forward(ctx, p)

@@ -79,6 +79,7 @@ func TestProposeHere_MixedBatchKeepsItsOrder(t *testing.T) {
 		r := NewRouter(New(Options{Metrics: NewMetrics(nil)}), nil, RouterOptions{
 			Leads: func() uint64 { return 1 }, Full: func() bool { return false }, Visible: func(context.Context, uint64) {},
 			Confirmed: func(*peerpb.TermResponse) bool { return true }, Metrics: NewMetrics(nil),
+			IndexOffset: func() uint64 { return 0 },
 			Unchanged: func(c command.Register) (command.Result, bool) {
 				return command.Result{Index: applied}, c.Spec.Port%2 == 1
 			},
@@ -103,7 +104,8 @@ func TestProposeHere_MixedBatchKeepsItsOrder(t *testing.T) {
 func withoutLog(t *testing.T, unchanged func(command.Register) bool, batch ...command.Command) (answered []bool) {
 	r := NewRouter(New(Options{Metrics: NewMetrics(nil)}), nil, RouterOptions{
 		Leads: func() uint64 { return 1 }, Confirmed: func(*peerpb.TermResponse) bool { return true }, Metrics: NewMetrics(nil),
-		Unchanged: func(c command.Register) (command.Result, bool) { return command.Result{Index: 1}, unchanged(c) },
+		IndexOffset: func() uint64 { return 0 },
+		Unchanged:   func(c command.Register) (command.Result, bool) { return command.Result{Index: 1}, unchanged(c) },
 	})
 	commands, outcomes := make([]Pending, len(batch)), make([]peermsg.Outcome, len(batch))
 	for i, cmd := range batch {

@@ -11,7 +11,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // limitsConfigs reports whether a write touches a namespace with a quota for configurations.
@@ -41,21 +40,18 @@ func (g *Gate) judgeConfigs(v usage.View, d *usage.Demand, p pending, purging bo
 	if needs <= 0 {
 		return nil
 	}
-	if summary.Level >= command.LevelHistory {
-		needs -= max(weights.Weight("").Spare+purgeable("")-p.configs[""], 0)
-	}
+	needs -= max(weights.Weight("").Spare+purgeable("")-p.configs[""], 0)
 	return g.budget.Load().judge(v, &usage.Demand{Other: needs}, p)
 }
 
 // judgeWrite lets deleted keys give way to a write that is refused otherwise. Under the hold they stay,
 // since a listener keeps its copy of a key without history.
 func (g *Gate) judgeWrite(v usage.View, d *usage.Demand, p pending) (refused *refusal, purges bool) {
-	summary := g.state.Summary()
 	refused = g.judgeConfigs(v, d, p, false)
-	if refused == nil || summary.Level < command.LevelHistory || g.judgeConfigs(v, d, p, true) != nil {
+	if refused == nil || g.judgeConfigs(v, d, p, true) != nil {
 		return refused, false
 	}
-	if summary.Hold.On() {
+	if g.state.Summary().Hold.On() {
 		refused.reason += "; deleted configurations are not pruned while empty-cluster protection is on (rollcall configs hold)"
 		return refused, false
 	}
@@ -70,26 +66,21 @@ func (g *Gate) boundDeletion(w config.Write) (ticket Ticket) {
 	return ticket
 }
 
-// boundHistory returns w with the bound of the history's share, or nil if it needs none.
+// boundHistory returns w with the bound of the history's share.
 func (g *Gate) boundHistory(w config.Write, s *usage.Summary) *config.Write {
 	b := g.budget.Load()
-	if s.Level < command.LevelHistory {
-		return nil
-	}
-	if w.Bounds = nil; b.Bytes != 0 {
+	w.Bounds = nil
+	if b.Bytes != 0 {
 		w.Bounds = append(w.Bounds, g.marks.bound(config.Scope{OnlyHistory: true}, usage.HistoryShare(b.Bytes), s.Configs.History, b))
 	}
 	return &w
 }
 
-// boundAll is boundHistory for a write that may meet a quota or the reserve. The narrowest bounds come
+// boundAll returns w with the bounds of its quotas, of the history's share and of the reserve. The narrowest come
 // first, since what they free counts for the others.
 func (g *Gate) boundAll(w config.Write, v usage.View, purges bool) *config.Write {
 	b, s := g.budget.Load(), g.state.Summary()
 	bounded := g.boundHistory(w, s)
-	if bounded == nil {
-		return nil
-	}
 	var bounds []config.Bound
 	seen := make(map[string]bool)
 	for i := range w.Ops {

@@ -266,16 +266,15 @@ func TestDeletedKeys_StayWhileTheHoldIsSet(t *testing.T) {
 	l.must(config.HoldChange{Release: true}, publishIn("dev", "b", 0, 6000))
 }
 
-func TestEqualTexts_CountAsCopiesWhileAMemberMayHoldThem(t *testing.T) {
+func TestEqualTexts_OfOldDataAreCountedAgainWhenTheLevelRises(t *testing.T) {
 	for _, texts := range []int{1, 2} {
 		l := newLeaderAt(t, command.LevelHistory-1)
-		l.limit(1 << 20)
-		taken := 0
-		for taken < 40 && l.write(publishIn("dev", "a", taken%texts, 40_000)) == nil {
-			taken++
+		const publishes = 15
+		for i := range publishes {
+			l.apply(publishIn("dev", "a", i%texts, 40_000))
 		}
-		if taken < 15 || taken*40_000 > 1<<20 || l.used() < int64(taken)*40_000 {
-			t.Errorf("%d publishes of 40,000 bytes were taken, and count as %d", taken, l.used())
+		if l.used() < publishes*40_000 {
+			t.Errorf("%d publishes of 40,000 bytes count as %d", publishes, l.used())
 		}
 		if l.apply(command.FeatureLevel{Level: command.LevelHistory}); l.used() > 120_000 {
 			t.Errorf("the state still counts as %d bytes when all members share", l.used())

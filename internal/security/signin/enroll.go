@@ -17,11 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
 )
 
-// errBelowLevel keeps the code of ErrUnsupported, so that clients try again.
-var errBelowLevel = registry.ErrUnsupported.Because(
-	fmt.Sprintf("company sign-in needs feature level %d: upgrade all members and remove --max-feature-level", command.LevelSignIn))
-
-// enroll brings the account of a proven person up to date, and returns its name. It writes only a change.
+// enroll brings the account of an authenticated person up to date, and returns its name. It writes only a change.
 func (s *Service) enroll(ctx context.Context, p outside.Profile) (user string, err error) {
 	s.store.CatchUp(ctx) // or a node that is behind could miss that a role must go
 	accounts := s.store.Accounts()
@@ -35,8 +31,6 @@ func (s *Service) enroll(ctx context.Context, p outside.Profile) (user string, e
 	belongs := len(want.Roles) > 0 || hasBinding(accounts, want.User)
 	if belongs != (known != nil) || known != nil && !slices.Equal(known.Roles, want.Roles) {
 		switch err := s.store.Enroll(ctx, command.PersonSet{Person: want}); {
-		case errors.Is(err, registry.ErrUnsupported):
-			return "", errBelowLevel
 		case errors.Is(err, registry.ErrUserExists):
 			return "", nameTaken(want.User)
 		case errors.Is(err, registry.ErrInvalid), errors.Is(err, registry.ErrTooManyInstances):

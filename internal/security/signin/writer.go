@@ -49,10 +49,8 @@ func (w Writer) Propose(ctx context.Context, c command.Command) (command.Result,
 		return w.unbind(ctx, c, account.RoleBinding{Role: account.RoleAdmin, User: c.User})
 	case command.PermissionAdd:
 		if role := c.Permission.Role; !w.Service.store.Accounts().RoleExists(role) && w.Service.GroupsByRole()[role] != nil {
-			return w.atLevel(ctx, command.PermissionAhead(c))
+			return w.Next.Propose(ctx, command.PermissionAhead(c))
 		}
-	case command.PersonSet:
-		return w.atLevel(ctx, c)
 	}
 	return w.Next.Propose(ctx, c)
 }
@@ -67,14 +65,6 @@ func (s *Service) StoredName(user string) string {
 		}
 	}
 	return user
-}
-
-func (w Writer) atLevel(ctx context.Context, c command.Command) (command.Result, error) {
-	result, err := w.Next.Propose(ctx, c)
-	if errors.Is(err, registry.ErrUnsupported) {
-		err = errBelowLevel
-	}
-	return result, err
 }
 
 // setPassword keeps new local accounts from passing for people, or blocking them.
@@ -100,7 +90,7 @@ func (w Writer) bind(ctx context.Context, c command.Command, b account.RoleBindi
 	} else if err != nil {
 		return command.Result{}, s.logged(apiv1.SourceLDAP, err)
 	}
-	return w.atLevel(ctx, command.PersonSet{Person: s.personOf(s.store.Accounts(), p), Role: b.Role})
+	return w.Next.Propose(ctx, command.PersonSet{Person: s.personOf(s.store.Accounts(), p), Role: b.Role})
 }
 
 // unbind fails if the person keeps the role, so that nobody takes it for withdrawn.

@@ -12,7 +12,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/registry/report"
-	"github.com/rollcall-io/rollcall/internal/system/clock"
 	"github.com/rollcall-io/rollcall/internal/webhook"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/internal/webhook/render"
@@ -24,7 +23,6 @@ const pollEvery = 200 * time.Millisecond
 // State is the part of fsm.FSM that is used here.
 type State interface {
 	ClusterID() string
-	FeatureLevel() uint32
 	ReadOutbox(func(*outbox.Outbox))
 }
 
@@ -71,19 +69,12 @@ func New(o Options) *Dispatcher {
 // Unstored returns the commands that store the webhooks of the settings which the outbox lacks, or has with another filter.
 func (d *Dispatcher) Unstored() (commands []command.Command) {
 	for _, t := range d.targets {
-		c := d.subscription(t)
+		c := t.subscription()
 		if b, stored := d.backlog(t.Name, 0); !stored || !b.Equal(c.Filter) {
 			commands = append(commands, c)
 		}
 	}
 	return commands
-}
-
-// subscription leaves out the kinds that the cluster's feature level does not have yet, so that the webhook gets the others.
-func (d *Dispatcher) subscription(t *target) outbox.Subscribe {
-	c := outbox.Subscribe{Name: t.Name, Filter: t.Filter()}
-	c.Kinds &= outbox.KindsAt(d.opts.State.FeatureLevel())
-	return c
 }
 
 // Lead does the work of one term, and returns when ctx has ended and all of that has stopped.
@@ -93,11 +84,6 @@ func (d *Dispatcher) Lead(ctx context.Context, term uint64) {
 		return
 	}
 	defer d.opts.Client.CloseIdle()
-	for d.opts.State.FeatureLevel() < command.LevelWebhooks {
-		if !clock.Sleep(ctx, pollEvery) {
-			return
-		}
-	}
 	var jobs sync.WaitGroup
 	for _, t := range d.targets {
 		jobs.Go(func() { (&sender{Dispatcher: d, target: t, term: term}).run(ctx) })

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/webhook"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 )
@@ -229,39 +228,9 @@ func TestBacklog_StaysUntilNoMemberHasTheWebhook(t *testing.T) {
 	})
 }
 
-func TestSender_DeliversTheOtherKindsBelowTheLevelOfDrafts(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t, webhook.Standard)
-		hook := w.hook(webhook.Standard)
-		hook.Events = []string{"config.changed", "config.drafted", "config.discarded"}
-		w.start("n2", hook)
-		w.elect("n2")
-		happenBoth := func() int {
-			w.happen(1, "")
-			w.locked(func() { w.box.Append(noDigest{}, outbox.Event{Kind: outbox.ConfigDrafted, Draft: 1}) })
-			time.Sleep(time.Second)
-			return len(w.take())
-		}
-		if got := happenBoth(); got != 1 {
-			t.Errorf("%d messages below the level, want that of the change", got)
-		}
-		w.locked(func() { w.level = command.LevelDrafts })
-		time.Sleep(time.Second)
-		if got := happenBoth(); got != 2 {
-			t.Errorf("%d messages at the level, want 2", got)
-		}
-	})
-}
-
 func TestStatus_SaysWhyNothingIsDelivered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, webhook.Standard)
-		w.stop()
-		w.locked(func() { w.box, w.level = outbox.Outbox{}, 11 })
-		w.elect("n2")
-		time.Sleep(time.Minute)
-		w.wantState(apiv1.WebhookInactive, "feature level 12", 0)
-		w.locked(func() { w.level = 12 })
 		time.Sleep(time.Second)
 		w.wantState(apiv1.WebhookOK, "", 0)
 		w.locked(func() { w.leader = "" })
@@ -307,20 +276,9 @@ func TestChat_IsNotFloodedAfterAnUnknownResponse(t *testing.T) {
 	})
 }
 
-func TestTest_FailsWhileNoEventIsRecorded(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t, "standard")
-		w.locked(func() { w.level = 11 })
-		if r, err := w.node("n2").Test(t.Context(), "ops"); err != nil || r.Accepted || !strings.Contains(r.Problem, "feature level 12") {
-			t.Errorf("%+v, %v", r, err)
-		}
-	})
-}
-
 func TestSkip_PassesARefusedNoticeWhileTheOutboxOverflows(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, webhook.Standard)
-		w.locked(func() { w.level = command.LevelOutages })
 		w.responds(http.StatusBadRequest, "")
 		w.happen(outbox.MaxEvents+1, "")
 		time.Sleep(time.Minute)

@@ -36,14 +36,10 @@ type sender struct {
 
 func (s *sender) run(ctx context.Context) {
 	defer s.target.setOutcome(outcome{})
-	var stored outbox.Subscribe
+	if !s.commit(ctx, s.target.subscription()) {
+		return
+	}
 	for ctx.Err() == nil {
-		if wanted := s.subscription(s.target); stored.Name == "" || wanted.Kinds != stored.Kinds {
-			if !s.commit(ctx, wanted) {
-				return
-			}
-			stored = wanted
-		}
 		select {
 		case <-s.target.recovered: // this attempt comes after it
 		default:

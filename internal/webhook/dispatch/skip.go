@@ -3,14 +3,12 @@ package dispatch
 import (
 	"context"
 	"errors"
-	"fmt"
 	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 	"github.com/rollcall-io/rollcall/internal/webhook/render"
 )
@@ -56,12 +54,8 @@ func (d *Dispatcher) refused(t *target, b outbox.Backlog) (*apiv1.WebhookMessage
 }
 
 // Skip has the leader pass over the message with that id, if the webhook's receiver refuses it. It blocks for up to 8 s.
-// The error is a registry.ErrUnsupported, ErrGuardFailed or ErrUncertain.
+// The error is a registry.ErrGuardFailed or ErrUncertain.
 func (d *Dispatcher) Skip(ctx context.Context, name, id string) (apiv1.WebhookMessage, error) {
-	if level := d.opts.State.FeatureLevel(); level < command.LevelOutages {
-		return apiv1.WebhookMessage{}, registry.ErrUnsupported.Because(
-			fmt.Sprintf("skipping needs feature level %d, and the cluster's is %d: upgrade all members", command.LevelOutages, level))
-	}
 	ctx, cancel := context.WithTimeout(ctx, testTimeout+time.Second)
 	defer cancel()
 	r, err := gather.Leader[skipResponse](ctx, d.opts.Cluster.QueryLeader, TopicSkip, skipQuestion{name, id})

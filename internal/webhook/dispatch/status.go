@@ -11,7 +11,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/protocol/gather"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 )
 
@@ -37,14 +36,12 @@ func (d *Dispatcher) AnswerStatus(ctx context.Context, _ []byte) ([]byte, error)
 
 func (d *Dispatcher) view(ctx context.Context, leads bool) apiv1.Webhooks {
 	view := apiv1.Webhooks{Node: d.opts.Cluster.ID(), Items: []apiv1.Webhook{}}
-	if problem := d.levelProblem(); problem != "" {
-		view.Problem = problem
-	} else if !leads {
+	if !leads {
 		view.Problem = "no leader responds, and only a leader delivers"
 	}
 	holders := d.holders(ctx)
 	for _, name := range slices.Sorted(maps.Keys(holders)) {
-		view.Items = append(view.Items, d.describe(name, holders[name], view.Problem == ""))
+		view.Items = append(view.Items, d.describe(name, holders[name], leads))
 	}
 	return view
 }
@@ -95,14 +92,4 @@ func (d *Dispatcher) describe(name string, holders []string, delivers bool) apiv
 		}
 	}
 	return w
-}
-
-// levelProblem is "" once events are recorded.
-func (d *Dispatcher) levelProblem() string {
-	level := d.opts.State.FeatureLevel()
-	if level >= command.LevelWebhooks {
-		return ""
-	}
-	return fmt.Sprintf("webhooks need feature level %d, and the cluster's is %d: upgrade all members and remove --max-feature-level",
-		command.LevelWebhooks, level)
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/webhook"
+	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 )
 
 // target is a webhook of this node's settings, with what only this node knows of it.
@@ -63,4 +64,9 @@ func (t *target) admitTest(now time.Time) time.Duration {
 	}
 	t.lastTest = now
 	return 0
+}
+
+// subscription is the command that stores the webhook in the outbox.
+func (t *target) subscription() outbox.Subscribe {
+	return outbox.Subscribe{Name: t.Name, Filter: t.Filter()}
 }

@@ -29,7 +29,7 @@ func (d *Dispatcher) Test(ctx context.Context, name string) (apiv1.WebhookTest, 
 	result, err := gather.Leader[*apiv1.WebhookTest](ctx, d.opts.Cluster.QueryLeader, TopicTest, gather.Raw(name))
 	switch {
 	case err != nil:
-		return apiv1.WebhookTest{}, registry.ErrNoLeader.Because("no leader that knows webhooks responds")
+		return apiv1.WebhookTest{}, registry.ErrNoLeader.Because("no leader responds")
 	case result == nil:
 		return apiv1.WebhookTest{}, ErrNoSuchWebhook
 	}
@@ -47,9 +47,6 @@ func (d *Dispatcher) AnswerTest(ctx context.Context, name []byte) ([]byte, error
 }
 
 func (d *Dispatcher) try(ctx context.Context, t *target) (problem string) {
-	if problem := d.levelProblem(); problem != "" {
-		return "nothing was sent: " + problem
-	}
 	to, err := t.Load()
 	if err != nil {
 		return err.Error()

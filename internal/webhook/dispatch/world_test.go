@@ -30,7 +30,6 @@ type world struct {
 
 	mu       sync.Mutex
 	box      outbox.Outbox
-	level    uint32
 	leader   string
 	members  map[string]*Dispatcher // nil while down
 	commits  int
@@ -51,7 +50,7 @@ func (noDigest) Drop(outbox.Record) {}
 
 // newWorld gives all members a webhook called ops, and lets n1 lead.
 func newWorld(t *testing.T, format string) *world {
-	w := &world{t: t, stop: func() {}, level: command.LevelWebhooks, members: map[string]*Dispatcher{}}
+	w := &world{t: t, stop: func() {}, members: map[string]*Dispatcher{}}
 	w.responds(http.StatusOK, `{"errcode":0}`)
 	for _, id := range []string{"n1", "n2", "n3"} {
 		w.start(id, w.hook(format))
@@ -134,10 +133,6 @@ func (w *world) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func (w *world) ClusterID() string                    { return "c1" }
 func (w *world) ReadOutbox(read func(*outbox.Outbox)) { w.locked(func() { read(&w.box) }) }
-func (w *world) FeatureLevel() (level uint32) {
-	w.locked(func() { level = w.level })
-	return level
-}
 
 type member struct {
 	*world
@@ -168,13 +163,9 @@ func (m member) ProposeAsLeader(ctx context.Context, _ uint64, cmd command.Comma
 		m.commits++
 		switch c := cmd.(type) {
 		case outbox.Subscribe:
-			if c.Level() > m.level {
-				err = registry.ErrUnsupported
-				return
-			}
 			_, err = m.box.Subscribe(noDigest{}, c)
 		case outbox.Advance:
-			_, err = m.box.Advance(noDigest{}, c, m.level >= command.LevelOutages)
+			_, err = m.box.Advance(noDigest{}, c, true)
 		case outbox.Sighting:
 			m.box.Sight(noDigest{}, c, outbox.Stamp{})
 		}

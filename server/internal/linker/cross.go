@@ -30,7 +30,7 @@ func (l *Linker) LentTo(namespace string) (names []string) {
 		}
 	}
 	for _, p := range l.peers() {
-		if l.supported() && slices.Contains(p.Lend, namespace) && !slices.Contains(names, p.Name) {
+		if slices.Contains(p.Lend, namespace) && !slices.Contains(names, p.Name) {
 			names = append(names, p.Name)
 		}
 	}

@@ -50,7 +50,7 @@ func TestAge_AKeepAtTheLastMomentHoldsOrIsRefused(t *testing.T) {
 		old := mirror.Mirror{Namespace: "west", Link: "l", Source: "public", Cluster: "other", Index: 7, Contact: 1, TTLMs: 60_000}
 		tax := registry.NewServiceKey("west", "", "tax")
 		in := registry.Spec{Address: registry.Address{Cluster: "DEFAULT", IP: "127.2.0.1", Port: 80}, Enabled: true, Healthy: true, Weight: 1}
-		n.apply(command.FeatureLevel{Level: command.LevelKeptMirrors})
+		n.apply(command.FeatureLevel{Level: command.MinServingLevel})
 		n.apply(mirror.Update{Term: 1, Mirrors: []mirror.Mirror{old}, Services: []mirror.Change{{Key: tax, Put: []registry.Spec{in}}}})
 
 		keep := func() bool {

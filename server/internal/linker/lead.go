@@ -15,7 +15,7 @@ import (
 
 // Lead keeps the mirrors and loans for one term, and returns when ctx ends.
 func (l *Linker) Lead(ctx context.Context, term uint64) {
-	for !l.supported() || l.opts.State.ClusterID() == "" {
+	for l.opts.State.ClusterID() == "" {
 		if !clock.Sleep(ctx, retryPause) {
 			return
 		}

@@ -21,7 +21,7 @@ const lookPause = 10 * time.Millisecond
 // End is this node's side of a link, as far as a caller may read its namespaces.
 func (l *Linker) End(name string, mayRead func(namespace string) bool) apiv1.LinkEnd {
 	p := l.peer(name)
-	end := apiv1.LinkEnd{Cluster: l.opts.State.ClusterID(), Ready: l.supported(), Configured: p != nil, Lends: []string{}, Mirrors: []string{}}
+	end := apiv1.LinkEnd{Cluster: l.opts.State.ClusterID(), Ready: true, Configured: p != nil, Lends: []string{}, Mirrors: []string{}}
 	if p == nil {
 		return end
 	}

@@ -25,7 +25,6 @@ import (
 // State is this node's replicated state.
 type State interface {
 	ClusterID() string
-	FeatureLevel() uint32
 	Service(registry.ServiceKey) *registry.Service
 	ServicesAt(namespace string) ([]*registry.Service, uint64)
 	Applied() uint64
@@ -121,13 +120,11 @@ func (l *Linker) wanted() (all mirror.Mirrors) {
 	return all
 }
 
-func (l *Linker) supported() bool { return l.opts.State.FeatureLevel() >= command.LevelLinks }
-
 // admit refuses a request of another cluster, whose id is caller.
 func (l *Linker) admit(name, caller string) error {
 	switch own := l.opts.State.ClusterID(); {
-	case own == "" || !l.supported():
-		return registry.ErrUnsupported.Because(belowLevel)
+	case own == "": // the other cluster knows this refusal by its last four words
+		return registry.ErrUnsupported.Because("the cluster is still forming, and has no links yet")
 	case caller == own:
 		return registry.ErrInvalid.Because(link.Itself)
 	case l.peer(name) == nil:
@@ -135,7 +132,5 @@ func (l *Linker) admit(name, caller string) error {
 	}
 	return nil
 }
-
-const belowLevel = "the cluster's feature level has no links yet: upgrade all members"
 
 func millis(ms int64) time.Duration { return time.Duration(ms) * time.Millisecond }

@@ -36,9 +36,6 @@ func (l *Linker) IsMirror(namespace string) bool { return l.opts.Records.Mirrors
 
 // obstacle says why a namespace cannot become a mirror, or is "".
 func (l *Linker) obstacle(namespace string) string {
-	if !l.supported() {
-		return belowLevel
-	}
 	if l.opts.Records.Mirrors().Has(namespace) {
 		return ""
 	}

@@ -1,7 +1,6 @@
 package reach
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -10,7 +9,6 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/registry/report"
 	"github.com/rollcall-io/rollcall/internal/registry/roster"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
@@ -167,7 +165,7 @@ func doubts(responses map[string]response, members []report.Member, records rost
 	}
 	for id, ago := range silent {
 		r, responded := responses[id]
-		switch record := records.Get(id); {
+		switch {
 		case responded && r.Full:
 			doubt("%s has had more consumers than it can remember within the last %v", id, comeBack)
 		case responded && r.Cut:
@@ -177,9 +175,6 @@ func doubts(responses map[string]response, members []report.Member, records rost
 			c.Lost = append(c.Lost, id)
 		case !isMember(members, id):
 			doubt("%s has left the cluster, and its consumers may need another %v to come back", id, seconds(comeBack-ago))
-		case record.Level < command.LevelLastingEdits && ago < lookInterval*2:
-			c.Outdated = true
-			doubt("%s runs %s, which cannot tell which lists its consumers have; upgrade it", id, cmp.Or(record.Version, "an older release"))
 		default:
 			doubt("%s does not respond, and its consumers may need another %v to come back", id, seconds(comeBack-ago))
 		}

@@ -15,7 +15,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/planner"
@@ -54,7 +53,7 @@ func (r *Reach) AnswerClients(text []byte) ([]byte, error) {
 }
 
 func (r *Reach) facts(view *topology.View, clients *topology.Report) problems.Facts {
-	f := problems.Facts{Now: r.opts.Now(), View: view, Timeline: r.opts.Timeline, Failures: r.opts.State.Failures(), Clients: clients, Fallbacks: r.fallbacks()}
+	f := problems.Facts{Now: r.opts.Now(), View: view, Timeline: r.opts.Timeline, Failures: r.opts.State.Failures(), Clients: clients, Fallbacks: r.opts.Fallbacks.Fallbacks()}
 	f.StandingDrains = r.opts.Standing.StandingDrains()
 	f.Sites = planner.NewSites(planner.State{Catalog: r.opts.State, Drains: f.StandingDrains, Fallbacks: f.Fallbacks}, r.opts.Mirrors.Mirrors())
 	r.opts.State.ReadOutbox(func(o *outbox.Outbox) { f.Outages, f.Gaps = o.Outages(), o.Gaps() })
@@ -113,9 +112,7 @@ func (r *Reach) localClients(q clientsQuestion) (out clientsResponse) {
 		}
 		all.Add(topology.PeerOf(&c.Identity), c.Service, use)
 	}
-	if r.opts.Claims != nil {
-		out.Claims = r.opts.Claims()
-	}
+	out.Claims = r.opts.Claims()
 	if out.Report = all.Report; screen != nil {
 		out.Report = troubled(all.Report, screen)
 	}
@@ -239,10 +236,6 @@ func (r *Reach) Problems(ctx context.Context, view *topology.View, allClients bo
 		found = problems.Find(r.facts(view, &census.Report))
 	}
 	found.AddShared(view, census.Shared, r.opts.Now())
-	if r.opts.State.FeatureLevel() < command.LevelOutages {
-		census.Incomplete = append(slices.Clip(census.Incomplete),
-			fmt.Sprintf("services that are down are found only from feature level %d on: upgrade all members", command.LevelOutages))
-	}
 	if err := r.opts.Node.Ready(); err != nil {
 		census.Incomplete = append(slices.Clip(census.Incomplete), r.opts.Node.ID()+" is not ready, so its lists may be old")
 	}

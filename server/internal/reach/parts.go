@@ -48,7 +48,7 @@ const formerFor = time.Hour
 
 // addBorrowers adds more than the present ones: draining the last instance has ended the borrowing.
 func (r *Reach) addBorrowers(request *waits.Request) {
-	request.Named, request.Services = request.Services, r.fallbacks().WithBorrowers(request.Services)
+	request.Named, request.Services = request.Services, r.opts.Fallbacks.Fallbacks().WithBorrowers(request.Services)
 	request.Former = fallback.SwitchesSince(r.opts.Timeline, r.opts.Now().Add(-formerFor).UnixMilli()).Former(request.Named)
 	for _, k := range request.Services {
 		delete(request.Former, k)

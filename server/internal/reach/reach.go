@@ -45,7 +45,6 @@ type Node interface {
 type State interface {
 	topology.State
 	Members() roster.Roster
-	FeatureLevel() uint32
 	ReadOutbox(func(*outbox.Outbox))
 	Failures() []outbox.Failure
 	WaitApplied(ctx context.Context, index uint64) error
@@ -83,7 +82,7 @@ type Options struct {
 	Leads func() bool
 	// Port is nil without gRPC.
 	Port Port
-	// Claims, unless nil, lists those of this node's connections on addresses that several claim.
+	// Claims lists those of this node's connections on addresses that several claim.
 	Claims func() []mistakes.Claim
 	// Incarnation is that of this node's data directory, and Restarted says that it has run on it before.
 	Incarnation string
@@ -111,13 +110,6 @@ type Reach struct {
 
 // New makes a Reach for a node that is about to start.
 func New(o Options) *Reach { return &Reach{opts: o, absences: newAbsences(o)} }
-
-func (r *Reach) fallbacks() fallback.Rules {
-	if r.opts.Fallbacks == nil {
-		return fallback.Rules{}
-	}
-	return r.opts.Fallbacks.Fallbacks()
-}
 
 // Run watches the members and frees memory until ctx ends, and returns its error.
 func (r *Reach) Run(ctx context.Context) error {

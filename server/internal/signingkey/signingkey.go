@@ -5,9 +5,7 @@ package signingkey
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
@@ -16,7 +14,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/registry/report"
 	"github.com/rollcall-io/rollcall/internal/security/auth"
 	"github.com/rollcall-io/rollcall/internal/security/keyring"
@@ -29,14 +26,13 @@ const Topic = "signing key"
 const (
 	// margin lengthens the grace, for a follower that signs with the old key a moment longer and for clocks that differ.
 	margin = time.Minute
-	// patience bounds the wait for the other members.
-	patience = 2 * time.Second
+	// askTimeout bounds the wait for the other members.
+	askTimeout = 2 * time.Second
 )
 
 // State is the applied state of this node.
 type State interface {
 	Accounts() *account.Accounts
-	FeatureLevel() uint32
 	WaitApplied(ctx context.Context, index uint64) error
 }
 
@@ -53,6 +49,7 @@ type Settings struct {
 	// Auth says that no other machine gets a backup without a login. It is false only for a node of 1.4.0 without --auth.
 	Auth     bool
 	TokenTTL time.Duration
+	// MaxLevel is for nodes of 1.4.0, which name the members that hold their cluster's feature level back.
 	MaxLevel uint32
 }
 
@@ -94,11 +91,10 @@ func (s Service) rotate(c *rest.Call, in *struct{ Body apiv1.KeyRotation }) (out
 
 // describe counts a member as unreachable unless it has applied the index.
 func (s Service) describe(ctx context.Context, index uint64) apiv1.SigningKey {
-	members := gather.Others[Settings](ctx, s.Cluster.QueryPeers, Topic, index, patience)
+	members := gather.Others[Settings](ctx, s.Cluster.QueryPeers, Topic, index, askTimeout)
 	members[s.Cluster.ID()] = s.Own
 	key := keyOf(s.State.Accounts(), s.Cluster.Now())
 	key.TokenTTL = apiv1.Duration(s.Own.TokenTTL)
-	var behind []string
 	for _, m := range s.Cluster.Members() {
 		settings, responded := members[m.ID]
 		key.TokenTTL = max(key.TokenTTL, apiv1.Duration(settings.TokenTTL))
@@ -107,29 +103,14 @@ func (s Service) describe(ctx context.Context, index uint64) apiv1.SigningKey {
 		} else if !settings.Auth {
 			key.Open = append(key.Open, m.ID)
 		}
-		if settings.MaxLevel < command.LevelKeyRotation {
-			behind = append(behind, m.ID)
-		}
 	}
 	slices.Sort(key.Open)
 	slices.Sort(key.Unreachable)
 	key.Grace = key.TokenTTL + apiv1.Duration(margin)
 	if key.Fingerprint == "" {
 		key.Refusal = "accounts are not set up, so there is no signing key to replace"
-	} else if level := s.State.FeatureLevel(); level < command.LevelKeyRotation {
-		key.Refusal = belowLevel(level, behind)
 	}
 	return key
-}
-
-func belowLevel(level uint32, behind []string) string {
-	text := fmt.Sprintf("replacing the signing key needs feature level %d, and the cluster is at %d", command.LevelKeyRotation, level)
-	if len(behind) == 0 {
-		return text + ": it is about to rise, so try again in a few seconds"
-	}
-	slices.Sort(behind)
-	return text + " because of " + strings.Join(behind, ", ") +
-		": every member must be up and run a release after 1.2.0 without --max-feature-level (see rollcall members)"
 }
 
 func keyOf(a *account.Accounts, now time.Time) (key apiv1.SigningKey) {
@@ -159,7 +140,7 @@ func (s Service) Answer(ctx context.Context, question []byte) ([]byte, error) {
 	if err := json.Unmarshal(question, &index); err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	if err := s.State.WaitApplied(ctx, index); err != nil {
 		return nil, err

@@ -18,7 +18,7 @@ func TestFeatureLevel_NewClusterPublishesSessions(t *testing.T) {
 		c := cluster.Start(t, 3, nil)
 		c.Until("level of sessions on all nodes", func() bool {
 			for _, m := range c.Members() {
-				if m.Node.State().FeatureLevel() < command.LevelOperations {
+				if m.Node.State().FeatureLevel() < command.MinServingLevel {
 					return false
 				}
 			}

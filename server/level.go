@@ -10,27 +10,29 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
-	"github.com/rollcall-io/rollcall/internal/registry/report"
+	"github.com/rollcall-io/rollcall/internal/registry/roster"
+	"github.com/rollcall-io/rollcall/raftnode"
 )
 
 const (
-	// levelTopic asks a node for the highest feature level that it knows, as a varint. A
-	// node that does not know the topic knows level 1.
+	// levelTopic is how a leader of 1.4.0 asks for the highest feature level that a node agrees to, as a varint.
+	// Without a response it would not raise a new cluster, or one with old data, to a level that this node serves.
 	levelTopic = "level"
-	// levelRound bounds one round of questions. The pause between rounds grows from the
-	// first to the last while a member does not answer.
-	levelRound      = time.Second
+	// The pause between two rounds of questions grows from the first to the last while a member holds the level back.
 	levelFirstPause = 100 * time.Millisecond
 	levelLastPause  = 5 * time.Second
 )
 
-// levelNode is what raising the level needs of the node; *raftnode.Node has it.
+// levelNode is what raising the level needs of the node.
 type levelNode interface {
-	ID() string
-	Members() []report.Member
-	QueryPeers(ctx context.Context, topic string, payload []byte) map[string][]byte
+	// View asks every member how it is, and blocks for up to a second.
+	View(ctx context.Context) roster.View
 	ProposeAsLeader(ctx context.Context, term uint64, cmd command.Command) (command.Result, error)
 }
+
+type surveyor struct{ *raftnode.Node }
+
+func (s surveyor) View(ctx context.Context) roster.View { return s.Membership().View(ctx) }
 
 // featureLevel is the highest level that this node agrees to.
 func (o Options) featureLevel() uint32 { return min(cmp.Or(o.MaxFeatureLevel, fsm.Level), fsm.Level) }
@@ -42,7 +44,7 @@ func (o Options) answerLevel(context.Context, []byte) ([]byte, error) {
 // leadUpgrade raises the feature level, and then has the member records and the decision on logins written
 // at once, so that a new cluster's log is complete as early as possible.
 func (n *Node) leadUpgrade(ctx context.Context, term uint64) {
-	raiseLevel(ctx, term, n.raft, n.state.FeatureLevel, n.opts.featureLevel(), n.log)
+	raiseLevel(ctx, term, surveyor{n.raft}, n.state.FeatureLevel, n.opts.featureLevel(), n.log)
 	if err := n.raft.Membership().Reconcile(ctx); err != nil {
 		n.log.Debug("member records are written later", "err", err)
 	}
@@ -56,7 +58,7 @@ func (n *Node) leadUpgrade(ctx context.Context, term uint64) {
 func raiseLevel(ctx context.Context, term uint64, node levelNode, present func() uint32, own uint32, log hclog.Logger) {
 	pause := levelFirstPause
 	for present() < own {
-		if level := min(own, levelOfAll(ctx, node)); level > present() {
+		if level := min(own, levelOfAll(node.View(ctx))); level > present() {
 			_, err := node.ProposeAsLeader(ctx, term, command.FeatureLevel{Level: level})
 			if err == nil {
 				log.Info("feature level raised", "level", level)
@@ -74,20 +76,16 @@ func raiseLevel(ctx context.Context, term uint64, node levelNode, present func()
 }
 
 // levelOfAll is the highest level that every member knows, 0 when one did not answer.
-func levelOfAll(ctx context.Context, node levelNode) uint32 {
-	ctx, cancel := context.WithTimeout(ctx, levelRound)
-	defer cancel()
-	answers := node.QueryPeers(ctx, levelTopic, nil)
+func levelOfAll(view roster.View) uint32 {
 	level := uint32(fsm.Level)
-	for _, m := range node.Members() {
-		if m.ID == node.ID() {
-			continue
-		}
-		theirs, size := binary.Uvarint(answers[m.ID])
-		if size <= 0 {
+	for _, m := range view {
+		switch {
+		case !m.Configured:
+		case !m.Reachable:
 			return 0
+		default:
+			level = min(level, m.Level)
 		}
-		level = min(level, uint32(min(theirs, uint64(fsm.Level))))
 	}
 	return level
 }

@@ -11,27 +11,26 @@ import (
 
 	"github.com/rollcall-io/rollcall/fsm"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
-	"github.com/rollcall-io/rollcall/internal/registry/report"
+	"github.com/rollcall-io/rollcall/internal/registry/roster"
 )
 
 // levelWorld is a cluster of three as raiseLevel sees it from n1.
 type levelWorld struct {
-	mu      sync.Mutex
-	answers map[string][]byte
-	level   uint32
-	rounds  int
+	mu     sync.Mutex
+	third  roster.Member
+	level  uint32
+	rounds int
 }
 
-func (w *levelWorld) ID() string { return "n1" }
-func (w *levelWorld) Members() []report.Member {
-	return []report.Member{{ID: "n1"}, {ID: "n2"}, {ID: "n3"}}
-}
-func (w *levelWorld) QueryPeers(context.Context, string, []byte) map[string][]byte {
+// View has a removed member too, which never responds.
+func (w *levelWorld) View(context.Context) roster.View {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.rounds++
-	return w.answers
+	current := roster.Member{Record: roster.Record{Level: fsm.Level}, Configured: true, Reachable: true}
+	return roster.View{current, current, w.third, {Record: roster.Record{State: roster.Removed}}}
 }
+
 func (w *levelWorld) ProposeAsLeader(_ context.Context, _ uint64, c command.Command) (command.Result, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -39,10 +38,10 @@ func (w *levelWorld) ProposeAsLeader(_ context.Context, _ uint64, c command.Comm
 	return command.Result{}, nil
 }
 
-func (w *levelWorld) answer(answers map[string][]byte) {
+func (w *levelWorld) answer(level uint32) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.answers = answers
+	w.third.Reachable, w.third.Level = true, level
 }
 
 func (w *levelWorld) seen() (level uint32, rounds int) {
@@ -56,12 +55,11 @@ func (w *levelWorld) present() uint32 {
 	return level
 }
 
-// A member that is down, or of a version that does not know the question, is not left
+// A member that is down, or of an older version, is not left
 // behind: it would stop at the first entry that it cannot read.
 func TestRaiseLevel_WaitsForEveryMember(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		own, _ := Options{}.answerLevel(t.Context(), nil)
-		w := &levelWorld{level: 1, answers: map[string][]byte{"n2": own}}
+		w := &levelWorld{level: command.MinServingLevel, third: roster.Member{Record: roster.Record{Level: fsm.Level}, Configured: true}}
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		done := make(chan struct{})
@@ -71,16 +69,16 @@ func TestRaiseLevel_WaitsForEveryMember(t *testing.T) {
 		}()
 		time.Sleep(time.Minute)
 		synctest.Wait()
-		if level, rounds := w.seen(); level != 1 || rounds < 10 || rounds > 30 {
+		if level, rounds := w.seen(); level != command.MinServingLevel || rounds < 10 || rounds > 30 {
 			t.Fatalf("level %d after %d rounds without an answer of n3", level, rounds)
 		}
-		w.answer(map[string][]byte{"n2": own, "n3": {1}})
+		w.answer(command.MinServingLevel)
 		time.Sleep(time.Minute)
 		synctest.Wait()
-		if level := w.present(); level != 1 {
-			t.Fatalf("level %d beside a member that knows level 1", level)
+		if level := w.present(); level != command.MinServingLevel {
+			t.Fatalf("level %d beside a member that knows no higher one", level)
 		}
-		w.answer(map[string][]byte{"n2": own, "n3": own})
+		w.answer(fsm.Level)
 		<-done
 		if level := w.present(); level != fsm.Level {
 			t.Fatalf("level %d when all know %d", level, fsm.Level)

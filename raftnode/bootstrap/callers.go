@@ -23,10 +23,10 @@ type Callers struct {
 
 type caller struct {
 	mux.Identity
-	address string // empty until it says; older versions do not
+	address string // empty until it says
 }
 
-// Greeted notes a peer that has proved itself.
+// Greeted notes a peer that has authenticated.
 func (c *Callers) Greeted(peer mux.Identity) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

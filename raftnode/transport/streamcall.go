@@ -4,10 +4,8 @@ import (
 	"context"
 	"errors"
 	"io"
-	"sync/atomic"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/rollcall-io/rollcall/internal/codec/peerpb"
@@ -31,7 +29,7 @@ func newStreamingClient(c peerpb.PeerClient) *streamingClient {
 	ctx, cancel := context.WithCancel(context.Background())
 	return &streamingClient{
 		PeerClient: c, close: cancel,
-		propose: newStreamCaller(ctx, c.ProposeStream, c.Propose), term: newStreamCaller(ctx, c.TermStream, c.Term),
+		propose: newStreamCaller(ctx, c.ProposeStream), term: newStreamCaller(ctx, c.TermStream),
 	}
 }
 
@@ -43,19 +41,14 @@ func (c *streamingClient) Term(ctx context.Context, req *peerpb.TermRequest, _ .
 	return c.term.call(ctx, req)
 }
 
-type (
-	streamMethod[Q, A any] func(context.Context, ...grpc.CallOption) (grpc.BidiStreamingClient[Q, A], error)
-	unaryMethod[Q, A any]  func(context.Context, *Q, ...grpc.CallOption) (*A, error)
-)
+type streamMethod[Q, A any] func(context.Context, ...grpc.CallOption) (grpc.BidiStreamingClient[Q, A], error)
 
 // streamCaller makes the calls of one method. A stream carries one call at a time and is used again
 // only after its answer, so an answer cannot be taken for that of a later call.
 type streamCaller[Q, A any] struct {
-	base      context.Context
-	open      streamMethod[Q, A]
-	unary     unaryMethod[Q, A]
-	idle      chan *callStream[Q, A]
-	unaryOnly atomic.Bool // the member is of a version without the stream
+	base context.Context
+	open streamMethod[Q, A]
+	idle chan *callStream[Q, A]
 }
 
 type callStream[Q, A any] struct {
@@ -64,14 +57,14 @@ type callStream[Q, A any] struct {
 	cancel                         context.CancelFunc
 }
 
-func newStreamCaller[Q, A any](base context.Context, open streamMethod[Q, A], unary unaryMethod[Q, A]) *streamCaller[Q, A] {
-	return &streamCaller[Q, A]{base: base, open: open, unary: unary, idle: make(chan *callStream[Q, A], idleStreams)}
+func newStreamCaller[Q, A any](base context.Context, open streamMethod[Q, A]) *streamCaller[Q, A] {
+	return &streamCaller[Q, A]{base: base, open: open, idle: make(chan *callStream[Q, A], idleStreams)}
 }
 
 // call blocks for the answer or the end of ctx. It never repeats a request that may have been handled.
 func (c *streamCaller[Q, A]) call(ctx context.Context, req *Q) (*A, error) {
-	if c.unaryOnly.Load() || ctx.Err() != nil {
-		return c.unary(ctx, req)
+	if err := ctx.Err(); err != nil {
+		return nil, status.FromContextError(err).Err()
 	}
 	s := c.take()
 	uncancelled := context.AfterFunc(ctx, s.cancel)
@@ -81,10 +74,6 @@ func (c *streamCaller[Q, A]) call(ctx context.Context, req *Q) (*A, error) {
 		return answer, nil
 	}
 	s.cancel()
-	if status.Code(err) == codes.Unimplemented {
-		c.unaryOnly.Store(true)
-		return c.unary(ctx, req)
-	}
 	return answer, err
 }
 

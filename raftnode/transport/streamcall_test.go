@@ -18,7 +18,6 @@ import (
 // countingPeer answers each call of Term with its number.
 type countingPeer struct {
 	peerpb.UnimplementedPeerServer
-	old            bool // has no stream
 	second         func(context.Context) error
 	streams, calls atomic.Uint64
 
@@ -36,9 +35,7 @@ func (p *countingPeer) Term(ctx context.Context, _ *peerpb.TermRequest) (_ *peer
 }
 
 func (p *countingPeer) TermStream(stream peerpb.Peer_TermStreamServer) error {
-	if p.streams.Add(1); p.old {
-		return p.UnimplementedPeerServer.TermStream(stream)
-	}
+	p.streams.Add(1)
 	return ServeCalls(stream, p.Term)
 }
 
@@ -68,16 +65,14 @@ func (p *countingPeer) want(ctx context.Context, t *testing.T, number uint64) {
 	}
 }
 
-func TestStreamCall_OpensOneStreamAlsoToAnOlderMember(t *testing.T) {
+func TestStreamCall_OpensOneStream(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		for _, old := range []bool{false, true} {
-			p := (&countingPeer{old: old}).start(t)
-			for n := range uint64(5) {
-				p.want(t.Context(), t, n+1)
-			}
-			if got := p.streams.Load(); got != 1 {
-				t.Errorf("old %v: %d streams", old, got)
-			}
+		p := new(countingPeer).start(t)
+		for n := range uint64(5) {
+			p.want(t.Context(), t, n+1)
+		}
+		if got := p.streams.Load(); got != 1 {
+			t.Errorf("%d streams", got)
 		}
 	})
 }

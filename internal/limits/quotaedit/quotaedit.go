@@ -22,8 +22,8 @@ const Keep = -1
 const Topic = "change quota"
 
 const (
-	// patience bounds the wait for a leader, and on the leader that for the turn.
-	patience = 3 * time.Second
+	// stepTimeout bounds the wait for a leader, and on the leader that for the turn.
+	stepTimeout = 3 * time.Second
 	// leaderPause lets a node learn of the next leader.
 	leaderPause = 50 * time.Millisecond
 )
@@ -65,7 +65,7 @@ func (e *Editor) Propose(ctx context.Context, cmd command.Command) (command.Resu
 	if !ok {
 		return e.cluster.Propose(ctx, cmd)
 	}
-	finding, cancel := context.WithTimeout(ctx, patience)
+	finding, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	for {
 		// A question to a leader that has died would leave the outcome unknown.
@@ -85,17 +85,12 @@ func (e *Editor) Propose(ctx context.Context, cmd command.Command) (command.Resu
 }
 
 func (e *Editor) askLeader(ctx context.Context, set command.QuotaSet) (command.Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, 3*patience)
+	ctx, cancel := context.WithTimeout(ctx, 3*stepTimeout)
 	defer cancel()
 	o, err := gather.Leader[outcome](ctx, e.cluster.QueryLeader, Topic, set.Quota)
 	switch {
 	case errors.Is(err, registry.ErrNoLeader):
 		return command.Result{}, err
-	case errors.Is(err, registry.ErrInvalid): // an older leader: nothing can order the changes
-		if err := e.catchUp(ctx); err != nil {
-			return command.Result{}, err
-		}
-		return e.cluster.Propose(ctx, e.complete(set.Quota))
 	case err != nil:
 		return command.Result{}, registry.ErrUncertain.Because("the leader's response was lost: the quota may or may not have changed")
 	case o.Err != nil:
@@ -122,7 +117,7 @@ func (e *Editor) Answer(ctx context.Context, question []byte) ([]byte, error) {
 
 // decide reads and replaces a quota within one term, so no other leader can have changed it in between.
 func (e *Editor) decide(ctx context.Context, q registry.Quota) (command.Result, error) {
-	waiting, cancel := context.WithTimeout(ctx, patience)
+	waiting, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	select {
 	case e.turn <- struct{}{}:

@@ -91,11 +91,6 @@ func TestEditor_KeepsTheChangeOfAnotherLeader(t *testing.T) {
 	})
 }
 
-func TestEditor_WorksUnderAnOlderLeader(t *testing.T) {
-	c := &cluster{logged: &registry.Amount{Instances: 1}, query: registry.Invalid("topic", Topic, "not known to n2")}
-	c.expectBoth(t, c.set(t, Keep, 2))
-}
-
 func TestEditor_DoesNotRepeatAQuestionWithoutAResponse(t *testing.T) {
 	c := &cluster{query: io.ErrUnexpectedEOF}
 	if err := c.set(t, 1, Keep); !errors.Is(err, registry.ErrUncertain) || c.questions != 1 {

@@ -129,7 +129,7 @@ type Consumer struct {
 	Exited bool `json:",omitempty"`
 	// Proxied says that it comes from a trusted proxy. The node that merges the reports sets it.
 	Proxied bool `json:"-"`
-	// Stopped marks a vanished poller among the other consumers, as members of 1.3.0 and earlier report and read it.
+	// Stopped marks a vanished poller in a file that 1.3.0 has saved. Load clears it.
 	Stopped bool `json:",omitempty"`
 	// PollsEnded says that a poller's last request at this node announced its subscription.
 	PollsEnded bool `json:",omitempty"`
@@ -139,7 +139,7 @@ type Consumer struct {
 	Dial Dial `json:",omitzero"`
 	// Sent is the revision of the newest list that a gRPC client was sent, or that a vanished consumer can have been sent.
 	Sent uint64 `json:",omitempty"`
-	// Heard is its last sign of life. Members of 1.1.0 report neither that nor Requests.
+	// Heard is its last sign of life.
 	Heard    int64    `json:",omitempty"`
 	Requests Requests `json:",omitzero"`
 	// Lacks is the time of the oldest change that it lacks, if that is known.
@@ -149,7 +149,7 @@ type Consumer struct {
 	Left   int64 `json:",omitempty"`
 	// Due is when it will have noticed that its node is back from a planned restart. Its silence before that says nothing.
 	Due int64 `json:",omitempty"`
-	// First is when this node began to know a poller. Members of 1.3.0 and earlier do not report it.
+	// First is when this node began to know a poller.
 	First int64 `json:",omitempty"`
 	// Sought is the time up to which reviews have searched for its successor: nothing that began until then stands for it.
 	Sought int64 `json:",omitempty"`
@@ -191,8 +191,6 @@ type Query struct {
 	notify.SubscriberQuery
 	// LackingSince, unless 0, selects the connected consumers that may have lacked a change since before then.
 	LackingSince int64 `json:",omitempty"`
-	// Stopped is how members of 1.3.0 and earlier are asked, and ask, for vanished pollers.
-	Stopped bool `json:",omitempty"`
 }
 
 // Wants reports whether the query is about a service.

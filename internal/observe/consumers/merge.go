@@ -64,13 +64,9 @@ func lastRead(reports []Consumer, lapsed []int64, forgotten int64) Consumer {
 			c.Why = Refused
 		}
 		c.Heard, c.Native = max(c.Heard, other.Heard), c.Native || other.Native
-		c.Stopped = c.Stopped && other.Stopped
 		c.First = min(c.First, other.First)
 	}
 	c.Requests = joinRequests(reports, lapsed, forgotten)
-	if c.Requests[0] == 0 {
-		c.Heard = 0
-	}
 	switch {
 	case c.Pushed.At <= c.Polled:
 	case c.Pushed.At >= c.Holds.At || c.Pushed.Revision <= c.Holds.Revision:
@@ -83,8 +79,7 @@ func lastRead(reports []Consumer, lapsed []int64, forgotten int64) Consumer {
 
 // pollsEnded reports whether a poller has become a subscriber, and has not polled since.
 func pollsEnded(reports []Consumer) bool {
-	asked := func(c Consumer) int64 { return cmp.Or(c.Requests[0], c.Holds.At) } // a member of 1.1.0 reports no requests
-	return slices.MaxFunc(reports, func(a, b Consumer) int { return cmp.Compare(asked(a), asked(b)) }).PollsEnded
+	return slices.MaxFunc(reports, func(a, b Consumer) int { return cmp.Compare(a.Requests[0], b.Requests[0]) }).PollsEnded
 }
 
 // opening is when and where a connection began.

@@ -178,15 +178,3 @@ func StillVanished(reports []Consumer, e Evidence, now time.Time) []Consumer {
 	}
 	return newSearch(nil, reports, e).missing(now, turnVanished)
 }
-
-// AsStopped returns the pollers among vanished consumers, as members of 1.3.0 read them.
-func AsStopped(vanished []Consumer) (stopped []Consumer) {
-	for _, c := range vanished {
-		if c.polls() {
-			c.Stopped = true
-			c.Left = 0
-			stopped = append(stopped, c)
-		}
-	}
-	return stopped
-}

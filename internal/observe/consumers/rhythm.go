@@ -39,17 +39,17 @@ func (r *Requests) times() []int64 {
 	return r[:]
 }
 
-// joinRequests is what one node would know if it had served all. It is empty if a member of 1.1.0 has served some.
+// joinRequests is what one node would know if it had served all.
 //
 // Up to the time forgotten, requests can be missing, which would look like long pauses. An SDK polls evenly, so its
 // requests from back then count only if the later ones show no pause at all. A script's long pause may be real.
 func joinRequests(reports []Consumer, lapsed []int64, forgotten int64) (joined Requests) {
 	all := slices.Clone(lapsed)
 	for _, c := range reports {
-		if c.Requests[0] == 0 {
-			return joined
-		}
 		all = append(all, c.Requests.times()...)
+	}
+	if len(all) == 0 {
+		return joined
 	}
 	slices.Sort(all)
 	if !reports[0].pollsEvenly() {

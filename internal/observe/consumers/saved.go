@@ -61,7 +61,7 @@ func (m *Memory) Save(out *json.Encoder) error {
 	}
 	write(m.watches.records(oldest))
 	write(m.closings.records(oldest))
-	// Last, so that they take no room from the others, and so that 1.3.0 has read those when it fails on their kind.
+	// Last, so that they take no room from the others.
 	for i := range m.shards {
 		write(m.shards[i].spareRecords(oldest))
 	}

@@ -92,7 +92,7 @@ func (m Members) Change(ctx context.Context, c roster.Change) (roster.Plan, erro
 	}
 	ctx, end := context.WithoutCancel(ctx), time.Now().Add(duration)
 	announced := m.tell(ctx, c.ID, c.ID)
-	if announced { // a member of an older version does not hand over
+	if announced { // a member that was not reached hands nothing over
 		time.Sleep(time.Until(end))
 	}
 	plan, err = m.finish(ctx, c, plan.Member.Record)

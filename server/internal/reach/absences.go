@@ -22,8 +22,8 @@ type absent struct {
 	Restarted map[string]time.Duration `json:",omitempty"`
 	// Serving is how long ago it began to serve, or 0.
 	Serving time.Duration `json:",omitempty"`
-	// Remembers says that it reports the consumers of its last run, so that its own restart is no cause for doubt. It still names
-	// that in Restarted for members of 1.2.0, which do not know Consumer.Due and would take the downtime for the consumers' silence.
+	// Remembers says that it reports the consumers of its last run, so that its own restart is no cause for doubt.
+	// Restarted names that restart all the same.
 	Remembers bool `json:",omitempty"`
 	// Crashed are the members that have lately lost what they knew of consumers, by a crash, a new disk or their removal.
 	Crashed []string `json:",omitempty"`

@@ -35,14 +35,12 @@ type question struct {
 	consumers.Query
 	// Bars, unless empty, has one for each of the Services. The consumers that clear it are counted and not listed.
 	Bars []waits.Bar `json:",omitempty"`
-	// Counted is the bar of one service, as members of 1.1.0 send and read it.
-	Counted *consumers.List `json:",omitempty"`
 	// Since, unless 0, asks for the connections and deregistrations from that time on. The consumers on those
 	// connections are always listed, since they may stand for others that have left.
 	Since int64 `json:",omitempty"`
-	// Vanished asks for the vanished consumers as evidence, and not as Query.Stopped does.
+	// Vanished asks for the vanished consumers as evidence.
 	Vanished bool `json:",omitempty"`
-	// Hosts, unless empty, selects the consumers that have one of these values of hostAndService. It is sorted. Members of 1.3.0 report all.
+	// Hosts, unless empty, selects the consumers that have one of these values of hostAndService. It is sorted.
 	Hosts []string `json:",omitempty"`
 	// Stopping is set by AnnounceStop.
 	Stopping bool `json:",omitempty"`
@@ -68,12 +66,11 @@ type response struct {
 	// Cut says that there were too many consumers for a response, and Full too many for the node's memory.
 	Cut  bool `json:",omitempty"`
 	Full bool `json:",omitempty"`
-	// AllEvidence is false if there was too much of that, and from a member of 1.1.0.
+	// AllEvidence is false if there was too much of that.
 	AllEvidence bool `json:",omitempty"`
-	// Lists is what the node would give a consumer of each of the Services; empty if it turns all away, and null from a member of 1.1.0.
-	Lists []consumers.List
-	// Serves is Lists for one service, as members of 1.1.0 send and read it.
-	Serves      *consumers.List `json:",omitempty"`
+	// Lists is what the node would give a consumer of each of the Services, and empty if it turns all away.
+	// It is never null, which 1.4.0 takes for the response of an older release.
+	Lists       []consumers.List
 	Incarnation string
 	absent
 }
@@ -124,9 +121,6 @@ func (r *Reach) respond(q question) response {
 	if q.Stopping {
 		r.opts.Memory.Prolong()
 	}
-	if q.Counted != nil {
-		q.Bars = []waits.Bar{{Want: *q.Counted}}
-	}
 	return r.local(q)
 }
 
@@ -137,9 +131,6 @@ func (r *Reach) local(q question) response {
 		for _, key := range q.Services {
 			out.Lists = append(out.Lists, consumers.ListOf(r.opts.State.Service(key)))
 		}
-	}
-	if len(out.Lists) == 1 {
-		out.Serves = &out.Lists[0]
 	}
 	out.Bridged = r.bridges.serve(q.Services)
 	bytes, subscribed := 0, map[string]bool{}
@@ -172,7 +163,7 @@ func (r *Reach) local(q question) response {
 	if len(q.Bars) > 0 || q.Since != 0 {
 		r.addEvidence(&out, &q, subscribed)
 	}
-	if q.Vanished || q.Stopped {
+	if q.Vanished {
 		r.addVanished(&out, &q)
 	}
 	return out
@@ -199,10 +190,6 @@ func (r *Reach) addVanished(out *response, q *question) {
 			out.Unlisted++
 		}
 	})
-	if !q.Vanished {
-		out.Consumers = append(out.Consumers, consumers.AsStopped(out.Vanished)...)
-		out.Vanished = nil
-	}
 }
 
 func textBytes(c *consumers.Consumer) int {
@@ -251,9 +238,6 @@ func (r *Reach) addEvidence(out *response, q *question, subscribed map[string]bo
 
 // ask returns the responses of this node and of the others that give one in time, by member.
 func (r *Reach) ask(ctx context.Context, q question) map[string]response {
-	if len(q.Bars) == 1 && q.Bars[0] == (waits.Bar{Want: q.Bars[0].Want}) && q.Since == 0 {
-		q.Counted = &q.Bars[0].Want
-	}
 	responses := gather.Others[response](ctx, r.opts.Node.QueryPeers, Topic, q, peerTimeout)
 	responses[r.opts.Node.ID()] = r.local(q)
 	return responses

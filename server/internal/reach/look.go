@@ -54,7 +54,7 @@ func (w *wait) look(ctx context.Context) (result waits.Result, err error) {
 	const rounds = 2
 	for range rounds {
 		// Times count up to the question, so that a slow member makes nobody else's consumers look silent.
-		q := question{Query: consumers.Query{Services: w.judge.Request.Services, Stopped: true}, Vanished: true, Bars: w.bars(), Since: w.since}
+		q := question{Query: consumers.Query{Services: w.judge.Request.Services}, Vanished: true, Bars: w.bars(), Since: w.since}
 		asked := time.Now()
 		responses := w.ask(ctx, q)
 		result = w.result(q, responses, asked)
@@ -144,15 +144,8 @@ func (w *wait) memberParts(q question, responses map[string]response) (parts []w
 
 // lags says why a member may still hand out a list that is too old, or is "".
 func (r *response) lags(bars []waits.Bar) string {
-	lists := r.Lists
-	switch {
-	case r.Serves != nil:
-		lists = []consumers.List{*r.Serves}
-	case lists == nil && len(bars) > 1:
-		return "runs 1.1.0, which cannot take part in a propagation check of several services; upgrade it, or wait for each"
-	}
-	for i := range min(len(lists), len(bars)) {
-		if !lists[i].Has(bars[i].Want) {
+	for i := range min(len(r.Lists), len(bars)) {
+		if !r.Lists[i].Has(bars[i].Want) {
 			return "has not applied the change yet"
 		}
 	}

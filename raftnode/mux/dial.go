@@ -3,7 +3,6 @@ package mux
 import (
 	"context"
 	"crypto/tls"
-	"errors"
 	"fmt"
 	"net"
 	"strings"
@@ -13,7 +12,7 @@ import (
 )
 
 // Dial connects to a peer and runs the handshake, in the time of ctx, or within two
-// seconds for each secret if that is less. target, unless empty, is the node (and incarnation) that
+// seconds if that is less. target, unless empty, is the node (and incarnation) that
 // must answer there. The error of a peer that refuses is a *RefusedError. Close ends all dials.
 func (m *Mux) Dial(ctx context.Context, kind Kind, address string, target Identity) (*Conn, error) {
 	if strings.HasPrefix(address, "unknown-") && !strings.Contains(address, ":") {
@@ -27,16 +26,6 @@ func (m *Mux) Dial(ctx context.Context, kind Kind, address string, target Identi
 
 // dialVia connects to via, where the peer must have a certificate for address.
 func (m *Mux) dialVia(ctx context.Context, kind Kind, address, via string, target Identity) (*Conn, error) {
-	own := m.opts.credentials()
-	conn, err := m.dialWith(ctx, own, kind, address, via, target)
-	if errors.Is(err, errNotProven) && len(own.Fallback) > 0 {
-		own.Secret = own.Fallback
-		return m.dialWith(ctx, own, kind, address, via, target)
-	}
-	return conn, err
-}
-
-func (m *Mux) dialWith(ctx context.Context, own Credentials, kind Kind, address, via string, target Identity) (*Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
 	defer context.AfterFunc(m.life, cancel)()
@@ -44,7 +33,7 @@ func (m *Mux) dialWith(ctx context.Context, own Credentials, kind Kind, address,
 	if err != nil {
 		return nil, fmt.Errorf("dial peer %s: %w", address, err)
 	}
-	conn, err := m.introduce(ctx, raw, own, kind, address, target)
+	conn, err := m.introduce(ctx, raw, m.opts.credentials(), kind, address, target)
 	if err != nil {
 		raw.Close()
 		host, _, _ := net.SplitHostPort(address) // without one there is no name to look up

@@ -19,7 +19,7 @@ import (
 //	accepting side  length, greeting, proof
 //
 // A proof is HMAC-SHA256 under the secret over the side, both nonces and all greetings
-// so far. The dialling side proves itself first: a stranger gets nothing to guess at.
+// so far. The dialling side authenticates first: a stranger gets nothing to guess at.
 const (
 	nonceSize = 32
 	proofSize = sha256.Size
@@ -30,11 +30,9 @@ var magic = [4]byte{'r', 'c', 'p', '1'}
 var (
 	errMagic  = errors.New("not a peer of this protocol")
 	errSecret = errors.New("wrong cluster secret")
-	// errNotProven is what the dialling side sees of errSecret.
-	errNotProven = errors.New("closed by peer, perhaps another cluster secret")
 )
 
-// RefusedError is the other node's refusal of a connection that proved itself.
+// RefusedError is the other node's refusal of a connection that has authenticated.
 type RefusedError struct{ Reason string }
 
 // Error is the refusal with its reason.
@@ -43,7 +41,7 @@ func (e *RefusedError) Error() string { return "peer refuses the connection: " +
 // transcript is what both sides have seen of one handshake.
 type transcript struct {
 	secret []byte
-	others [][]byte // replace secret in turn when the other side does not prove that
+	alt    []byte // unless empty, replaces secret if the other side has not used that
 	seen   []byte
 }
 
@@ -83,7 +81,7 @@ func dialHandshake(c io.ReadWriter, secret []byte, mine greeting) (greeting, err
 	theirs, err := t.receive(c, sideAccept)
 	if err != nil {
 		if errors.Is(err, io.EOF) {
-			err = fmt.Errorf("%w: %w", errNotProven, err)
+			err = fmt.Errorf("closed by peer, perhaps another cluster secret: %w", err)
 		}
 		return greeting{}, err
 	}
@@ -93,10 +91,10 @@ func dialHandshake(c io.ReadWriter, secret []byte, mine greeting) (greeting, err
 	return theirs, nil
 }
 
-// acceptHandshake runs the accepting side. judge looks at the proven greeting and
+// acceptHandshake runs the accepting side. judge looks at the authenticated greeting and
 // makes the answer; an answer with a refusal is sent and then returned as an error.
 func acceptHandshake(c io.ReadWriter, own Credentials, judge func(greeting) greeting) (greeting, error) {
-	t := &transcript{secret: own.Secret, others: append([][]byte{own.AltSecret}, own.AlsoAccepted...)}
+	t := &transcript{secret: own.Secret, alt: own.AltSecret}
 	hello := make([]byte, len(magic)+nonceSize)
 	if _, err := io.ReadFull(c, hello[:len(magic)]); err != nil {
 		return greeting{}, err
@@ -154,10 +152,8 @@ func (t *transcript) receive(c io.Reader, side byte) (greeting, error) {
 	}
 	t.seen = append(append(t.seen, length[:]...), b[:n]...)
 	// The proof is checked before the greeting is looked at.
-	for _, other := range t.others {
-		if len(other) > 0 && !hmac.Equal(b[n:], t.proof(side)) {
-			t.secret = other
-		}
+	if len(t.alt) > 0 && !hmac.Equal(b[n:], t.proof(side)) {
+		t.secret = t.alt
 	}
 	if !hmac.Equal(b[n:], t.proof(side)) {
 		return greeting{}, errSecret

@@ -26,10 +26,10 @@ type Options struct {
 	Reload func() Credentials
 	// Self is asked at each handshake, since the cluster id comes later than the port.
 	Self func() Identity
-	// Admit judges a peer that proved itself; an error refuses it and tells it why.
+	// Admit judges a peer that has authenticated; an error refuses it and tells it why.
 	// Nil admits all. It must not block.
 	Admit func(kind Kind, peer, target Identity) error
-	// Greeted, if set, is told of each peer that proved itself, also of one that is then refused.
+	// Greeted, if set, is told of each peer that has authenticated, also of one that is then refused.
 	Greeted func(peer, target Identity)
 	// Referee, if set, is asked before the cluster ids are compared.
 	Referee Referee
@@ -51,10 +51,6 @@ type Credentials struct {
 	// AltSecret, unless empty, is accepted too while the secret is rotated. It is never dialled with.
 	AltSecret []byte
 	TLS       *tls.Config
-	// Fallback, unless empty, is dialled with when a peer refuses Secret. AlsoAccepted are accepted like
-	// AltSecret. Both are for the same secrets as other editors save them.
-	Fallback     []byte
-	AlsoAccepted [][]byte
 }
 
 func (o *Options) credentials() Credentials {
@@ -66,11 +62,11 @@ func (o *Options) credentials() Credentials {
 
 // Bounds of the port.
 const (
-	// proofTimeout is how long a connection may take to prove itself.
+	// proofTimeout is how long a connection may take to authenticate.
 	proofTimeout = time.Second
 	// dialTimeout bounds a dial with its lookup and its handshake.
 	dialTimeout = 2 * proofTimeout
-	// maxUnproven bounds the connections that have not proven themselves.
+	// maxUnproven bounds the connections that have not authenticated.
 	maxUnproven = 1024
 	// maxProven bounds the accepted connections of both kinds together; a node needs a
 	// dozen for each peer.

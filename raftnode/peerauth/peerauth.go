@@ -1,4 +1,4 @@
-// Package peerauth reads what nodes prove with that they belong together: the cluster secret
+// Package peerauth reads what nodes authenticate each other with: the cluster secret
 // or certificates. Changed files take effect for new connections, without a restart.
 package peerauth
 
@@ -40,7 +40,6 @@ func read(secretFile string, certs tlsconf.Files) (c mux.Credentials, err error)
 		if c.AltSecret, err = secret(secretFile + altSuffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return c, err
 		}
-		addSpellings(&c)
 	}
 	if certs.Cert != "" {
 		if c.TLS, err = certs.Read(); err != nil {
@@ -53,11 +52,14 @@ func read(secretFile string, certs tlsconf.Files) (c mux.Credentials, err error)
 
 // secret reads a secret, without the white space around it.
 func secret(path string) ([]byte, error) {
-	text, err := os.ReadFile(path)
+	raw, err := os.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("--cluster-secret-file: %w", err)
 	}
-	secret := bytes.TrimSpace(text)
+	if text, is := asText(raw); is {
+		return text, nil
+	}
+	secret := bytes.TrimSpace(raw)
 	if len(secret) < MinSecret {
 		return nil, fmt.Errorf("--cluster-secret-file %s: holds %d bytes, at least %d are needed "+
 			"(head -c 32 /dev/urandom | base64 > %s)", path, len(secret), MinSecret, path)
@@ -65,43 +67,10 @@ func secret(path string) ([]byte, error) {
 	return secret, nil
 }
 
-// addSpellings lets nodes whose files different editors saved reach each other. A node first dials with
-// the bytes of its file, which is all that a member of an earlier release accepts, and then with the
-// plain text. The marked form is accepted so that this usual case needs no second attempt.
-func addSpellings(c *mux.Credentials) {
-	if plain := plainSpelling(c.Secret); !bytes.Equal(plain, c.Secret) {
-		c.Fallback = plain
-	}
-	for _, secret := range [][]byte{c.Secret, c.AltSecret} {
-		if plain := plainSpelling(secret); len(plain) > 0 {
-			c.AlsoAccepted = append(c.AlsoAccepted, plain, append([]byte(input.Mark), plain...))
-		}
-	}
-}
-
-// plainSpelling leaves random bytes, which are no text, as they are.
-func plainSpelling(secret []byte) []byte {
-	if len(secret)%2 == 1 && bytes.HasPrefix(secret, []byte("\xfe\xff")) {
-		secret = append(bytes.Clone(secret), '\n') // half of a last line end in UTF-16 was trimmed
-	}
-	text, err := input.Text(secret)
-	if text = bytes.TrimSpace(text); err != nil || len(text) < MinSecret {
-		return bytes.TrimSpace(secret)
-	}
-	return text
-}
-
-// CheckSpelling returns an error if the secret file is text that earlier releases read as another
-// secret. A file that Load refuses gives none.
-func CheckSpelling(secretFile string) error {
-	own, err := secret(secretFile)
-	if err != nil || bytes.Equal(own, plainSpelling(own)) {
-		return nil
-	}
-	fault := "is UTF-16 or has CRLF between its lines"
-	if string(own) == input.Mark+string(plainSpelling(own)) {
-		fault = "begins with a byte order mark"
-	}
-	return fmt.Errorf("--cluster-secret-file %s %s, so nodes of earlier releases reach this one only if their file has the same bytes: "+
-		"once all are upgraded, save it as plain UTF-8 with LF", secretFile, fault)
+// asText gives the same secret whichever editor has saved the file. It refuses random bytes that only begin like
+// text, since decoding would lose some of them.
+func asText(raw []byte) (text []byte, is bool) {
+	text, err := input.Text(raw)
+	text = bytes.TrimSpace(text)
+	return text, err == nil && len(text) >= MinSecret && !bytes.ContainsAny(text, "\x00\ufffd")
 }

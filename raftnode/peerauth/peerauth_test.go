@@ -8,11 +8,10 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
-	"github.com/rollcall-io/rollcall/internal/text/input"
 	"github.com/rollcall-io/rollcall/raftnode/mux"
 )
 
-const plain = "a secret for tests only"
+const plain, mark = "a secret for tests only", "\ufeff"
 
 func fileOf(t *testing.T, content string) string {
 	path := filepath.Join(t.TempDir(), "secret")
@@ -45,10 +44,10 @@ func open(t *testing.T, content string) (m *mux.Mux, address string) {
 func TestSecret_EverySpellingReachesEveryOtherAndNoOtherSecret(t *testing.T) {
 	const text = plain + "\nsecond line\n"
 	wide := "\x00" + strings.Join(strings.Split(text, ""), "\x00")
-	spellings := []string{text, input.Mark + text, strings.ReplaceAll(text, "\n", "\r\n"), "\xfe\xff" + wide, "\xff\xfe" + wide[1:] + "\x00"}
+	spellings := []string{text, mark + text, strings.ReplaceAll(text, "\n", "\r\n"), "\xfe\xff" + wide, "\xff\xfe" + wide[1:] + "\x00"}
 	for _, dials := range spellings {
 		from, _ := open(t, dials)
-		for _, listens := range append(spellings, input.Mark+text+"!") {
+		for _, listens := range append(spellings, mark+text+"!") {
 			_, address := open(t, listens)
 			conn, err := from.Dial(t.Context(), mux.RPC, address, mux.Identity{})
 			if (err == nil) == strings.HasSuffix(listens, "!") {
@@ -61,21 +60,22 @@ func TestSecret_EverySpellingReachesEveryOtherAndNoOtherSecret(t *testing.T) {
 	}
 }
 
-func TestSecret_DialsAsEarlierReleasesDidAndNamesTheSpelling(t *testing.T) {
-	wide := "\x00" + strings.Join(strings.Split(plain+"\n", ""), "\x00")
-	for content, says := range map[string]string{
-		plain + "\r\n":                   "",
-		"\x81\xfe\x01 random \xc9 bytes": "",
-		input.Mark + plain:               "byte order mark",
-		"\xfe\xff" + wide:                "UTF-16",
-		"\xff\xfe" + wide[1:] + "\x00":   "UTF-16",
-		plain + "\r\n" + plain:           "CRLF",
+// Whatever its own file looks like, a node of 1.4.0 accepts the plain text, and dials with it at its second attempt.
+// Bytes that are no text it takes as they are.
+func TestSecret_IsThePlainTextOrElseTheBytes(t *testing.T) {
+	wide := "\x00" + strings.Join(strings.Split(plain+"\r\n", ""), "\x00")
+	const random, likeUTF16 = "\x81\xfe\x01 random\r \xc9 bytes", "\xff\xfe\x00\xd8 a lone surrogate, and more."
+	for content, want := range map[string]string{
+		plain + "\r\n":                 plain,
+		mark + plain:                   plain,
+		"\xfe\xff" + wide:              plain,
+		"\xff\xfe" + wide[1:] + "\x00": plain,
+		plain + "\r\n" + plain:         plain + "\n" + plain,
+		random + "\n":                  random,
+		likeUTF16:                      likeUTF16,
 	} {
-		if got := credentialsOf(t, content).Secret; string(got) != strings.TrimSpace(content) {
-			t.Errorf("%q dials with %q", content, got)
-		}
-		if err := CheckSpelling(fileOf(t, content)); (err == nil) != (says == "") || err != nil && !strings.Contains(err.Error(), says) {
-			t.Errorf("%q: %v, want %q", content, err, says)
+		if got := credentialsOf(t, content).Secret; string(got) != want {
+			t.Errorf("%q gives %q, want %q", content, got, want)
 		}
 	}
 }

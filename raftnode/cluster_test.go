@@ -15,6 +15,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
@@ -52,6 +53,10 @@ func newTestCluster(t testing.TB, n int, change func(i int, o *Options)) *testCl
 	}
 	for i := range n {
 		o := DefaultOptions()
+		o.Unchanged = func(command.Register) (command.Result, bool) { return command.Result{}, false }
+		o.OnBeats = func(context.Context, liveness.BeatBatch) (liveness.BeatAnswer, error) {
+			return liveness.BeatAnswer{}, registry.ErrNotLeader
+		}
 		o.NodeID, o.DataDir = fmt.Sprintf("n%d", i+1), filepath.Join(dir, fmt.Sprintf("n%d", i+1))
 		o.PeerAddr, o.BootstrapExpect = join[i], n
 		o.Listen, o.Dial = network.Listen, c.links.dialer(o.PeerAddr)

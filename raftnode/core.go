@@ -145,7 +145,7 @@ const (
 // restarts more often than Raft looks would otherwise never make one.
 func (c *core) snapshot(ctx context.Context) {
 	r := c.local.Raft()
-	if r == nil || logPositionOf(c.fsm).Applied() <= c.store.Snapshots.LastIndex() {
+	if r == nil || c.fsm.LogApplied() <= c.store.Snapshots.LastIndex() {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, snapshotWait)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -180,6 +181,16 @@ func (f *testFSM) WaitApplied(ctx context.Context, index uint64) error {
 			return registry.ErrTimeout
 		}
 	}
+}
+
+func (*testFSM) IndexOffset() uint64 { return 0 }
+
+func (*testFSM) SkipAhead(time.Time) uint64 { return 0 }
+
+func (f *testFSM) LogApplied() uint64 { return f.Applied() }
+
+func (f *testFSM) WaitLogApplied(ctx context.Context, index uint64) error {
+	return f.WaitApplied(ctx, index)
 }
 
 func (f *testFSM) ClusterID() string {

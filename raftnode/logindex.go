@@ -6,25 +6,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// offsetFSM is an FSM whose indexes lie ahead of Raft's, because restores have added an offset.
-// Results, reads and peers use the FSM's indexes. Only what names an entry to Raft leaves the
-// offset out.
-type offsetFSM interface {
-	IndexOffset() uint64
-	// LogApplied and WaitLogApplied are Applied and WaitApplied by Raft's indexes.
-	LogApplied() uint64
-	WaitLogApplied(ctx context.Context, logIndex uint64) error
-}
-
 // logPosition is the progress of an FSM by Raft's indexes.
-type logPosition struct{ fsm offsetFSM }
-
-func logPositionOf(fsm FSM) logPosition {
-	if f, has := fsm.(offsetFSM); has {
-		return logPosition{f}
-	}
-	return logPosition{withoutOffset{fsm}}
-}
+type logPosition struct{ fsm FSM }
 
 func (p logPosition) Offset() uint64 { return p.fsm.IndexOffset() }
 
@@ -38,15 +21,4 @@ func (p logPosition) WaitApplied(ctx context.Context, logIndex uint64) error {
 type appliedLog struct {
 	raft.LogStore
 	logPosition
-}
-
-// withoutOffset is an FSM that uses Raft's indexes.
-type withoutOffset struct{ FSM }
-
-func (withoutOffset) IndexOffset() uint64 { return 0 }
-
-func (f withoutOffset) LogApplied() uint64 { return f.Applied() }
-
-func (f withoutOffset) WaitLogApplied(ctx context.Context, logIndex uint64) error {
-	return f.WaitApplied(ctx, logIndex)
 }

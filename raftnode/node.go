@@ -9,6 +9,8 @@
 // over while the node still forwards, Stop ends the rest. Every goroutine belongs to
 // the Node's group and ends with Stop; those of a leader's term belong to the term and
 // end before the next one begins.
+//
+// This package and those below it are no API: any release may change them.
 package raftnode
 
 import (
@@ -100,7 +102,7 @@ func Open(opts Options, fsm FSM) (*Node, error) {
 	}
 	opts.fillIn()
 	n := &Node{
-		opts: opts, fsm: fsm, position: logPositionOf(fsm), log: opts.Log, m: newMetrics(opts.Metrics), local: &member.Local{}, done: make(chan struct{}),
+		opts: opts, fsm: fsm, position: logPosition{fsm}, log: opts.Log, m: newMetrics(opts.Metrics), local: &member.Local{}, done: make(chan struct{}),
 		faults: &faults{log: opts.Log, end: opts.Fatal, clustered: opts.clustered()},
 		clock:  clocks.New(opts.WallClock),
 	}

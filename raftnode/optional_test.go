@@ -1,9 +1,4 @@
 package raftnode
 
-import "github.com/rollcall-io/rollcall/fsm"
-
-// These are found by type assertion, which falls back silently when a signature changes.
-var (
-	_ offsetFSM                   = (*fsm.FSM)(nil)
-	_ interface{ ExitCode() int } = (*damagedError)(nil)
-)
+// The command line finds this method by a type assertion on the error.
+var _ interface{ ExitCode() int } = (*damagedError)(nil)

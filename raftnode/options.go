@@ -42,6 +42,11 @@ type FSM interface {
 	// reached an index, at most as long as ctx.
 	Applied() uint64
 	WaitApplied(ctx context.Context, index uint64) error
+	// IndexOffset is what restores have added to Raft's indexes. Results, reads and peers use the sum. Only what names
+	// an entry to Raft leaves the offset out, as LogApplied and WaitLogApplied do.
+	IndexOffset() uint64
+	LogApplied() uint64
+	WaitLogApplied(ctx context.Context, logIndex uint64) error
 	// ClusterID is empty until the command that sets it is applied.
 	ClusterID() string
 	// Digest is the digest of the state and the index at which it was taken.
@@ -125,7 +130,7 @@ type Options struct {
 	// client writes. Under MinFreeLead it also hands over to one with MinFreeLead. 0 switches each off.
 	MinFreeWrites, MinFreeLead uint64
 
-	// OnBeats handles a batch of beats on the leader.
+	// OnBeats handles a batch of beats on the leader. It is required.
 	OnBeats func(context.Context, liveness.BeatBatch) (liveness.BeatAnswer, error)
 	// QueryHandlers answer questions of other nodes, by topic; see Node.QueryPeers. A topic
 	// that is not there is refused.
@@ -136,7 +141,7 @@ type Options struct {
 	// they look for a leader again. It may call ProposeAsLeader, and is called concurrently.
 	BeforeWrite func(ctx context.Context, term uint64) error
 	// Unchanged answers a registration that would change nothing, refreshing its lease.
-	// It is asked on a leader whose leadership was checked. Nil: all go through the log.
+	// It is asked on a leader whose leadership was checked. It is required.
 	Unchanged func(command.Register) (command.Result, bool)
 	// Gate is asked by a leader before it proposes a client's command. Nil admits all.
 	Gate *admission.Gate

@@ -125,7 +125,7 @@ func (s *server) ReadIndex(ctx context.Context, _ *peerpb.ReadIndexRequest) (*pe
 // Beats hands a batch of beats to the leader's table.
 func (s *server) Beats(ctx context.Context, req *peerpb.BeatsRequest) (*peerpb.BeatsResponse, error) {
 	n := s.node
-	if n.leadership.leads() == 0 || n.opts.OnBeats == nil {
+	if n.leadership.leads() == 0 {
 		return &peerpb.BeatsResponse{NotLeader: true, Leader: n.observer.Load().Hint()}, nil
 	}
 	batch, err := peermsg.DecodeBeats(req)

@@ -71,7 +71,7 @@ func allowed(have uint32, cmd command.Command) error {
 	return nil
 }
 
-// VerifyLeader proves that this node leads: a majority said so after the call began.
+// VerifyLeader confirms that this node leads: a majority said so after the call began.
 // Callers that wait at the same time share one round. Errors: registry.ErrNotLeader,
 // registry.ErrTimeout when ctx ended first.
 func (n *Node) VerifyLeader(ctx context.Context) error { return n.reader.VerifyLeader(ctx) }
@@ -90,8 +90,6 @@ func (n *Node) SendBeats(ctx context.Context, batch liveness.BeatBatch) (livenes
 	switch {
 	case v.ID == "":
 		return liveness.BeatAnswer{}, registry.ErrNoLeader
-	case v.Self && n.opts.OnBeats == nil:
-		return liveness.BeatAnswer{}, registry.ErrNotLeader
 	case v.Self:
 		return n.opts.OnBeats(ctx, batch)
 	}

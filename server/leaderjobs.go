@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/rollcall-io/rollcall/server/internal/cleanup"
-	"github.com/rollcall-io/rollcall/server/internal/overrides"
 )
 
 // cleanEmptyServices is a leader's job: it removes services that had no instances for the configured time.
@@ -14,7 +13,7 @@ func (n *Node) cleanEmptyServices(ctx context.Context, term uint64) {
 
 // expireOverrides is a leader's job: it removes overrides at their time limit.
 func (n *Node) expireOverrides(ctx context.Context, term uint64) {
-	overrides.Expirer{
-		Due: n.state.Inspector().OverrideDue, Propose: n.raft.ProposeAsLeader, Now: n.raft.Now, Log: n.log,
-	}.Lead(ctx, term)
+	overrideExpirer{
+		due: n.state.Inspector().OverrideDue, propose: n.raft.ProposeAsLeader, now: n.raft.Now, log: n.log,
+	}.lead(ctx, term)
 }

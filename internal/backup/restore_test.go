@@ -31,18 +31,21 @@ type world struct {
 func newWorld(t *testing.T) *world {
 	w := &world{state: state.New()}
 	w.state.Globals.ClusterID = "c1"
-	w.Service = New(Options{State: w, Cluster: w, Memory: memory{}, Dir: t.TempDir(), Now: time.Now, Log: hclog.NewNullLogger()})
+	w.Service = New(Options{State: withoutFallbacks{w}, Cluster: w, Memory: memory{}, Dir: t.TempDir(), Now: time.Now, Log: hclog.NewNullLogger()})
 	return w
 }
 
-func (w *world) Capture() *state.Capture                     { return w.state.Capture() }
-func (*world) Configs() *config.View                         { return new(config.View) }
-func (*world) Service(registry.ServiceKey) *registry.Service { return nil }
-func (*world) Fallbacks() fallback.Rules                     { return fallback.Rules{} }
-func (*world) IsMirror(string) bool                          { return false }
-func (*world) WaitApplied(context.Context, uint64) error     { return nil }
-func (*world) ID() string                                    { return "n1" }
-func (*world) ReadIndex(context.Context) (uint64, error)     { return 0, nil }
+func (w *world) Capture() *state.Capture                 { return w.state.Capture() }
+func (*world) Configs() *config.View                     { return new(config.View) }
+func (*world) WaitApplied(context.Context, uint64) error { return nil }
+func (*world) ID() string                                { return "n1" }
+func (*world) ReadIndex(context.Context) (uint64, error) { return 0, nil }
+
+type withoutFallbacks struct{ *world }
+
+func (withoutFallbacks) Service(registry.ServiceKey) *registry.Service { return nil }
+func (withoutFallbacks) Fallbacks() fallback.Rules                     { return fallback.Rules{} }
+func (withoutFallbacks) IsMirror(string) bool                          { return false }
 
 func (w *world) Propose(_ context.Context, cmd command.Command) (command.Result, error) {
 	w.commands++

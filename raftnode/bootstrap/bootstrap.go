@@ -53,9 +53,6 @@ type Bootstrap struct {
 
 // New makes a Bootstrap. The error is one of the store.
 func New(opts Options) (*Bootstrap, error) {
-	if opts.Callers == nil {
-		opts.Callers = new(Callers)
-	}
 	b := &Bootstrap{opts: opts, process: identity.NewIncarnation()}
 	has, err := opts.Store.HasState()
 	if err != nil {
@@ -74,9 +71,6 @@ func (b *Bootstrap) Decided() bool { return b.decided.Load() }
 
 // Decide notes that the node runs Raft from now on.
 func (b *Bootstrap) Decide() { b.decided.Store(true) }
-
-// Reached is how many nodes were reached before Raft runs, this one included.
-func (b *Bootstrap) Reached() int { return len(b.reached.get()) }
 
 // Form decides how this node comes to run Raft, and returns when it may. A node that
 // has Raft state goes on with it, unless that is a first configuration that was never

@@ -15,7 +15,7 @@ const DiskInterval = 3 * time.Second
 // handOverInterval is how often a node with little space looks whether it leads.
 const handOverInterval = 100 * time.Millisecond
 
-// DiskOptions make a DiskSpace. All but Writable are needed.
+// DiskOptions make a DiskSpace. All are needed.
 type DiskOptions struct {
 	Dir string
 	// Under MinWrites bytes of free disk clients' writes are refused, under MinLead a
@@ -120,10 +120,8 @@ func (d *DiskSpace) handOver(ctx context.Context) bool {
 
 // successor is a voter that is above a threshold which this node is below. Among nodes that are
 // equally full, leadership would only go round.
-func (d *DiskSpace) successor() (to raft.Server, found bool) {
-	if d.opts.Writable != nil {
-		to, found = d.opts.Writable()
-	}
+func (d *DiskSpace) successor() (raft.Server, bool) {
+	to, found := d.opts.Writable()
 	if !found && d.Low() { // what fails next here is the vote, and with it the process
 		return d.opts.Roomier()
 	}

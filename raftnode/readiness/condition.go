@@ -97,15 +97,3 @@ func (t *Tracker) whyBehind() string {
 	}
 	return fmt.Sprintf("node is %v behind the leader", t.Lag().Round(lagUnit))
 }
-
-// countedEntry is the Entry of Options that have only Reached and Expect.
-type countedEntry struct {
-	reached func() int
-	expect  int
-}
-
-func (e countedEntry) Awaited() string {
-	return fmt.Sprintf("%d of %d nodes reached", max(1, e.reached()), max(1, e.expect))
-}
-
-func (countedEntry) Obstacle() string { return "" }

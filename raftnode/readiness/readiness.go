@@ -49,22 +49,19 @@ type Options struct {
 	// Members are the member records; Removed tells that the others refuse this node as removed.
 	Members func() roster.Roster
 	Removed func() bool
-	// Second, if set, returns an error once this node is known to be of a cluster that must not serve.
+	// Second returns an error once this node is known to be of a cluster that must not serve.
 	Second func() error
 	// LastRun is set for a node that was a member before this start. It asks the other members before it
 	// serves, and may serve stale reads if it finds no leader.
 	LastRun LastRun
-	// LoneRestore, if set, reports whether this node holds a restore that the cluster did not take.
+	// LoneRestore reports whether this node holds a restore that the cluster did not take.
 	LoneRestore func() bool
-	// Clock is compared with the voters' clocks; nil stands for the system's.
+	// Clock is compared with the voters' clocks.
 	Clock *clocks.Keeper
 	// ElectionTimeout is Raft's; 0 stands for one of at most a second.
 	ElectionTimeout time.Duration
-	// Entry explains a node that is starting. Without it, Reached says how many of the Expect nodes
-	// of a new cluster were reached.
-	Entry   Entry
-	Reached func() int
-	Expect  int
+	// Entry explains a node that is starting.
+	Entry Entry
 }
 
 // Tracker compares this node with the leader. Its methods are safe for concurrent use.
@@ -82,18 +79,6 @@ type Tracker struct {
 
 // New makes a tracker.
 func New(opts Options) *Tracker {
-	if opts.Second == nil {
-		opts.Second = func() error { return nil }
-	}
-	if opts.LoneRestore == nil {
-		opts.LoneRestore = func() bool { return false }
-	}
-	if opts.Entry == nil {
-		opts.Entry = countedEntry{opts.Reached, opts.Expect}
-	}
-	if opts.Clock == nil {
-		opts.Clock = clocks.New(time.Now)
-	}
 	t := &Tracker{opts: opts, started: time.Now()}
 	t.restart.asked.Store(opts.LastRun == nil)
 	return t

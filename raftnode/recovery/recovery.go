@@ -28,11 +28,10 @@ type FSM interface {
 	raft.FSM
 	// Refound gives the state another cluster id and drops its member records.
 	Refound(clusterID string)
-}
-
-// skipper is an FSM that can move its indexes and change stamps above those that clients of the lost
-// cluster have seen. It returns the index at which the log goes on.
-type skipper interface {
+	// IndexOffset is what restores have added to Raft's indexes.
+	IndexOffset() uint64
+	// SkipAhead moves the indexes and change stamps above those that clients of the lost cluster have seen.
+	// It returns the index at which the log goes on.
 	SkipAhead(now time.Time) (logIndex uint64)
 }
 
@@ -79,7 +78,7 @@ func Recover(dir string, state FSM, dryRun bool) (report Report, err error) {
 	}
 	if dryRun {
 		err = replay(s, state, report.Index)
-		report.Index += offsetOf(state)
+		report.Index += state.IndexOffset()
 		return report, err
 	}
 	if id.Cluster, err = succession.Begin(dir, id.Cluster, dropped); err != nil {
@@ -89,7 +88,7 @@ func Recover(dir string, state FSM, dryRun bool) (report Report, err error) {
 	if err := rewrite(s, &refounded{FSM: state, cluster: id.Cluster, now: report.Time}, self); err != nil {
 		return report, fmt.Errorf("recover %s: %w", dir, err)
 	}
-	report.Index += offsetOf(state)
+	report.Index += state.IndexOffset()
 	if err := identity.Save(dir, id); err != nil {
 		return report, err
 	}
@@ -157,9 +156,7 @@ type refounded struct {
 
 func (r *refounded) Snapshot() (raft.FSMSnapshot, error) {
 	r.Refound(r.cluster)
-	if s, can := r.FSM.(skipper); can {
-		r.logIndex = s.SkipAhead(r.now)
-	}
+	r.logIndex = r.SkipAhead(r.now)
 	return r.FSM.Snapshot()
 }
 

@@ -10,8 +10,8 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 )
 
-// patience bounds the wait for other members.
-const patience = time.Second
+// askTimeout bounds the wait for other members.
+const askTimeout = time.Second
 
 // Topic is one kind of question. Its methods are safe for concurrent use.
 type Topic[Q, A any] struct {
@@ -28,22 +28,14 @@ func (t Topic[Q, A]) All(ctx context.Context, q Q) []A {
 	return answers
 }
 
-// From is All, and also returns those of the expected members that gave no readable answer.
+// From returns the same answers, and those of the expected members that gave no readable one.
 func (t Topic[Q, A]) From(ctx context.Context, q Q, expected []string) (answers []A, unanswered []string) {
 	answers, unanswered = []A{t.Local(q)}, slices.Clone(expected)
-	for id, answer := range Others[A](ctx, t.Ask, t.Name, q, patience) {
+	for id, answer := range gather.Others[A](ctx, t.Ask, t.Name, q, askTimeout) {
 		answers = append(answers, answer)
 		unanswered = slices.DeleteFunc(unanswered, func(other string) bool { return other == id })
 	}
 	return answers, unanswered
-}
-
-// Others sends q through ask, which is as Topic.Ask, and returns by member the responses that arrive within
-// the timeout and can be decoded.
-func Others[A any](
-	ctx context.Context, ask func(context.Context, string, []byte) map[string][]byte, topic string, q any, timeout time.Duration,
-) map[string]A {
-	return gather.Others[A](ctx, ask, topic, q, timeout)
 }
 
 // Answer answers another member's question. It fails for one that cannot be read.

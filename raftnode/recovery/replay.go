@@ -8,16 +8,6 @@ import (
 	"github.com/rollcall-io/rollcall/raftnode/store"
 )
 
-// offsetter is an FSM that shows Raft's indexes with the offset that restores have added.
-type offsetter interface{ IndexOffset() uint64 }
-
-func offsetOf(state FSM) uint64 {
-	if o, has := state.(offsetter); has {
-		return o.IndexOffset()
-	}
-	return 0
-}
-
 // replay applies the newest snapshot and the log up to last, without changing the store.
 func replay(s *store.Store, state FSM, last uint64) error {
 	snapshots, err := s.Snapshots.List()

@@ -70,7 +70,7 @@ func (s *server) Propose(ctx context.Context, req *peerpb.ProposeRequest) (*peer
 	return resp, nil
 }
 
-// ProposeStream is Propose for one batch after the other.
+// ProposeStream proposes the batches of a stream, one after the other.
 func (s *server) ProposeStream(stream peerpb.Peer_ProposeStreamServer) error {
 	return transport.ServeCalls(stream, s.Propose)
 }
@@ -233,7 +233,7 @@ func (s *server) Term(context.Context, *peerpb.TermRequest) (*peerpb.TermRespons
 	return readindex.Term(s.node.local), nil
 }
 
-// TermStream is Term for one check after the other.
+// TermStream tells this node's term for each request of a stream.
 func (s *server) TermStream(stream peerpb.Peer_TermStreamServer) error {
 	return transport.ServeCalls(stream, s.Term)
 }

@@ -118,7 +118,7 @@ func (l *leader) healOwnAddress() {
 	}
 }
 
-// dropReplaced removes a server whose place a newcomer takes: the same id with the
+// dropReplaced removes a server that a newcomer replaces: the same id with the
 // incarnation of a disk that is gone, or another id at the address where the newcomer
 // has just answered. If the old one still runs elsewhere the newcomer is refused.
 func (l *leader) dropReplaced(ctx context.Context, old raft.Server, address raft.ServerAddress) error {

@@ -57,6 +57,14 @@ func backupOf(s *state.State) *Backup { return must(New(s.Capture(), "n1", "v1",
 
 func open(file []byte) (*File, error) { return Open(bytes.NewReader(file), int64(len(file))) }
 
+// withMirrorsOf is a cluster that has none of the source's own contents. A restore takes no mirror from a backup.
+func withMirrorsOf(source *state.State) *state.State {
+	live := state.New()
+	live.Globals.Level = codec.Level
+	live.Succeed(source, command.RestoreSwitch{}, noon.UnixMilli())
+	return live
+}
+
 // restore does what Apply does with an exact restore, and reads the result back from its snapshot.
 func restore(file *File, live *state.State) *state.State {
 	next, _, err := state.Read(file.Snapshot())
@@ -119,7 +127,7 @@ func TestOpen_ReadsTheReleasedFormat(t *testing.T) {
 func TestRestore_KeepsTheContentsAndTheClustersOwn(t *testing.T) {
 	for _, source := range released() {
 		source.SetMembers(roster.Roster{{ID: "lost", Address: "lost:1", Incarnation: "1", State: roster.Voter}})
-		live := state.New()
+		live := withMirrorsOf(source)
 		live.Index, live.Globals = 5_000_000_000, codec.Globals{ClusterID: "own", Level: codec.Level, DeletedStamp: 1 << 50}
 		live.SetMembers(roster.Roster{{ID: "here", Address: "here:1", Incarnation: "2", State: roster.Voter}})
 		file := must(open(bytesOf(backupOf(source).Write)))

@@ -2,16 +2,16 @@ package archive
 
 import (
 	"bytes"
+	"io"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/fsm/state"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-func countKinds(snapshot []byte) map[codec.RecordKind]int {
+func countKinds(snapshot io.Reader) map[codec.RecordKind]int {
 	counts := make(map[codec.RecordKind]int)
-	must(eachRecord(bytes.NewReader(snapshot), func(r record) error {
+	must(eachRecord(snapshot, func(r record) error {
 		counts[r.kind]++
 		return nil
 	}))
@@ -22,19 +22,23 @@ func countKinds(snapshot []byte) map[codec.RecordKind]int {
 // it, writes it again and restores it from a backup.
 func TestEveryRecordKind_PassesThroughSnapshotBackupAndRestore(t *testing.T) {
 	source := newest()
-	written := countKinds(bytesOf(source.Capture().Write))
-	live := state.New()
+	written := countKinds(bytes.NewReader(bytesOf(source.Capture().Write)))
+	live := withMirrorsOf(source)
 	live.Globals = codec.Globals{ClusterID: "own", Level: codec.Level}
 	file := must(open(bytesOf(backupOf(source).Write)))
-	restored := countKinds(bytesOf(restore(file, live).Capture().Write))
+	saved := countKinds(file.Snapshot())
+	restored := countKinds(bytes.NewReader(bytesOf(restore(file, live).Capture().Write)))
 
 	for _, kind := range codec.RecordKinds() {
 		info, want := kind.Info(), 0
 		if info.InBackup {
 			want = written[kind]
 		}
-		if written[kind] == 0 || restored[kind] != want {
-			t.Errorf("%s: %d records in the snapshot, %d after a restore, want %d", info.Name, written[kind], restored[kind], want)
+		if written[kind] == 0 || saved[kind] != want {
+			t.Errorf("%s: %d records in the snapshot, %d in the backup, want %d", info.Name, written[kind], saved[kind], want)
+		}
+		if info.InBackup && restored[kind] != want {
+			t.Errorf("%s: %d records after a restore, want %d", info.Name, restored[kind], want)
 		}
 	}
 }

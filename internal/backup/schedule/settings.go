@@ -26,7 +26,7 @@ type Settings struct {
 	Interval time.Duration
 	// Keep is how many backups of this cluster each target keeps, at least 1.
 	Keep int
-	// S3Addressing is as for target.NewS3With.
+	// S3Addressing is as for target.NewS3.
 	S3Addressing string
 }
 
@@ -52,7 +52,7 @@ func (s Settings) Targets() (map[string]Target, error) {
 		targets["dir"] = target.Dir(s.Dir)
 	}
 	if s.S3URL != "" {
-		s3, err := target.NewS3With(s.S3URL, s.S3Addressing)
+		s3, err := target.NewS3(s.S3URL, s.S3Addressing)
 		if err != nil {
 			return nil, fmt.Errorf("--backup-s3-url: %w", err)
 		}

@@ -26,11 +26,10 @@ type S3 struct {
 // NewS3 takes https://HOST/BUCKET[/PREFIX] and makes no request. Credentials come from
 // AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, the AWS credentials file, or the role of the
 // machine or pod, in this order. Errors do not repeat the address, which may hold a password.
-func NewS3(address string) (*S3, error) { return NewS3With(address, "") }
-
-// NewS3With is NewS3 with a style of addressing: "path" puts the bucket into the path, "virtual-host"
-// into the host name, and "auto" or "" leaves the choice to the library.
-func NewS3With(address, addressing string) (*S3, error) {
+//
+// The addressing "path" puts the bucket into the path, "virtual-host" into the host name, and "auto" or "" leaves the
+// choice to the library.
+func NewS3(address, addressing string) (*S3, error) {
 	return newS3(address, addressing, defaultSources(), nil)
 }
 

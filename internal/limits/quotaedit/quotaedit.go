@@ -59,7 +59,7 @@ type outcome struct {
 	Err     *registry.Error
 }
 
-// Propose is Cluster.Propose, with Keep allowed in a command.QuotaSet.
+// Propose commits a command. A command.QuotaSet may have Keep as a limit, which the leader replaces by the present one.
 func (e *Editor) Propose(ctx context.Context, cmd command.Command) (command.Result, error) {
 	set, ok := cmd.(command.QuotaSet)
 	if !ok {

@@ -100,7 +100,7 @@ type Sighting struct {
 	At int64 `json:",omitempty"`
 }
 
-// Dial is the place of a connection among those that one client makes in turn, as that client tells it.
+// Dial is the position of a connection among those that one client makes in turn, as that client tells it.
 type Dial struct {
 	// Session is random, and Number grows with each connection.
 	Session, Number uint64
@@ -161,9 +161,9 @@ type Consumer struct {
 // Confirms reports whether the consumer is certain to hold a list with all changes of want.
 func (c *Consumer) Confirms(want List) bool { return c.Holds.Has(want) && !c.Unconfirmed }
 
-// Current is Confirms for a display, which gives a new subscriber some seconds to acknowledge its first push.
+// Current reports whether a display shows the consumer as up to date. A new subscriber gets some seconds to acknowledge its first push.
 func (c *Consumer) Current(want List, now time.Time) bool {
-	return c.Confirms(want) || c.Holds.Has(want) && age(c.Holds.At, now) < ackPatience
+	return c.Confirms(want) || c.Holds.Has(want) && age(c.Holds.At, now) < ackTimeout
 }
 
 // Connected reports whether the consumer has a connection to the node that reports it, and to no other.

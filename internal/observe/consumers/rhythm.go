@@ -17,8 +17,8 @@ const (
 	burst = time.Second
 	// silentIntervals is how many of its intervals a consumer must miss to count as silent.
 	silentIntervals = 3
-	// ackPatience is how long a client in good order may need to acknowledge a push.
-	ackPatience = 5 * time.Second
+	// ackTimeout is how long a client in good order may need to acknowledge a push.
+	ackTimeout = 5 * time.Second
 )
 
 // Requests are the times of a poller's last requests, the newest first and then zeros.
@@ -140,9 +140,9 @@ func (c *Consumer) Overdue(behind time.Duration) bool {
 	case c.Why == Refused, c.Why == Denied, c.Why == Oversized, c.Why == OldList:
 		return true
 	case c.Why == Resubscribing, c.Why == Disconnected:
-		return behind > sdk.Of(c.Agent).Redo+ackPatience
+		return behind > sdk.Of(c.Agent).Redo+ackTimeout
 	case c.Connected():
-		return behind > ackPatience
+		return behind > ackTimeout
 	}
 	return behind > 2*c.Interval()
 }

@@ -15,7 +15,7 @@ import (
 // TopicTest asks the leader to send a test message to the webhook that the question names.
 const TopicTest = "webhook test"
 
-// testTimeout is shorter than the patience of the API and of the command line.
+// testTimeout is shorter than the timeouts of the API and of the command line.
 const testTimeout = 7 * time.Second
 
 // ErrNoSuchWebhook says that the leader's settings lack a webhook.

@@ -9,6 +9,8 @@
 // over while the node still forwards, Stop ends the rest. Every goroutine belongs to
 // the Node's group and ends with Stop; those of a leader's term belong to the term and
 // end before the next one begins.
+//
+// This package and those below it are no API: any release may change them.
 package raftnode
 
 import (
@@ -100,7 +102,7 @@ func Open(opts Options, fsm FSM) (*Node, error) {
 	}
 	opts.fillIn()
 	n := &Node{
-		opts: opts, fsm: fsm, position: logPositionOf(fsm), log: opts.Log, m: newMetrics(opts.Metrics), local: &member.Local{}, done: make(chan struct{}),
+		opts: opts, fsm: fsm, position: logPosition{fsm}, log: opts.Log, m: newMetrics(opts.Metrics), local: &member.Local{}, done: make(chan struct{}),
 		faults: &faults{log: opts.Log, end: opts.Fatal, clustered: opts.clustered()},
 		clock:  clocks.New(opts.WallClock),
 	}
@@ -245,7 +247,7 @@ func (n *Node) assembleWays() {
 		Log: appliedLog{n.store.Log, n.position}, Timeout: o.WriteTimeout, CheckTimeout: o.ElectionTimeout, Metrics: o.Metrics,
 	})
 	n.router = proposer.NewRouter(n.proposer, n.forwarder, proposer.RouterOptions{
-		State: n.fsm, Level: n.fsm.FeatureLevel, Observer: n.observer, Leads: n.leadership.leads, Verify: n.reader.VerifyLeader, Confirmed: n.reader.Confirmed,
+		State: n.fsm, Observer: n.observer, Leads: n.leadership.leads, Verify: n.reader.VerifyLeader, Confirmed: n.reader.Confirmed,
 		Full: n.disk.RefusesWrites, Visible: n.visible.Await, VisibleConfig: n.visible.AwaitResponsive, IndexOffset: n.position.Offset,
 		BeforeWrite: o.BeforeWrite, Unchanged: o.Unchanged, Gate: o.Gate, WriteTimeout: o.WriteTimeout, Metrics: ways, Tracer: o.Tracer,
 	})

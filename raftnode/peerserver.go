@@ -70,7 +70,7 @@ func (s *server) Propose(ctx context.Context, req *peerpb.ProposeRequest) (*peer
 	return resp, nil
 }
 
-// ProposeStream is Propose for one batch after the other.
+// ProposeStream proposes the batches of a stream, one after the other.
 func (s *server) ProposeStream(stream peerpb.Peer_ProposeStreamServer) error {
 	return transport.ServeCalls(stream, s.Propose)
 }
@@ -125,7 +125,7 @@ func (s *server) ReadIndex(ctx context.Context, _ *peerpb.ReadIndexRequest) (*pe
 // Beats hands a batch of beats to the leader's table.
 func (s *server) Beats(ctx context.Context, req *peerpb.BeatsRequest) (*peerpb.BeatsResponse, error) {
 	n := s.node
-	if n.leadership.leads() == 0 || n.opts.OnBeats == nil {
+	if n.leadership.leads() == 0 {
 		return &peerpb.BeatsResponse{NotLeader: true, Leader: n.observer.Load().Hint()}, nil
 	}
 	batch, err := peermsg.DecodeBeats(req)
@@ -233,7 +233,7 @@ func (s *server) Term(context.Context, *peerpb.TermRequest) (*peerpb.TermRespons
 	return readindex.Term(s.node.local), nil
 }
 
-// TermStream is Term for one check after the other.
+// TermStream tells this node's term for each request of a stream.
 func (s *server) TermStream(stream peerpb.Peer_TermStreamServer) error {
 	return transport.ServeCalls(stream, s.Term)
 }

@@ -17,8 +17,8 @@ const (
 	burst = time.Second
 	// silentIntervals is how many of its intervals a consumer must miss to count as silent.
 	silentIntervals = 3
-	// ackPatience is how long a client in good order may need to acknowledge a push.
-	ackPatience = 5 * time.Second
+	// ackTimeout is how long a client in good order may need to acknowledge a push.
+	ackTimeout = 5 * time.Second
 )
 
 // Requests are the times of a poller's last requests, the newest first and then zeros.
@@ -39,17 +39,17 @@ func (r *Requests) times() []int64 {
 	return r[:]
 }
 
-// joinRequests is what one node would know if it had served all. It is empty if a member of 1.1.0 has served some.
+// joinRequests is what one node would know if it had served all.
 //
 // Up to the time forgotten, requests can be missing, which would look like long pauses. An SDK polls evenly, so its
 // requests from back then count only if the later ones show no pause at all. A script's long pause may be real.
 func joinRequests(reports []Consumer, lapsed []int64, forgotten int64) (joined Requests) {
 	all := slices.Clone(lapsed)
 	for _, c := range reports {
-		if c.Requests[0] == 0 {
-			return joined
-		}
 		all = append(all, c.Requests.times()...)
+	}
+	if len(all) == 0 {
+		return joined
 	}
 	slices.Sort(all)
 	if !reports[0].pollsEvenly() {
@@ -140,9 +140,9 @@ func (c *Consumer) Overdue(behind time.Duration) bool {
 	case c.Why == Refused, c.Why == Denied, c.Why == Oversized, c.Why == OldList:
 		return true
 	case c.Why == Resubscribing, c.Why == Disconnected:
-		return behind > sdk.Of(c.Agent).Redo+ackPatience
+		return behind > sdk.Of(c.Agent).Redo+ackTimeout
 	case c.Connected():
-		return behind > ackPatience
+		return behind > ackTimeout
 	}
 	return behind > 2*c.Interval()
 }

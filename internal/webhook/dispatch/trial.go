@@ -15,7 +15,7 @@ import (
 // TopicTest asks the leader to send a test message to the webhook that the question names.
 const TopicTest = "webhook test"
 
-// testTimeout is shorter than the patience of the API and of the command line.
+// testTimeout is shorter than the timeouts of the API and of the command line.
 const testTimeout = 7 * time.Second
 
 // ErrNoSuchWebhook says that the leader's settings lack a webhook.
@@ -29,7 +29,7 @@ func (d *Dispatcher) Test(ctx context.Context, name string) (apiv1.WebhookTest, 
 	result, err := gather.Leader[*apiv1.WebhookTest](ctx, d.opts.Cluster.QueryLeader, TopicTest, gather.Raw(name))
 	switch {
 	case err != nil:
-		return apiv1.WebhookTest{}, registry.ErrNoLeader.Because("no leader that knows webhooks responds")
+		return apiv1.WebhookTest{}, registry.ErrNoLeader.Because("no leader responds")
 	case result == nil:
 		return apiv1.WebhookTest{}, ErrNoSuchWebhook
 	}
@@ -47,9 +47,6 @@ func (d *Dispatcher) AnswerTest(ctx context.Context, name []byte) ([]byte, error
 }
 
 func (d *Dispatcher) try(ctx context.Context, t *target) (problem string) {
-	if problem := d.levelProblem(); problem != "" {
-		return "nothing was sent: " + problem
-	}
 	to, err := t.Load()
 	if err != nil {
 		return err.Error()

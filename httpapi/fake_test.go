@@ -306,6 +306,10 @@ func (f *fake) patch(c command.Patch) *registry.Error {
 	if old == nil {
 		return registry.ErrInstanceNotFound
 	}
+	if c.Lasting {
+		f.lastingPatch(c, old)
+		return nil
+	}
 	in := *old
 	set(&in.Weight, c.Weight)
 	set(&in.Enabled, c.Enabled)
@@ -318,6 +322,27 @@ func (f *fake) patch(c command.Patch) *registry.Error {
 	}
 	f.edit(c.Key.Service, func(d *registry.Draft) { d.Put(&in) })
 	return nil
+}
+
+// editOf is a copy of the values that outlive an instance's registrations. The fake keeps them as an override.
+func editOf(in *registry.Instance) *registry.Override {
+	edit := new(registry.Override)
+	set(edit, in.Override())
+	return edit
+}
+
+func (f *fake) lastingPatch(c command.Patch, in *registry.Instance) {
+	edit := editOf(in)
+	if c.Named&command.FieldWeight != 0 {
+		edit.Weight = c.Weight
+	}
+	if c.Named&command.FieldEnabled != 0 {
+		edit.Enabled = c.Enabled
+	}
+	if c.Named&command.FieldMetadata != 0 {
+		edit.Metadata = *c.Metadata
+	}
+	f.override(c.Key, edit)
 }
 
 func set[T any](into *T, value *T) {
@@ -339,18 +364,24 @@ func (f *fake) merge(c command.MetadataBatch, r *command.Result) {
 		}
 		return len(c.Targets) == 0 && (c.Kind == registry.KindEphemeral) == in.Ephemeral
 	}
+	combine := registry.Metadata.Merge
+	if c.Delete {
+		combine = registry.Metadata.Without
+	}
 	for _, old := range s.Instances() {
 		if !wants(old) {
 			continue
 		}
-		in := *old
-		if c.Delete {
-			in.Metadata = in.Metadata.Without(c.Metadata)
-		} else {
-			in.Metadata = in.Metadata.Merge(c.Metadata)
+		r.Touched = append(r.Touched, registry.Target{Address: old.Address, Ephemeral: old.Ephemeral})
+		if c.Lasting {
+			edit := editOf(old)
+			edit.Metadata = combine(edit.Metadata, c.Metadata)
+			f.override(old.In(c.Service), edit)
+			continue
 		}
+		in := *old
+		in.Metadata = combine(in.Metadata, c.Metadata)
 		f.edit(c.Service, func(d *registry.Draft) { d.Put(&in) })
-		r.Touched = append(r.Touched, registry.Target{Address: in.Address, Ephemeral: in.Ephemeral})
 	}
 }
 

@@ -56,6 +56,8 @@ func TestPrometheusRoutes_ListWhatTheCallerMayRead(t *testing.T) {
 // withoutSessions completes a Reader to a native.State.
 type withoutSessions struct{ Reader }
 
+func (withoutSessions) FeatureLevel() uint32 { return 0 }
+
 func (withoutSessions) Session(string) (*registry.Session, bool) { return nil, false }
 
 // Prometheus drops its targets after an empty list, and keeps them after an error.

@@ -40,9 +40,7 @@ func (h drains) plan(c *rest.Call, q *planQuery) (apiv1.DrainPlan, error) {
 		return apiv1.DrainPlan{}, err
 	}
 	selects := func(_ registry.ServiceKey, in *registry.Instance) bool { return filter.matches(in) }
-	plan, err := planReport{API: h.API, call: c, Forecast: f, detail: true, room: maxShares, selects: selects}.build()
-	plan.OneLimit = !h.separatesDrains()
-	return plan, err
+	return planReport{API: h.API, call: c, Forecast: f, detail: true, room: maxShares, selects: selects}.build()
 }
 
 // weight is nil unless the query has a number.

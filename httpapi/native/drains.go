@@ -26,17 +26,6 @@ func (h drains) endpoints() []rest.Endpoint {
 	)
 }
 
-// leveled is what a State may offer besides.
-type leveled interface{ FeatureLevel() uint32 }
-
-func (a *API) hasLevel(level uint32) bool {
-	state, has := a.State.(leveled)
-	return has && state.FeatureLevel() >= level
-}
-
-// separatesDrains reports whether a drain has terms of its own, and any instance can have an edit.
-func (a *API) separatesDrains() bool { return a.hasLevel(command.LevelLastingEdits) }
-
 // DrainRef is the input of a drain or its undo.
 type DrainRef struct {
 	rest.InstanceRef
@@ -69,9 +58,6 @@ func (h drains) begin(c *rest.Call, in *putDrain) (apiv1.DrainResult, error) {
 		return h.step(c, in.Key(), terms)
 	}
 	return h.change(c, in.Key(), command.OverrideSet{KeepsValues: true}, func(old *registry.Override) (*registry.Override, string) {
-		if old != nil && !h.separatesDrains() {
-			drain.Reason = cmp.Or(drain.Reason, old.Reason)
-		}
 		return old.WithDrain(drain), apiv1.Drained
 	})
 }

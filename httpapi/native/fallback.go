@@ -8,7 +8,6 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/planner"
 )
@@ -49,9 +48,6 @@ type fallbackWaitQuery struct {
 func (h fallbacks) ruleFrom(c *rest.Call, q apiv1.FallbackQuery, sources []string) (*fallback.Rule, error) {
 	if err := onceEach(c, "namespace", "group"); err != nil {
 		return nil, err
-	}
-	if state, has := h.State.(leveled); !has || h.Fallbacks == nil || state.FeatureLevel() < command.LevelFallbacks {
-		return nil, needsLevel("fallbacks", command.LevelFallbacks)
 	}
 	return fallback.Parse(fallback.Scope(q), sources)
 }

@@ -102,7 +102,7 @@ func (h hostDrains) commit(c *rest.Call, f *InstanceFilter, drain command.HostDr
 		out.Items = append(out.Items, itemOf(key, old, next, drain.End))
 	}
 	drain.Keys = writable
-	if h.hasLevel(command.LevelHostDrains) {
+	if h.State.FeatureLevel() >= command.LevelHostDrains {
 		out.Result, err = c.Commit(drain)
 	} else {
 		out.Result, err = h.commitEach(c, drain)

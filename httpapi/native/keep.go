@@ -1,13 +1,11 @@
 package native
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/traffic/mirror"
 )
 
@@ -24,11 +22,6 @@ func (h links) keep(c *rest.Call, in *putKeep) (out apiv1.KeptMirror, err error)
 	span := time.Duration(in.Body.For)
 	if !mirror.MayKeepFor(span) {
 		return out, registry.Invalid("for", span.String(), mirror.KeepRange)
-	}
-	state, has := h.State.(leveled)
-	if !has || state.FeatureLevel() < command.LevelKeptMirrors {
-		return out, registry.ErrUnsupported.Because(fmt.Sprintf("kept mirrors need feature level %d, which the cluster reaches when every member "+
-			"is up and runs a release after 1.2.0 without --max-feature-level: see rollcall members", command.LevelKeptMirrors))
 	}
 	keep := mirror.Keep{Namespace: in.Namespace}
 	if span > 0 {

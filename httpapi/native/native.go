@@ -38,6 +38,7 @@ type State interface {
 	Switches() registry.Switches
 	Accounts() *account.Accounts
 	Session(id string) (*registry.Session, bool)
+	FeatureLevel() uint32
 }
 
 // Inspector reads overrides and the timeline, under the rules of State.

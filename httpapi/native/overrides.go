@@ -55,7 +55,7 @@ func (h overrides) get(c *rest.Call, in *rest.InstanceRef) (apiv1.Override, erro
 
 type putOverride struct {
 	InstanceChange
-	KeepDrain bool `query:"keepDrain" doc:"A drain in force stays as it is; the reason and time limit are those of the weight and metadata. Ignored below feature level 14."`
+	KeepDrain bool `query:"keepDrain" doc:"A drain in force stays as it is; the reason and time limit are those of the weight and metadata."`
 	Body      apiv1.OverrideSpec
 }
 
@@ -80,7 +80,6 @@ func (h overrides) put(c *rest.Call, in *putOverride) (apiv1.Result, error) {
 	if err := cmp.Or(err, registry.ValidateOverride(o)); err != nil {
 		return apiv1.Result{}, err
 	}
-	in.KeepDrain = in.KeepDrain && h.separatesDrains()
 	if in.KeepDrain && in.IfMatch == "" {
 		kept, err := drains(h).change(c, in.Key(), command.OverrideSet{KeepsEnabled: true}, func(old *registry.Override) (*registry.Override, string) {
 			return withDrain(o, old, true), ""
@@ -115,13 +114,10 @@ func endOf(spec apiv1.OverrideSpec, now time.Time) (int64, error) {
 
 type deleteOverride struct {
 	InstanceChange
-	Edit bool `query:"edit" doc:"Also undo the updates through the Nacos API. Needs feature level 14."`
+	Edit bool `query:"edit" doc:"Also undo the updates through the Nacos API."`
 }
 
 func (h overrides) delete(c *rest.Call, in *deleteOverride) (apiv1.Result, error) {
-	if in.Edit && !h.separatesDrains() {
-		return apiv1.Result{}, registry.ErrUnsupported.Because("undoing updates through the Nacos API needs feature level 14")
-	}
 	if err := respell(c, &in.InstanceRef, h.overrideIP); err != nil {
 		return apiv1.Result{}, err
 	}

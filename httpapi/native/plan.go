@@ -67,9 +67,7 @@ func (h plans) plan(c *rest.Call, in *postPlan) (out apiv1.DrainPlan, err error)
 		r.room = maxShares
 	}
 	r.selects = namedBy(changes)
-	out, err = r.build()
-	out.OneLimit = !h.separatesDrains()
-	return out, err
+	return r.build()
 }
 
 // namedBy returns the test of whether one of some changes replaces the override of an instance, even by the same.

@@ -2,7 +2,6 @@ package native
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"net/http"
 	"slices"
@@ -28,7 +27,7 @@ type QuotaState interface {
 // Quotas serves the quotas of namespaces and the state budget. All fields are required.
 type Quotas struct {
 	State QuotaState
-	// Level is the cluster's feature level.
+	// Level is not read.
 	Level func() uint32
 	// Budget is the smallest budget of all members, 0 for none, and whose it is. It bounds its wait.
 	Budget func(context.Context) (bytes int64, node string)
@@ -86,18 +85,8 @@ type patchQuota struct {
 
 // patch needs a quotaedit.Editor behind the call's writer, unless it names all limits.
 func (h Quotas) patch(c *rest.Call, in *patchQuota) (apiv1.Result, error) {
-	q := patched(in, apiv1.Quota{})
-	if err := q.Validate(); err != nil {
+	if err := patched(in, apiv1.Quota{}).Validate(); err != nil {
 		return apiv1.Result{}, err
-	}
-	// Not ErrUnsupported: as a 503 it would be repeated on every node.
-	level, needs, what := h.Level(), command.LevelOf(command.QuotaSet{Quota: q}), "quotas"
-	if q.ConfigBytes != 0 {
-		what = "quotas for configurations"
-	}
-	if level < needs {
-		return apiv1.Result{}, &apiv1.Error{Code: apiv1.CodeConflict, Message: fmt.Sprintf(
-			"%s need feature level %d, the cluster's is %d: upgrade all members and remove --max-feature-level", what, needs, level)}
 	}
 	const keep = quotaedit.Keep
 	return c.Commit(command.QuotaSet{Quota: patched(in, apiv1.Quota{Instances: keep, Services: keep, Bytes: keep, ConfigBytes: keep})})

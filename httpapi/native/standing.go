@@ -9,7 +9,6 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/security/auth"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 )
@@ -47,9 +46,6 @@ func (h standingDrains) selectorFrom(c *rest.Call, ref apiv1.SelectorQuery, anyO
 	if err := mayCover(c, &s, anyOf...); err != nil {
 		return nil, err
 	}
-	if h.Standing == nil || !h.hasLevel(command.LevelStandingDrains) {
-		return nil, needsLevel("standing drains", command.LevelStandingDrains)
-	}
 	return &s, nil
 }
 
@@ -72,11 +68,6 @@ func onceEach(c *rest.Call, names ...string) error {
 		}
 	}
 	return nil
-}
-
-func needsLevel(rules string, level int) error {
-	return registry.ErrUnsupported.Because(fmt.Sprintf("%s need feature level %d, which the cluster reaches "+
-		"when every member is up and runs a release after 1.1.0: see rollcall members", rules, level))
 }
 
 // room keeps the last quarter of each limit for those with wider permissions, so that one service's owner cannot block an evacuation.

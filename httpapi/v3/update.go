@@ -15,15 +15,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
-// leveled is what a Reader may offer besides.
-type leveled interface{ FeatureLevel() uint32 }
-
-// makesEdits reports whether updates become edits, which outlive the client's next registration as they do in Nacos 3.
-func (h *Instances) makesEdits() bool {
-	state, has := h.V2.Reader.(leveled)
-	return has && state.FeatureLevel() >= command.LevelLastingEdits
-}
-
 // update is PUT. Nacos resets the fields that it omits; here they stay.
 func (h *Instances) update(r *request.Context, key registry.ServiceKey) error {
 	spec, err := h.setNamed(r, key)
@@ -68,30 +59,14 @@ func (h *Instances) setNamed(r *request.Context, service registry.ServiceKey) (r
 	if err := form.UnlessBorrowed(r, key); err != nil {
 		return spec, err
 	}
-	set := func(o *registry.Override, weight *float64, enabled *bool, metadata registry.Metadata) {
-		if fields&command.FieldWeight != 0 {
-			o.Weight = weight
-		}
-		if fields&command.FieldEnabled != 0 {
-			o.Enabled = enabled
-		}
-		if fields&command.FieldMetadata != 0 {
-			o.Metadata = metadata
-		}
-	}
-	if !h.makesEdits() {
-		return spec, h.override(r.Context(), key, func(o *registry.Override, b beneath) {
-			o.Author = author(r)
-			set(o, b.weight(spec.Weight), b.enabled(spec.Enabled), b.metadata(spec.Metadata, spec.Metadata))
-		})
-	}
+	// Deployment hooks read an instance and send all of it back, which must not freeze the client's own metadata.
 	var edited registry.Metadata
 	if in := h.V2.Reader.Instance(key); in != nil && fields&command.FieldMetadata != 0 {
-		own := in.Registered().Spec
+		own := in.Registered().Metadata
 		if e := in.Edit(); e != nil { // a hidden key comes back only if the patch names it
-			own.Metadata = own.Metadata.Without(e.Removed)
+			own = own.Without(e.Removed)
 		}
-		edited = beneath{own: own}.metadata(spec.Metadata, spec.Metadata)
+		edited = spec.Metadata.Without(alsoIn(spec.Metadata, own))
 	}
 	if size := edited.Size(); size > registry.MaxOverrideMetadata {
 		return spec, registry.Invalid("metadata", fmt.Sprintf("%d bytes", size),
@@ -104,7 +79,15 @@ func (h *Instances) setNamed(r *request.Context, service registry.ServiceKey) (r
 		return spec, err
 	}
 	return spec, h.withdrawValues(r.Context(), service, []registry.Target{{Address: key.Address()}}, func(o *registry.Override) {
-		set(o, unlessGiven(o.Weight, spec.Weight), nil, alsoIn(o.Metadata, spec.Metadata))
+		if fields&command.FieldWeight != 0 {
+			o.Weight = unlessGiven(o.Weight, spec.Weight)
+		}
+		if fields&command.FieldEnabled != 0 && o.Drain == nil { // a Drain is an operator's
+			o.Enabled = nil
+		}
+		if fields&command.FieldMetadata != 0 {
+			o.Metadata = alsoIn(o.Metadata, spec.Metadata)
+		}
 	})
 }
 
@@ -127,15 +110,6 @@ func (h *Instances) batch(deletes bool) v2.ServiceHandler {
 }
 
 func (h *Instances) commitBatch(r *request.Context, c command.MetadataBatch) error {
-	if !h.makesEdits() {
-		combine, who := registry.Metadata.Merge, author(r)
-		if c.Delete {
-			combine = registry.Metadata.Without
-		}
-		return h.overrideEach(r.Context(), c.Service, c.Targets, func(o *registry.Override, b beneath) {
-			o.Metadata, o.Author = b.metadata(combine(o.Metadata, c.Metadata), c.Metadata), who
-		})
-	}
 	if _, err := h.V2.Writer.Propose(r.Context(), c); err != nil {
 		return err
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config/draft"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // DraftHint ends the refusal of a publish by a caller who may draft.
@@ -46,10 +45,6 @@ func (h handlers) createDraft(c *call, in *changeInput) (out apiv1.ConfigDraftRe
 		return out, err
 	}
 	stored, result, err := c.configs.Writer().Draft(c, p.state, config.Write{Author: c.Request.Origin, Reason: c.Request.Optional("reason", ""), Ops: ops})
-	if errors.Is(err, registry.ErrUnsupported) { // as a 503 it would be repeated on every node
-		err = rest.Errorf(apiv1.CodeConflict, "drafts need feature level %d, which the cluster reaches when every member is upgraded "+
-			"and none has --max-feature-level. Nothing was stored or published", command.LevelDrafts)
-	}
 	if err != nil {
 		return out, err
 	}

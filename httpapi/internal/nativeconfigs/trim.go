@@ -2,14 +2,12 @@ package nativeconfigs
 
 import (
 	"encoding/binary"
-	"errors"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 type usageInput struct {
@@ -77,8 +75,5 @@ func (handlers) trim(c *call, in *struct{ Body apiv1.ConfigTrim }) (apiv1.Result
 		return config.Op{Action: config.Trim, Key: config.Key(cut.ConfigKey), Through: cut.Through}
 	})
 	result, err := c.configs.Writer().Write(c, config.Write{Ops: ops})
-	if errors.Is(err, registry.ErrUnsupported) { // as a 503 it would be repeated on every node
-		err = rest.Errorf(apiv1.CodeConflict, "a trim needs feature level %d: upgrade all members and remove --max-feature-level", command.LevelHistory)
-	}
 	return apiv1.Result{Index: result.Index, Changed: result.Changed}, err
 }

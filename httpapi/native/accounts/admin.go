@@ -2,8 +2,6 @@ package accounts
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -11,7 +9,6 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
@@ -120,16 +117,7 @@ func (a *API) grantRole(c *rest.Call, in *grant) (apiv1.Result, error) {
 		return c.Commit(cmd)
 	}
 	if in.Role == account.RoleAdmin {
-		return setAdmin(c, in.User, true)
+		return c.Commit(command.AdminSet{User: in.User, Admin: true})
 	}
 	return c.Commit(command.RoleAdd{Binding: account.RoleBinding{Role: in.Role, User: in.User}})
-}
-
-func setAdmin(c *rest.Call, user string, admin bool) (apiv1.Result, error) {
-	result, err := c.Commit(command.AdminSet{User: user, Admin: admin})
-	if errors.Is(err, registry.ErrUnsupported) { // the status that older nodes give; a 503 would be repeated on every node
-		err = registry.Invalid("role", account.RoleAdmin,
-			fmt.Sprintf("changes only from feature level %d on: upgrade all members and remove --max-feature-level", command.LevelAdmins))
-	}
-	return result, err
 }

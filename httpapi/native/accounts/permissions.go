@@ -1,7 +1,6 @@
 package accounts
 
 import (
-	"errors"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
@@ -33,10 +32,6 @@ func (a *API) addPermission(c *rest.Call, in *permission) (apiv1.Granted, error)
 		warning = "Only configurations have drafts, and the permission matches none, so it only allows reading."
 	}
 	result, err := c.Commit(command.PermissionAdd{Permission: p})
-	if errors.Is(err, registry.ErrUnsupported) && strings.Contains(p.Action, "d") { // as a 503 it would be repeated on every node
-		err = rest.Errorf(apiv1.CodeConflict, "the action %s needs feature level %d, which the cluster reaches when every member is upgraded "+
-			"and none has --max-feature-level", p.Action, command.LevelDrafts)
-	}
 	return apiv1.Granted{Result: result, Warning: warning}, err
 }
 

@@ -36,7 +36,7 @@ type revocation struct {
 
 func (a *API) revokeRole(c *rest.Call, in *revocation) (out apiv1.Withdrawn, err error) {
 	if in.Role == account.RoleAdmin && in.User != "" {
-		out.Result, err = setAdmin(c, in.User, false)
+		out.Result, err = c.Commit(command.AdminSet{User: in.User, Admin: false})
 	} else {
 		out.Result, err = c.Commit(command.RoleRemove{Binding: account.RoleBinding(*in)})
 	}

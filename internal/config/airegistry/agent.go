@@ -12,7 +12,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // The registration types: a card is served with the live endpoints, or with its own url.
@@ -50,20 +49,6 @@ func agentID(name string) string {
 }
 
 func hashedID(name string) string { return fmt.Sprintf("____:%x", sha256.Sum256([]byte(name))) }
-
-// checkLevel refuses a hashed name and an escaped version while a member may run 1.1.0, which would not find their keys.
-func (s snapshot) checkLevel(x *index, version string) error {
-	const level = command.LevelStandingDrains
-	const needs = "needs feature level %d, which the cluster reaches when every member is up and runs a release after 1.1.0: see rollcall members"
-	switch {
-	case s.registry.cluster == nil || s.registry.cluster.FeatureLevel() >= level:
-	case x.id == hashedID(x.name):
-		return invalid("the name %q is too long for a key, and so "+needs, x.name, level)
-	case checkVersion(version) != nil:
-		return invalid("the version %q has more than letters, digits and . _ -, and so "+needs, version, level)
-	}
-	return nil
-}
 
 // longestID is the length beyond which an encoded name is hashed. A name that Nacos accepts keeps the key that it has
 // there, as long as any version fits behind it.
@@ -231,9 +216,6 @@ func (s snapshot) planCard(x *index, card Object, w AgentWrite) ([]config.Op, er
 	listed := x.detail(name)
 	if listed != nil && w.Mode == Release {
 		return nil, nil
-	}
-	if err := s.checkLevel(x, name); err != nil {
-		return nil, err
 	}
 	card, err := s.settleCard(x, card, w)
 	if err != nil {

@@ -27,13 +27,11 @@ type Services interface {
 	Service(registry.ServiceKey) *registry.Service
 }
 
-// Cluster is what the Services of a real node also have. Without it, only the instances that are present count as
-// drained, and no name is refused for an older member.
+// Cluster is what the Services of a real node also have. Without it, only the instances that are present count as drained.
 type Cluster interface {
 	standing.Source
 	// Override is nil if the key has none.
 	Override(registry.InstanceKey) *registry.Override
-	FeatureLevel() uint32
 }
 
 // Registry belongs to the code that proves callers; handlers get an Access. It is safe for concurrent use.

@@ -144,7 +144,7 @@ func (w Writer) Discard(ctx context.Context, v View, id uint64, by registry.Orig
 		return none, refusal
 	}
 	discard := draft.Change{Discard: id, Draft: config.Draft{Author: by.Clean(), Reason: config.CutReason(reason)}}
-	result, err := w.access.gate.via.Propose(ctx, discard.AtLevel(v.state.Level))
+	result, err := w.access.gate.via.Propose(ctx, discard)
 	return result, unlessGone(err)
 }
 

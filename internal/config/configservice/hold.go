@@ -124,7 +124,7 @@ func (s *Service) tendHold(ctx context.Context) {
 		case <-s.holdDue:
 		}
 		if s.replica.Configs() == nil {
-			continue // reaching the feature level is a reset
+			continue // the first state arrives as a reset
 		}
 		err := s.setHold(ctx)
 		if now := s.Protection(); now != logged {

@@ -9,7 +9,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -20,7 +19,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/parsecache"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // confirmTimeout bounds the wait for a read index. SDKs give up on a call after 3 s.
@@ -33,7 +31,7 @@ const DefaultCacheBytes = 32 << 20
 type Replica interface {
 	// Proposer commits what the service itself decides.
 	Proposer
-	// Configs is the applied state, nil below command.LevelConfigs. It does not block.
+	// Configs is the applied state, nil until this node has applied the start of the log. It does not block.
 	Configs() *config.View
 	// CatchUp returns once this node has applied every write that was acknowledged before the call.
 	// Callers that wait at the same time share one round trip.
@@ -124,15 +122,17 @@ func notNow(reason string) error { return unavailable{registry.ErrNotReady.Becau
 // Unavailable reports whether an error says that this node cannot tell what a key holds. The response
 // must send the client to its snapshot: HTTP 503 or gRPC errorCode 400, never 404 or 300. Such an
 // error is also a registry.ErrNotReady.
-func Unavailable(err error) bool { return errors.As(err, new(unavailable)) }
+func Unavailable(err error) bool {
+	_, is := errors.AsType[unavailable](err)
+	return is
+}
 
 var (
 	errDisabled = notNow("the configuration service is off on this node (--config-service=false)")
-	errLevel    = notNow(fmt.Sprintf("the configuration service needs feature level %d: upgrade all members, "+
-		"and start or remove those that rollcall status cannot reach", command.LevelConfigs))
+	errNoState  = notNow("this node has not caught up with the cluster yet")
 )
 
-// Available is nil unless the service is off, below its feature level or awaits an import. Protocols put its error before
+// Available is nil unless the service is off, has no state yet or awaits an import. Protocols put its error before
 // a refusal of credentials: a cluster that waits for its restore does not know its clients' accounts.
 func (s *Service) Available() error {
 	view, err := s.applied()
@@ -150,7 +150,7 @@ func (s *Service) applied() (*config.View, error) {
 	if v := s.replica.Configs(); v != nil {
 		return v, nil
 	}
-	return nil, errLevel
+	return nil, errNoState
 }
 
 // local is the state behind Access.Local.

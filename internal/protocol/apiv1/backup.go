@@ -48,7 +48,7 @@ type RestoreOptions struct {
 	// KeepAccounts says whether the cluster keeps its users, permissions, tokens and revocations. With nil it does
 	// so if the backup is its own and the restore is not Exact.
 	KeepAccounts *bool
-	// Exact also replaces what running clients have registered. Below feature level 9 every restore does.
+	// Exact also replaces what running clients have registered.
 	Exact bool
 	// IgnoreMemory restores a backup that does not fit the memory of every member.
 	IgnoreMemory bool

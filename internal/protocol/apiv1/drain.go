@@ -43,7 +43,6 @@ type DrainResult struct {
 type DrainPlan struct {
 	Services   []ServicePlan `json:"services"`
 	Incomplete []string      `json:"incomplete,omitempty" doc:"Why there may be more consumers."`
-	OneLimit   bool          `json:"oneLimit,omitempty" doc:"Below feature level 14, a drain shares its reason and time limit with the rest of the override."`
 	ListSwitches
 	Judgement
 }

@@ -112,6 +112,6 @@ type Override struct {
 	OverrideValues
 	Author   string    `json:"author,omitempty" doc:"The user or, without a login, the address."`
 	Since    time.Time `json:"since,omitzero"`
-	Drain    *Drain    `json:"drain,omitempty" doc:"Present for a drain from feature level 14 on."`
+	Drain    *Drain    `json:"drain,omitempty" doc:"Present for a drain, unless it was stored without terms of its own."`
 	Revision uint64    `json:"revision" doc:"For If-Match."`
 }

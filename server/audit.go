@@ -53,7 +53,7 @@ func (w recordedWriter) Propose(ctx context.Context, c command.Command) (command
 }
 
 func (n *Node) auditEndpoints() []rest.Endpoint {
-	return audit.SearchEndpoints(auditLogs{n}, n.raft.Now)
+	return audit.Endpoints(auditLogs{n}, n.raft.Now)
 }
 
 // otherMembers are the ids of the members that a query to all should hear from.
@@ -97,10 +97,7 @@ func (a auditLogs) local(ctx context.Context, s audit.Search) (audit.Found, erro
 
 // answer serves another member's search.
 func (a auditLogs) answer(ctx context.Context, question []byte) ([]byte, error) {
-	return gather.AnswerOrFail(question, "question about "+auditTopic, func(s audit.Search) (any, error) {
-		if s.Bytes == 0 {
-			return a.n.audit.Recent(s.Query), nil
-		}
+	return gather.AnswerOrFail(question, "question about "+auditTopic, func(s audit.Search) (audit.Found, error) {
 		return a.local(ctx, s)
 	})
 }

@@ -23,11 +23,11 @@ func TestGRPCWriter_RecordsChangesButNoRegistrations(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	records := n.audit.Recent(audit.Query{Limit: 2})
-	if len(records) != 1 {
-		t.Fatalf("records: %+v", records)
+	found, err := n.audit.Search(ctx, audit.Search{Limit: 2, Bytes: 1 << 20}, nil)
+	if err != nil || len(found.Records) != 1 {
+		t.Fatalf("records: %+v, %v", found.Records, err)
 	}
-	if r := records[0]; r.Request != "gRPC" || r.Action != "namespace.create" || r.Target != "dev" || r.Outcome != "ok" ||
+	if r := found.Records[0]; r.Request != "gRPC" || r.Action != "namespace.create" || r.Target != "dev" || r.Outcome != "ok" ||
 		r.User != "alice" || r.Address != "192.0.2.1" {
 		t.Errorf("record: %+v", r)
 	}

@@ -3,7 +3,6 @@ package audit
 import (
 	"cmp"
 	"context"
-	"slices"
 	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
@@ -38,12 +37,10 @@ func (in *listInput) search(now time.Time) (Search, error) {
 	cursor, badCursor := in.Before()
 	since, badSince := rest.Moment("since", in.Since, now)
 	until, badUntil := rest.Moment("until", in.Until, now)
-	s := Search{Query: Query{Filter: in.Filter, Before: cursor, Limit: in.Limit + 1}, Namespace: in.Namespace, Fold: in.Fold}
+	s := Search{Filter: in.Filter, Before: cursor, Limit: in.Limit + 1, Namespace: in.Namespace, Fold: in.Fold}
 	if err := cmp.Or(badCursor, badSince, badUntil); err != nil {
 		return s, err
 	}
-	// Earlier releases ignore Namespace. Each target in one has its id, so this spares them most other records.
-	s.Text = cmp.Or(s.Text, s.Namespace)
 	if in.Since != "" {
 		s.Since = positionAt(time.UnixMilli(since))
 	}
@@ -57,8 +54,8 @@ func (in *listInput) search(now time.Time) (Search, error) {
 	return s, nil
 }
 
-// SearchEndpoints serves GET /api/v1/audit.
-func SearchEndpoints(nodes Cluster, now func() time.Time) []rest.Endpoint {
+// Endpoints serves GET /api/v1/audit.
+func Endpoints(nodes Cluster, now func() time.Time) []rest.Endpoint {
 	list := func(c *rest.Call, in *listInput) (apiv1.AuditFeed, error) {
 		s, err := in.search(now())
 		if err != nil {
@@ -76,23 +73,6 @@ func SearchEndpoints(nodes Cluster, now func() time.Time) []rest.Endpoint {
 	}
 	op := rest.Get("/audit", "listAudit", "Search the changes or logins of all nodes, newest first", request.AdminReads)
 	return rest.Tagged("events", rest.JSON(op, list))
-}
-
-// Endpoints is SearchEndpoints for the records in memory alone. ask returns Recent of each node that answers, and
-// the ids of the other members.
-func Endpoints(ask func(context.Context, Query) ([][]apiv1.AuditRecord, []string)) []rest.Endpoint {
-	return SearchEndpoints(recentOnly(ask), time.Now)
-}
-
-type recentOnly func(context.Context, Query) ([][]apiv1.AuditRecord, []string)
-
-func (recentOnly) Size() int { return 1 }
-
-func (ask recentOnly) Search(ctx context.Context, s Search) (map[string]Found, []string) {
-	lists, unanswered := ask(ctx, s.Query)
-	all := slices.Concat(lists...)
-	slices.SortFunc(all, newestFirst)
-	return map[string]Found{"": {Records: all[:min(len(all), s.Limit)], End: &apiv1.AuditEnd{RecentOnly: true}}}, unanswered
 }
 
 func newestFirst(a, b apiv1.AuditRecord) int { return b.Time.Compare(a.Time) }

@@ -9,7 +9,7 @@ import (
 )
 
 func TestFold_TellsRefusedWritesApartByTheirTime(t *testing.T) {
-	s := newScan(Search{Query: Query{Limit: 10}, Bytes: 1000, Fold: true}, nil)
+	s := newScan(Search{Limit: 10, Bytes: 1000, Fold: true}, nil)
 	for i, age := range []time.Duration{0, time.Millisecond, failedWriteGap - time.Millisecond, failedWriteGap} {
 		s.take(&apiv1.AuditRecord{Time: start.Add(-age), Action: "config.publish", Target: fmt.Sprint("dev/G/", i), Outcome: "refused"}, 1)
 	}
@@ -22,7 +22,7 @@ func TestFold_TellsRefusedWritesApartByTheirTime(t *testing.T) {
 func TestMerge_MissesNoRecordThatAnotherNodeMadeDuringAFoldedWrite(t *testing.T) {
 	write := apiv1.AuditRecord{Time: second(9), Folded: &apiv1.FoldedRecords{Began: second(1), Counts: map[string]int{"config.publish": 2}}}
 	during := apiv1.AuditRecord{Time: second(5)}
-	feed := merge(Search{Query: Query{Limit: 2}}, map[string]Found{
+	feed := merge(Search{Limit: 2}, map[string]Found{
 		"n1": {Records: []apiv1.AuditRecord{write}},
 		"n2": {Records: []apiv1.AuditRecord{during}},
 	})

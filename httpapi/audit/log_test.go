@@ -2,6 +2,7 @@ package audit
 
 import (
 	"io"
+	"math"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -41,11 +42,11 @@ func TestLog_RotatesAndBoundsMemory(t *testing.T) {
 	if info, err := os.Stat(filepath.Join(dir, "audit.log")); err != nil || info.Size() > 1<<20 || info.Mode() != 0o600 {
 		t.Errorf("audit.log: %v, %v", info, err)
 	}
-	recent := l.Recent(Query{Limit: 100})
+	recent := newest(t, l, Search{Limit: 100})
 	if len(recent) != 20 {
 		t.Fatalf("%d records in memory, want the 20 that fit", len(recent))
 	}
-	if older := l.Recent(Query{Limit: 100, Before: position(recent[0])}); len(older) != 19 {
+	if older := newest(t, l, Search{Limit: 100, Before: position(recent[0])}); len(older) != 19 {
 		t.Errorf("a cursor among records of one instant leaves %d, want 19", len(older))
 	}
 }
@@ -56,7 +57,7 @@ func TestLog_TornLineCostsNoOtherRecord(t *testing.T) {
 		t.Fatal(err)
 	}
 	open(t, path, io.Discard).write(apiv1.AuditRecord{Action: "after"})
-	got := open(t, path, io.Discard).Recent(Query{Limit: 10})
+	got := newest(t, open(t, path, io.Discard), Search{Limit: 10})
 	if len(got) != 2 || got[0].Action != "after" || got[1].Action != "before" {
 		t.Errorf("after a restart: %+v", got)
 	}
@@ -79,7 +80,7 @@ func TestRecord_LostLeadershipIsNoRefusal(t *testing.T) {
 	w := Recorder{Log: open(t, filepath.Join(t.TempDir(), "audit.log"), io.Discard)}
 	for err, want := range map[error]string{registry.ErrUncertain: "unknown", registry.ErrNoLeader: "refused", nil: "ok"} {
 		w.Record(t.Context(), "member.remove", "n2", nil, nil, err)
-		if got := w.Log.Recent(Query{Limit: 1})[0].Outcome; got != want {
+		if got := newest(t, w.Log, Search{Limit: 1})[0].Outcome; got != want {
 			t.Errorf("%v: %s, want %s", err, got, want)
 		}
 	}
@@ -92,12 +93,12 @@ func TestLog_FloodOfLoginsIsBoundedAndDisplacesNoChange(t *testing.T) {
 		from := apiv1.Origin{Address: strconv.Itoa(address)}
 		l.write(apiv1.AuditRecord{Action: ActionLogin, Origin: from, Outcome: outcome})
 	}
-	logins := Query{Filter: Filter{Action: "auth"}, Limit: 10_000}
+	logins := Search{Filter: Filter{Action: "auth"}, Limit: 10_000}
 	l.write(apiv1.AuditRecord{Action: "switch.set"})
 	for range 1000 {
 		login(0, "refused")
 	}
-	if got := len(l.Recent(logins)); got != perAddressMinute {
+	if got := len(newest(t, l, logins)); got != perAddressMinute {
 		t.Errorf("%d records of one address, want %d", got, perAddressMinute)
 	}
 	for address := range 1000 {
@@ -108,7 +109,7 @@ func TestLog_FloodOfLoginsIsBoundedAndDisplacesNoChange(t *testing.T) {
 	l.now = func() time.Time { return later }
 	login(0, "refused")
 
-	got := open(t, path, io.Discard).Recent(logins)
+	got := newest(t, open(t, path, io.Discard), logins)
 	var skipped uint64
 	for _, r := range got {
 		skipped += r.Skipped
@@ -128,7 +129,18 @@ func TestLog_EscapesWhatATerminalWouldInterpret(t *testing.T) {
 	if line, _ := os.ReadFile(path); !strings.Contains(string(line), `订单\u009b31m\u202e\u007f\udb40\udc01`) {
 		t.Errorf("the file has %q", line)
 	}
-	if got := open(t, path, io.Discard).Recent(Query{Limit: 1}); len(got) != 1 || got[0].Reason != reason {
+	if got := newest(t, open(t, path, io.Discard), Search{Limit: 1}); len(got) != 1 || got[0].Reason != reason {
 		t.Errorf("read back as %+v", got)
 	}
+}
+
+// newest is the first page of a search.
+func newest(t *testing.T, l *Log, s Search) []apiv1.AuditRecord {
+	t.Helper()
+	s.Bytes = math.MaxInt
+	found, err := l.Search(t.Context(), s, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return found.Records
 }

@@ -15,22 +15,13 @@ func merge(s Search, found map[string]Found) (feed apiv1.AuditFeed) {
 	all := []apiv1.AuditRecord{}
 	for _, node := range slices.Sorted(maps.Keys(found)) {
 		f := found[node]
-		if n := len(f.Records); f.End != nil && f.End.RecentOnly && n > 0 {
-			switch last := position(f.Records[n-1]); {
-			case last < s.Since:
-				f.End = nil
-			case n >= s.Limit:
-				f.Stopped, f.End = last, nil
-			}
-		}
 		if f.End != nil {
 			f.End.Node = node
 			feed.Ends = append(feed.Ends, *f.End)
 		}
 		all, cut = append(all, f.Records...), max(cut, f.Stopped)
 	}
-	// Earlier releases ignore Since and Namespace.
-	all = slices.DeleteFunc(all, func(r apiv1.AuditRecord) bool { return position(r) < max(cut, s.Since) || !s.inNamespace(&r) })
+	all = slices.DeleteFunc(all, func(r apiv1.AuditRecord) bool { return position(r) < cut })
 	slices.SortStableFunc(all, newestFirst)
 	if len(all) >= s.Limit {
 		last, next := all[s.Limit-2], all[s.Limit-1]

@@ -47,7 +47,7 @@ func TestRecorder_FollowsThePolicy(t *testing.T) {
 		for i, policy := range policies {
 			w, node := newRecorder(t)
 			_, err := w.Propose(WithRequest(t.Context(), Request{Policy: policy}), tc.command)
-			if got := len(w.Log.Recent(Query{Limit: 2})); err != nil || node.proposed != 1 || got != tc.records[i] {
+			if got := len(newest(t, w.Log, Search{Limit: 2})); err != nil || node.proposed != 1 || got != tc.records[i] {
 				t.Errorf("%+v, policy %d: %d records, %d proposals, %v", tc.command, policy, got, node.proposed, err)
 			}
 		}
@@ -60,7 +60,7 @@ func TestRecorder_GRPCRegistrationsCostNoRecordAndNoAllocation(t *testing.T) {
 		command.Deregister{Kind: registry.KindPersistent}} {
 		node.proposed = 0
 		allocations := testing.AllocsPerRun(100, func() { _, _ = w.ProposeGRPC(t.Context(), c) })
-		if records := w.Log.Recent(Query{Limit: 1}); allocations != 0 || len(records) != 0 || node.proposed == 0 {
+		if records := newest(t, w.Log, Search{Limit: 1}); allocations != 0 || len(records) != 0 || node.proposed == 0 {
 			t.Errorf("%T: %v allocations, %d proposals, records %v", c, allocations, node.proposed, records)
 		}
 	}
@@ -75,7 +75,7 @@ func TestRecorder_WithoutAPolicyGoesByThePath(t *testing.T) {
 	} {
 		w, _ := newRecorder(t)
 		_, err := w.Propose(WithRequest(t.Context(), r), command.Register{Spec: registry.Spec{Ephemeral: true}})
-		if got := len(w.Log.Recent(Query{Limit: 2})); err != nil || got != want {
+		if got := len(newest(t, w.Log, Search{Limit: 2})); err != nil || got != want {
 			t.Errorf("%s %s: %d records, want %d: %v", r.Method, r.Path, got, want, err)
 		}
 	}

@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"math"
@@ -24,17 +23,23 @@ const (
 	maxReaders = 2
 )
 
-// Search asks a node for a page of its records. It travels between nodes as JSON, and earlier releases take it for
-// its Query.
+// Filter selects records; an empty field matches all.
+type Filter struct {
+	User   string `query:"user"`
+	Action string `query:"action" example:"override" doc:"The start of an action. Logins are listed only under auth."`
+	Text   string `query:"q" maxLength:"4096" doc:"Part of the target, the name of its namespace or the reason, in any case. * stands for any text."`
+}
+
+// Search asks a node for a page of its records. It travels between nodes as JSON.
 type Search struct {
-	Query
+	Filter
 	Namespace string
-	// Since is an inclusive bound of the time, like Before.
-	Since uint64
-	// Bytes ends the page once its records take that much in the file. It is 0 from earlier releases, which expect
-	// the result of Recent.
+	// Since is an inclusive and Before an exclusive bound of the time, in nanoseconds since 1970; 0 means none.
+	Since, Before uint64
+	Limit         int
+	// Bytes ends the page once its records take that much in the file.
 	Bytes int
-	// Fold makes one record of those of a write of several configurations. Earlier releases ignore it.
+	// Fold makes one record of those of a write of several configurations.
 	Fold bool
 }
 
@@ -46,16 +51,6 @@ type Found struct {
 	Stopped uint64
 	// End is set if the search has run out of records before it reached Since.
 	End *apiv1.AuditEnd
-}
-
-// UnmarshalJSON also reads the response of an earlier release, which is a list.
-func (f *Found) UnmarshalJSON(text []byte) error {
-	if bytes.HasPrefix(text, []byte("{")) {
-		type plain Found
-		return json.Unmarshal(text, (*plain)(f))
-	}
-	*f = Found{End: &apiv1.AuditEnd{RecentOnly: true}}
-	return json.Unmarshal(text, &f.Records)
 }
 
 // namespaceOf is the id with which a record's target begins, "" if it is about no namespace.
@@ -208,6 +203,16 @@ func (s *scan) read(path string, deadline time.Time) {
 	}
 	s.found.End = end
 }
+
+// journalOf is where a filter for an action looks. A flood of logins must not bury the changes.
+func (l *Log) journalOf(action string) *journal {
+	if strings.HasPrefix(action+".", accessPrefix) {
+		return &l.access
+	}
+	return &l.changes
+}
+
+func position(r apiv1.AuditRecord) uint64 { return uint64(r.Time.UnixNano()) }
 
 // positionAt is the position of a time, which is never 0.
 func positionAt(t time.Time) uint64 {

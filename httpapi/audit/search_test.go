@@ -3,7 +3,6 @@ package audit
 import (
 	"encoding/json"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -79,19 +78,19 @@ func descending(from, to, step int) (reasons string) {
 
 func TestSearch_ReadsTheKeptFiles(t *testing.T) {
 	l, path := filled(t, 90, 30_000)
-	if rotated, _ := rotatedFiles(path); len(rotated) < 3 || len(l.Recent(Query{Limit: 100})) > 50 {
+	if rotated, _ := rotatedFiles(path); len(rotated) < 3 || len(l.changes.recent) > 50 {
 		t.Fatalf("the log is too short: %v", rotated)
 	}
 	for name, c := range map[string]struct {
 		Search
 		want string
 	}{
-		"the oldest":     {Search{Query: Query{Filter: Filter{Text: "<0>"}}}, "<0>"},
+		"the oldest":     {Search{Filter: Filter{Text: "<0>"}}, "<0>"},
 		"all":            {Search{}, descending(89, 0, 1)},
 		"a namespace":    {Search{Namespace: "dev", Since: positionAt(second(70))}, descending(87, 72, 3)},
-		"its name":       {Search{Query: Query{Filter: Filter{Text: "开发 shop"}, Before: positionAt(second(9))}}, "<6><3><0>"},
-		"a shown target": {Search{Query: Query{Filter: Filter{Text: "Shop (dev)/G"}, Before: positionAt(second(2))}}, "<0>"},
-		"a range":        {Search{Query: Query{Before: positionAt(second(30))}, Since: positionAt(second(20))}, descending(29, 20, 1)},
+		"its name":       {Search{Filter: Filter{Text: "开发 shop"}, Before: positionAt(second(9))}, "<6><3><0>"},
+		"a shown target": {Search{Filter: Filter{Text: "Shop (dev)/G"}, Before: positionAt(second(2))}, "<0>"},
+		"a range":        {Search{Before: positionAt(second(30)), Since: positionAt(second(20))}, descending(29, 20, 1)},
 	} {
 		for _, l.readTime = range []time.Duration{0, time.Hour} {
 			c.Limit, c.Bytes = 8, 300_000
@@ -115,7 +114,7 @@ func TestSearch_SaysWhereTheRecordsEnd(t *testing.T) {
 	if err := os.WriteFile(rotated[0], []byte("\x00\x00\n"+`{"time":"20`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s := Search{Query: Query{Filter: Filter{Text: "<0>"}, Limit: 2}, Bytes: 1}
+	s := Search{Filter: Filter{Text: "<0>"}, Limit: 2, Bytes: 1}
 	want := []apiv1.AuditEnd{{Node: "n1", Oldest: timeAt(oldest)}}
 	if got, last := pages(t, s, alone(t, l)); got != "" || !slices.Equal(last.Ends, want) {
 		t.Errorf("got %q and %+v, want %+v", got, last.Ends, want)
@@ -130,24 +129,5 @@ func TestSearch_SaysWhereTheRecordsEnd(t *testing.T) {
 	}
 	if _, last := pages(t, s, alone(t, l)); len(last.Ends) != 1 || last.Ends[0].Error == "" {
 		t.Errorf("with a file that cannot be read: %+v", last.Ends)
-	}
-}
-
-func TestSearch_MergesTheListsOfEarlierReleases(t *testing.T) {
-	older, _ := filled(t, 30, 0)
-	newer := open(t, filepath.Join(t.TempDir(), "audit.log"), io.Discard)
-	newer.now = func() time.Time { return second(10) }
-	newer.write(apiv1.AuditRecord{Action: "quota.set", Target: "dev", Reason: "<quota>"})
-	got, last := pages(t, Search{Query: Query{Limit: 3}, Namespace: "dev", Bytes: 1 << 20}, func(s Search) map[string]any {
-		var q Query
-		if text, _ := json.Marshal(s); json.Unmarshal(text, &q) != nil {
-			t.Fatal("an earlier release cannot read the search")
-		}
-		found := alone(t, newer)(s)
-		found["n2"] = older.Recent(q)
-		return found
-	})
-	if got != descending(27, 12, 3)+"<quota>"+descending(9, 0, 3) || !slices.Contains(last.Ends, apiv1.AuditEnd{Node: "n2", RecentOnly: true}) {
-		t.Errorf("got %s and %+v", got, last.Ends)
 	}
 }

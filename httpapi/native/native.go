@@ -19,7 +19,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/registry/explain"
 	"github.com/rollcall-io/rollcall/internal/registry/liveness"
-	"github.com/rollcall-io/rollcall/internal/registry/notify"
 	"github.com/rollcall-io/rollcall/internal/registry/report"
 	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
@@ -52,7 +51,6 @@ type Inspector interface {
 
 // Roster lists the clients of all nodes that answer within its own time limit.
 type Roster interface {
-	Subscribers(ctx context.Context, q notify.SubscriberQuery, everywhere bool) []notify.Subscriber
 	Connections(context.Context, report.ConnectionQuery) []report.Connection
 }
 

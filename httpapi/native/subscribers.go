@@ -72,11 +72,6 @@ func (h subscribers) list(c *rest.Call, q *subscriberQuery) (apiv1.Subscribers, 
 		current := history.Assess(one, now)
 		add(one.Identity, subscriberRow{view.Consumer(*one, history.Service, current), one})
 	}
-	if census.Outdated {
-		for _, s := range h.Roster.Subscribers(c, ask.SubscriberQuery, true) {
-			add(consumers.Subscribed(s), subscriberRow{Subscriber: view.Subscriber(s)})
-		}
-	}
 	maps.DeleteFunc(rows, func(_ string, s subscriberRow) bool { return !fits(q.State, s.State) || !fits(q.App, s.Application) })
 	page, err := rest.Paginate(q.Paging, slices.Values(slices.Sorted(maps.Keys(rows))), rest.ByName,
 		func(key string) apiv1.Subscriber { return rows[key].withDifference(past) })

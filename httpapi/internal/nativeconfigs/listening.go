@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry"
@@ -42,7 +41,7 @@ func (h handlers) listening(c *call, in *listeningInput) (apiv1.ConfigWatches, e
 	}
 	out.Items = make([]apiv1.ConfigWatch, len(watches))
 	for i, w := range watches {
-		out.Items[i] = apiv1.ConfigWatch{ConfigKey: apiv1.ConfigKey(w.Key), App: w.App, Node: w.Node, Current: c.current(state, w)}
+		out.Items[i] = apiv1.ConfigWatch{ConfigKey: apiv1.ConfigKey(w.Key), App: w.App, Node: w.Node, Current: w.Current != nil && *w.Current}
 		if e, err := c.configs.Open(w.Key); err == nil {
 			out.Items[i].Missing = !state.Get(e).Live()
 		}
@@ -60,20 +59,4 @@ func clientAddress(text string) (string, error) {
 		return ip.WithZone("").String(), nil
 	}
 	return text, nil
-}
-
-// current reports whether a client holds what it is served. A member of an earlier release does not say, and
-// gives only the client's address.
-func (c *call) current(state configservice.View, w configservice.Listening) bool {
-	if w.Current != nil {
-		return *w.Current
-	}
-	e, err := c.configs.Open(w.Key)
-	if err != nil {
-		return false
-	}
-	if served := state.Get(e).For(&config.Client{Address: w.Address}); served != nil {
-		return served.MD5 == w.MD5
-	}
-	return w.MD5 == ""
 }

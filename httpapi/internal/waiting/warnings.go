@@ -104,7 +104,7 @@ func (r report) unseen() (warnings []string) {
 	if r.Current > 0 && r.Request.Removes() && slices.ContainsFunc(r.Request.Services, isDubboInterface) {
 		warnings = append(warnings, dubboDelays)
 	}
-	// Programs that were written for 1.1.0 show warnings, but do not know leftOut.
+	// For programs that show the warnings, but do not read leftOut.
 	if !r.Request.Removes() && slices.ContainsFunc(r.LeftOut, func(c waits.LeftOut) bool { return c.As == waits.Exited || c.As == waits.SingleRead }) {
 		warnings = append(warnings, "Pollers that have exited, or single reads by curl or a browser, were left out.")
 	}
@@ -129,7 +129,7 @@ func (r report) aboutMembers() (warnings []string) {
 	}
 	if len(r.Forgetful) > 0 {
 		warnings = append(warnings, "Clients that are reconnecting may be missing, and pollers that are shared, refused or gone may not be recognized. "+
-			"These members run 1.1.0, or have had too many connections end: "+strings.Join(r.Forgetful, ", ")+".")
+			"These members have had too many connections end: "+strings.Join(r.Forgetful, ", ")+".")
 	}
 	return warnings
 }

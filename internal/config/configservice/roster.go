@@ -49,7 +49,7 @@ type Listening struct {
 	Client  config.Client `json:"client"`
 	App     string        `json:"app,omitempty"`
 	// Current says whether the client holds what it is served. It is set in the response to a query by address,
-	// which has no Client, except by earlier releases.
+	// which has no Client.
 	Current *bool `json:"current,omitempty"`
 	// Node is left to the caller.
 	Node string `json:"node,omitempty"`
@@ -95,7 +95,7 @@ type Span struct {
 	// ended without an open notification.
 	Left       bool `json:"left,omitempty"`
 	Connection bool `json:"connection,omitempty"`
-	// Resumed says that a connection continues an earlier one of its process. Earlier releases never set it.
+	// Resumed says that a connection continues an earlier one of its process.
 	Resumed bool `json:"resumed,omitempty"`
 }
 

@@ -76,7 +76,7 @@ func (s *Search) Find(r Report) (out apiv1.Mistakes) {
 		out.Notes = append(out.Notes, "more clients or names are affected than are listed")
 	}
 	if len(r.Unheard) > 0 {
-		out.Notes = append(out.Notes, "the mistakes of clients at "+strings.Join(r.Unheard, ", ")+" are not known: no response, or an earlier release")
+		out.Notes = append(out.Notes, "the mistakes of clients at "+strings.Join(r.Unheard, ", ")+" are not known: no response")
 	}
 	return out
 }

@@ -42,7 +42,7 @@ type Report struct {
 	Silences map[string]time.Duration `json:",omitempty"`
 	// Cut says that there was more than a member keeps or reports.
 	Cut bool `json:",omitempty"`
-	// Unheard are the members without a report: they are down, or run an earlier release.
+	// Unheard are the members that have not responded.
 	Unheard []string `json:"-"`
 }
 

@@ -25,7 +25,7 @@ type Subscriber struct {
 	Node     string `json:"node,omitempty" doc:"The member that served it last."`
 	Link     string `json:"link,omitempty" doc:"In a propagation check, for a consumer of another cluster."`
 
-	State    string    `json:"state,omitempty" enum:"current,behind,unknown" doc:"unknown on a member of 1.0.0 or earlier."`
+	State    string    `json:"state,omitempty" enum:"current,behind,unknown" doc:"Nodes report only current and behind."`
 	Since    time.Time `json:"since,omitzero" doc:"When it got its list if it is current, and when the service changed if it is behind."`
 	Reason   string    `json:"reason,omitempty" enum:"no_acknowledgement,postponed,refused,oversized,poll_due,disconnected,denied,resubscribing,keeps_old_list,several_processes,instance_served" doc:"Why it is behind."`
 	Revision uint64    `json:"revision,omitempty" doc:"Its list has all changes up to this log index."`

@@ -104,7 +104,7 @@ type AuditFeed struct {
 type AuditEnd struct {
 	Node       string    `json:"node"`
 	Oldest     time.Time `json:"oldest,omitzero" doc:"The oldest record that it keeps; absent if it has none."`
-	RecentOnly bool      `json:"recentOnly,omitempty" doc:"It runs an earlier release, which searches only its newest 2 MiB."`
+	RecentOnly bool      `json:"-"` // never set
 	Error      string    `json:"error,omitempty" doc:"Why its older records were not read."`
 }
 

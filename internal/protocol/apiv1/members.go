@@ -1,8 +1,6 @@
 package apiv1
 
-import (
-	"time"
-)
+import "time"
 
 // Members lists all members, removed ones included, as the answering node sees them.
 type Members struct {
@@ -20,7 +18,7 @@ type Member struct {
 	Voter        bool      `json:"voter" doc:"Whether it votes now; differs from state during a change."`
 	Reachable    bool      `json:"reachable"`
 	Healthy      bool      `json:"healthy" doc:"It answers, is ready (a learner: but for its vote), knows a leader and lags at most 500 entries."`
-	Condition    string    `json:"condition,omitempty" doc:"starting, serving, stale, left_behind or removed; absent if it does not answer or runs an older version."`
+	Condition    string    `json:"condition,omitempty" doc:"starting, serving, stale, left_behind or removed; absent if it does not answer."`
 	Version      string    `json:"version"`
 	FeatureLevel uint32    `json:"featureLevel" doc:"The highest that it agrees to; 0 when unknown."`
 	Lag          uint64    `json:"lag" doc:"Log entries that it is behind the answering node."`

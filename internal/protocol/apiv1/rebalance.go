@@ -34,7 +34,7 @@ type Rebalance struct {
 	Plan      RebalancePlan `json:"plan,omitzero"`
 	Asked     int           `json:"asked" doc:"How often a client was asked to move, or was disconnected."`
 	Nodes     []NodeShare   `json:"nodes" doc:"The members that take part, by id."`
-	LeftOut   []string      `json:"leftOut,omitempty" doc:"Members that are down, take no connections or run an older version."`
+	LeftOut   []string      `json:"leftOut,omitempty" doc:"Members that are down or take no connections."`
 }
 
 // NodeShare is the number of gRPC connections of one member, at the start of a Rebalance and at its last look.

@@ -105,9 +105,6 @@ export class Cluster {
     );
     await this.startAll();
     if (auth) await this.#logIn();
-    // Configurations begin at feature level 8.
-    if (flags?.['config-service'] !== false)
-      await expect.poll(async () => (await this.call('GET /status')).featureLevel).toBeGreaterThanOrEqual(8);
     await this.sync();
   }
 

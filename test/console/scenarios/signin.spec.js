@@ -12,7 +12,6 @@ const config = { group: 'DEFAULT_GROUP', dataId: 'app.properties' };
 const pageOf = (site, namespace) => `${site}/ui/config?namespace=${namespace}&dataId=${config.dataId}`;
 
 test.beforeAll(async ({ cluster }) => {
-  await expect.poll(async () => (await cluster.call('GET /status')).featureLevel).toBeGreaterThanOrEqual(12);
   for (const team of teams) {
     await cluster.publish({ ...config, namespace: team, content: 'editors=none' });
     await cluster.call('PUT /permission', { role: team, resource: `${team}:*:config/*`, action: 'rw' });

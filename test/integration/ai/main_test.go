@@ -46,9 +46,6 @@ func run(t *testing.T, nodes int, tweak func(*server.Options), test func(*testin
 
 func start(t testing.TB, nodes int, tweak func(*server.Options)) world {
 	c := cluster.StartCalm(t, nodes, tweak)
-	for _, m := range c.Members() {
-		c.Until("the feature level of configurations", func() bool { return m.Node.State().Configs() != nil })
-	}
 	return world{t: t, cluster: c}.at(c.Leader())
 }
 

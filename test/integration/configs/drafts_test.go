@@ -38,7 +38,6 @@ func startTeam(t *testing.T, size int, tweak func(*server.Options)) team {
 
 func teamOf(t *testing.T, size int, tweak func(*server.Options)) team {
 	m := startTeam(t, size, tweak)
-	m.nodes.Until("the level of drafts", func() bool { return m.admin.node.Node.State().FeatureLevel() >= command.LevelDrafts })
 	m.dev, m.reader = m.hire("dev", "rd"), m.hire("reader", "r")
 	m.lead, m.peer = m.hire("lead", "rda"), m.hire("peer", "rda")
 	m.admin.put("a.yaml", "pool: 1")

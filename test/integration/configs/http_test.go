@@ -39,14 +39,9 @@ const (
 	noWait  = "Long-Pulling-Timeout-No-Hangup: true"
 )
 
-// start returns a cluster that has reached the feature level of configurations.
 func start(t *testing.T, nodes int, tweak func(*server.Options)) *cluster.Cluster {
 	t.Helper()
-	c := cluster.Start(t, nodes, tweak)
-	for _, m := range c.Members() {
-		c.Until("the feature level of configurations", func() bool { return m.Node.State().Configs() != nil })
-	}
-	return c
+	return cluster.Start(t, nodes, tweak)
 }
 
 // client talks to one node. Its group is its test's own.

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
@@ -71,7 +70,6 @@ func TestPorts_OneRuleInEveryCall(t *testing.T) {
 func TestAddresses_OneRuleInEveryCall(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		c := cluster.Start(t, 3, nil)
-		c.Until("the feature level of brackets", func() bool { return c.Leader().Node.State().FeatureLevel() >= command.LevelClaims })
 		for name, n := range throughBoth(c) {
 			for ip, want := range map[string]int{
 				"2001:db8::1": 200, "::ffff:10.1.0.1": 200, "::": 200, "fe80::1%eth0": 200, "host-a.internal": 200, "10.1.0.1": 200,

@@ -119,10 +119,6 @@ function Gaps({ unanswered, ends = [] }: Feed) {
   const notes = [
     unanswered && `${t('The records of these nodes are missing, as they do not answer:')} ${unanswered.join(', ')}`,
     ...ends.map(({ node, error }) => error && t('Records of {node} may be missing: {error}', { node, error })),
-    ...ends.map(
-      ({ node, recentOnly }) =>
-        recentOnly && t('{node} runs an earlier release, which searches only its newest records.', { node }),
-    ),
   ];
   return notes.map(
     (note) =>

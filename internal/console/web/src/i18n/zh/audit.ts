@@ -4,8 +4,6 @@ export default {
   'Discarding of a draft': '废弃草稿',
   'The records of these nodes are missing, as they do not answer:': '以下节点无响应，缺少其记录：',
   'Records of {node} may be missing: {error}': '{node} 的记录可能不完整：{error}',
-  '{node} runs an earlier release, which searches only its newest records.':
-    '{node} 运行的是旧版本，只能搜索其最近的记录。',
   'Searched back to {time}. The next page goes on from there.': '已搜索至 {time}，下一页将继续搜索更早的记录。',
   'Searched back to the oldest kept records: {times}.': '已搜索至保留的最早记录：{times}。',
   'Who changed what, and why.': '谁改了什么，以及原因。',

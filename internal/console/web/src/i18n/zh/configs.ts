@@ -15,8 +15,6 @@ export default {
   Size: '大小',
   'The configuration service is off: this node runs with --config-service=false.':
     '配置服务已关闭：此节点以 --config-service=false 运行。',
-  'Configurations need feature level 8. Finish the upgrade of all nodes.':
-    '配置服务需要功能级别 8。请先完成所有节点的升级。',
 
   Content: '配置内容',
   'Formal content': '正式内容',

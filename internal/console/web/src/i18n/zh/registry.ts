@@ -122,8 +122,6 @@ export default {
   'Dubbo ignores weights, so only a drain stops its calls.': 'Dubbo 不遵循权重，只有下线才能停止对它的调用。',
   'The plan could not be read. This change may leave a service without an available instance.':
     '无法获取计划。此变更可能使服务没有可用实例。',
-  'Until all nodes are upgraded, a drain shares its reason and time limit with the override.':
-    '所有节点升级之前，下线与手动调整共用同一个原因和有效期。',
   'A weight is relative to the others. The Nacos SDKs obey weights when they pick an instance, Spring Cloud only with its Nacos load balancer, and Dubbo does not.':
     '权重是相对值。Nacos SDK 选择实例时遵循权重；Spring Cloud 仅在启用 Nacos 负载均衡器时遵循；Dubbo 不遵循。',
   'These instances are still disabled: {names}': '以下实例仍处于禁用状态：{names}',

@@ -320,7 +320,7 @@ const patterns: [RegExp, string][] = [
   ],
   [
     /^Clients that are reconnecting may be missing[^:]*: /,
-    '可能遗漏正在重连的客户端，因为以下成员运行 1.1.0 或断开的连接过多：',
+    '可能遗漏正在重连的客户端，因为以下成员断开的连接过多：',
   ],
   [/^the service or its consumers changed during the last look$/, '服务或其消费者在上次检查期间发生了变化'],
   [
@@ -338,10 +338,6 @@ const patterns: [RegExp, string][] = [
   [/^the clients of (.+) are not known: .*/, '无法得知 $1 上的客户端：节点无响应，或其版本不支持上报'],
   [/^the clients could not be counted$/, '无法统计客户端'],
   [/^(\S+) has more clients than it can report$/, '$1 的客户端过多，无法全部上报'],
-  [
-    /^services that are down are found only from feature level (\d+) on.*/,
-    '功能级别达到 $1 后才能发现不可用的服务：请升级所有成员',
-  ],
   [/^(\S+) is not ready, so its lists may be old$/, '$1 未就绪，其列表可能已过时'],
   [
     /^(\S+) restarted (\S+) ago, and its consumers may need another (\S+) to come back$/,
@@ -398,9 +394,7 @@ const patterns: [RegExp, string][] = [
     /^(.+) may not change all that this standing drain can cover, (.+): narrow.*/,
     '$1 无权修改该下线规则可能涵盖的全部服务（$2）：请限定分组或服务，或联系管理员',
   ],
-  [/.*standing drains need feature level (\d+).*/, '下线规则需要功能级别 $1：所有成员都须在线，且版本高于 1.1.0'],
   [/.*namespace holds (\d+) standing drains$/, '该命名空间还有 $1 条下线规则'],
-  [/.*fallbacks need feature level (\d+).*/, '回退规则需要功能级别 $1：所有成员都须在线，且版本高于 1.1.0'],
   [/.*?(\S+) has a fallback: remove it first.*/, '$1 还有回退规则：请先移除'],
   [
     /.*service (?:falls back to|is borrowed from) (.+) by a (?:rule|fallback).*/,

@@ -7,7 +7,5 @@ export function explainOutage<T>(query: { data: T | undefined; error: Error | nu
   const outage = (message: string) => ({ data: undefined, error: new Error(message) });
   if (cause.includes('--config-service'))
     return outage(t('The configuration service is off: this node runs with --config-service=false.'));
-  if (cause.includes('feature level'))
-    return outage(t('Configurations need feature level 8. Finish the upgrade of all nodes.'));
   return query;
 }

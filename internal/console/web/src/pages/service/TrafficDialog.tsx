@@ -70,9 +70,6 @@ export function TrafficDialog({ target, planned, repair, invalid, children, ...f
         <Switches plan={plan} />
         {!plan && !error && <Loading />}
         <Incomplete reasons={plan?.incomplete} />
-        {plan?.oneLimit && (
-          <Hint>{t('Until all nodes are upgraded, a drain shares its reason and time limit with the override.')}</Hint>
-        )}
         <Hint>
           {t(
             'A weight is relative to the others. The Nacos SDKs obey weights when they pick an instance, Spring Cloud only with its Nacos load balancer, and Dubbo does not.',

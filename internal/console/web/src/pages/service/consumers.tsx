@@ -175,8 +175,7 @@ function useSubscribers(filter: QueryOf<'/subscribers'>, everyMs?: number) {
 /** "12 of 16 consumers current", which leads to their list. It shares its request with that list. */
 export function CurrentConsumers({ name }: { name: ServiceKey }) {
   const { data, error } = useApi('/subscribers', { ...name, limit: maxRows });
-  // A member of an earlier release, behind the same proxy, does not count them.
-  if (data?.current === undefined) return null;
+  if (!data) return null;
   const counts = { n: formatCount(data.current), total: formatCount(data.total) };
   const text = [
     data.total === 0

@@ -131,7 +131,7 @@ export async function drain(instance: Instance, spec: Schemas['DrainSpec'], reas
       undo: async () => ({ instance, kept: true }),
     };
   const undo = async () => {
-    // Ending the drain would bring back neither an enabled=true, nor the terms that it replaced below feature level 14.
+    // Ending the drain would not bring back an enabled=true.
     if (before?.enabled || !override?.drain) {
       await write(instance, specOf(before), revisionOf(override), t('Undo'));
       return { instance };

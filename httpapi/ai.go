@@ -8,8 +8,6 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/internal/aiapi"
-	"github.com/rollcall-io/rollcall/httpapi/internal/nativeai"
-	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config/airegistry"
 	"github.com/rollcall-io/rollcall/internal/registry"
@@ -22,8 +20,8 @@ import (
 var aiRoute = regexp.MustCompile(`/v3/(admin|client|console)/ai(/|$)`)
 
 // lacksAIRoute reports whether a path belongs to a part of the AI registry that is not served.
-func (s *Server) lacksAIRoute(path string) bool {
-	return aiRoute.MatchString(path) && (s.configs == nil || !aiapi.Served.MatchString(path))
+func lacksAIRoute(path string) bool {
+	return aiRoute.MatchString(path) && !aiapi.Served.MatchString(path)
 }
 
 // noAIRoute responds 501, because SDKs take a 404 for an item that is not published yet, and try
@@ -39,27 +37,8 @@ func noAIRoute(r *request.Context) error {
 
 func isAIPath(path string) bool { return strings.HasPrefix(path, aiapi.Prefix) }
 
-// newAICallers is nil without the configuration service.
 func (s *Server) newAICallers() aiapi.Callers {
-	if s.configs == nil {
-		return nil
-	}
 	return aiCallers{s.configCallers(), airegistry.New(s.opts.Configs.Service, s.opts.Writer, s.opts.Reader)}
-}
-
-func (s *Server) aiRoutes() []request.Route {
-	if s.ai == nil {
-		return nil
-	}
-	return aiapi.Routes(s.ai)
-}
-
-// aiEndpoints are the AI registry's part of /api/v1, on a server that has both.
-func (s *Server) aiEndpoints() []rest.Endpoint {
-	if s.ai == nil || len(s.opts.Native) == 0 {
-		return nil
-	}
-	return nativeai.Endpoints(s.ai.BindAI)
 }
 
 // runAI is run for the routes that take specifications, and so larger bodies.

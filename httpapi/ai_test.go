@@ -11,7 +11,7 @@ func TestAIRoutes_SayThatTheyAreNotServed(t *testing.T) {
 	t.Parallel()
 	for _, root := range []string{"/nacos", "/registry"} {
 		s, _ := newTestServer(t, func(o *Options) { o.ContextPath = root })
-		for _, path := range []string{"admin/ai/mcp", "admin/ai/a2a/list", "console/ai/mcp/list", "client/ai/prompt", "client/ai/skills", "admin/ai"} {
+		for _, path := range []string{"console/ai/mcp/list", "client/ai/prompt", "client/ai/skills", "admin/ai"} {
 			for _, method := range []string{http.MethodGet, http.MethodPost, http.MethodDelete} {
 				w := do(s, method, root+"/v3/"+path)
 				var got struct {

@@ -51,7 +51,7 @@ type authorizer struct {
 	proxies   auth.Proxies
 	root      contextpath.Path
 	metrics   *metrics
-	mistakes  *mistakes.Log                                                                  // may be nil
+	mistakes  *mistakes.Log
 	audit     func(ctx context.Context, action, target string, before, after any, err error) // nil when off
 	log       hclog.Logger
 	once      oncelog.Log // of its own: who guesses must not keep other things out of the log

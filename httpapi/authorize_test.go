@@ -104,7 +104,7 @@ func TestAuth_EveryRouteIsGuarded(t *testing.T) {
 		{"Authorization": {"Bearer AUTH_DISABLED"}}, {"Authorization": {"Basic OmE="}},
 	}
 	guessed := make(map[request.Access]bool) // a wrong password once for each: they are slow
-	for _, rt := range s.routes {
+	for _, rt := range registryRoutes(s) {
 		if rt.Access.Right == request.RightUndeclared {
 			t.Errorf("%s %s declares no permission", rt.Method, rt.Path)
 		}

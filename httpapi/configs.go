@@ -1,12 +1,9 @@
 package httpapi
 
 import (
-	"cmp"
-	"context"
 	"errors"
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi/audit"
 	"github.com/rollcall-io/rollcall/httpapi/internal/configapi"
@@ -22,102 +19,32 @@ import (
 	"github.com/rollcall-io/rollcall/internal/security/auth"
 )
 
-// defaultMaxPolls is half of a node's default number of connections.
-const defaultMaxPolls = 10_000
-
 // ConfigOptions connect a Server to the node's configuration service.
 type ConfigOptions struct {
-	// Service is nil on a node without one.
 	Service *configservice.Service
-	// Roster lists the listeners of all nodes. Nil lists those of this node.
+	// Roster lists the listeners of all nodes.
 	Roster configservice.Roster
-	// MaxPolls bounds the long polls that wait, each of which holds a connection; 0 means 10,000.
+	// MaxPolls bounds the long polls that wait, each of which holds a connection.
 	MaxPolls int
-	// Links, unless nil, names the links whose clusters may mirror the services of a namespace. It must not block.
-	Links interface {
-		LentTo(namespace string) []string
-	}
+	// LentTo names the links whose clusters may mirror the services of a namespace. It must not block.
+	LentTo func(namespace string) []string
 }
 
-func (o ConfigOptions) lent(namespace string) bool {
-	return o.Links != nil && len(o.Links.LentTo(namespace)) > 0
-}
-
-func (o ConfigOptions) roster() configservice.Roster {
-	if o.Roster == nil {
-		return localRoster{o.Service}
-	}
-	return o.Roster
-}
-
-type localRoster struct{ service *configservice.Service }
-
-func (r localRoster) Listeners(_ context.Context, q configservice.ListenerQuery) ([]configservice.Listening, []string) {
-	return r.service.Listeners(q), nil
-}
-
-func (localRoster) Lost(context.Context) []string { return nil }
-
-func (localRoster) RestartedWithin(time.Duration) bool { return false }
-
-// configEndpoints are the configurations' part of /api/v1, on a server that has both.
+// configEndpoints are the configurations' part of /api/v1.
 func (s *Server) configEndpoints() []rest.Endpoint {
-	if s.opts.Configs.Service == nil || len(s.opts.Native) == 0 {
-		return nil
+	state := s.opts.Reader
+	lent := func(namespace string) bool { return len(s.opts.Configs.LentTo(namespace)) > 0 }
+	suspects := func(mayRead func(registry.ServiceKey) bool) *problems.Suspects {
+		return &problems.Suspects{View: topology.NewView(state, mayRead), Timeline: state}
 	}
-	return nativeconfigs.Endpoints(s.configCallers(), s.opts.Reader, s.opts.Configs.lent, s.suspects())
-}
-
-// suspectRoster is what a Roster may offer besides: the registry, in which a plan looks for the instances of listeners.
-type suspectRoster interface {
-	Registry() (topology.State, problems.Timeline)
-}
-
-func (s *Server) suspects() nativeconfigs.Suspects {
-	roster, can := s.opts.Configs.Roster.(suspectRoster)
-	if !can {
-		return nil
-	}
-	return func(mayRead func(registry.ServiceKey) bool) *problems.Suspects {
-		state, timeline := roster.Registry()
-		return &problems.Suspects{View: topology.NewView(state, mayRead), Timeline: timeline}
-	}
+	return nativeconfigs.Endpoints(s.configCallers(), state, lent, suspects)
 }
 
 func (s *Server) newConfigAPI() *configapi.API {
-	o := s.opts.Configs
-	if o.Service == nil {
-		return nil
-	}
 	return configapi.New(configapi.Options{
-		Callers: s.configCallers(), MaxPolls: cmp.Or(o.MaxPolls, defaultMaxPolls), Namespaces: s.opts.Reader.Namespaces, Ready: s.ready,
+		Callers: s.configCallers(), MaxPolls: s.opts.Configs.MaxPolls, Namespaces: s.opts.Reader.Namespaces, Ready: s.ready,
 		CutOff: s.opts.CutOff,
 	})
-}
-
-func (s *Server) configRoutes() []request.Route {
-	if s.configs == nil {
-		return nil
-	}
-	return s.configs.Routes()
-}
-
-// namespaceReader is the Reader of the routes that list namespaces.
-func (s *Server) namespaceReader() Reader {
-	if s.configs == nil {
-		return s.opts.Reader
-	}
-	return countingReader{s.opts.Reader, s.configs}
-}
-
-// countingReader is a form.ConfigCounter.
-type countingReader struct {
-	Reader
-	configs *configapi.API
-}
-
-func (c countingReader) ConfigCount(r *request.Context, namespace string) int {
-	return c.configs.Count(r, namespace)
 }
 
 // runConfig is run for the configuration routes, which take larger bodies and check their own parameters.
@@ -158,7 +85,7 @@ const maxRefusedPoll = 512 << 10
 func (s *Server) mayShowLostData(r *request.Context, rt request.Route) bool {
 	service, req := s.opts.Configs.Service, r.Gin.Request
 	isBounded := req.ContentLength > 0 && req.ContentLength <= maxRefusedPoll && req.Header["Content-Encoding"] == nil
-	return service != nil && isPoll(rt) && isBounded && service.MindsCopies()
+	return isPoll(rt) && isBounded && service.MindsCopies()
 }
 
 // configCallers is all that the handlers of configurations get: configapi.Callers and nativeconfigs.Binder.
@@ -169,7 +96,7 @@ type configCallers struct {
 }
 
 func (s *Server) configCallers() configCallers {
-	return configCallers{s.auth, s.opts.Configs.Service.Gate(s.opts.Writer, s.opts.Configs.roster()), s.opts.Reader}
+	return configCallers{s.auth, s.opts.Configs.Service.Gate(s.opts.Writer, s.opts.Configs.Roster), s.opts.Reader}
 }
 
 func (c configCallers) Bind(r *request.Context) configservice.Access {
@@ -177,9 +104,10 @@ func (c configCallers) Bind(r *request.Context) configservice.Access {
 		admin := r.Anonymous == anonymous.All || c.authority.Administer(r.Caller) == nil
 		return c.gate.For(configservice.Principal{Admin: admin, Native: r.Native})
 	}
+	caller := &draftCaller{requestCaller{r, c.authority}, c.accounts}
 	// Nacos' routes have nothing for administrators, and skip the question.
-	return c.gate.For(configservice.Principal{Caller: draftCaller{requestCaller{r, c.authority}, c.accounts}, Native: r.Native,
-		Admin: r.Native && c.authority.Administer(r.Caller) == nil})
+	admin := r.Native && c.authority.Administer(r.Caller) == nil
+	return c.gate.For(configservice.Principal{Caller: caller, Drafter: caller, Admin: admin, Native: r.Native})
 }
 
 // requestCaller is the account.Caller of a request. It gives no grants, since a request keeps none.
@@ -214,10 +142,7 @@ func (c configCallers) Refused(r *request.Context, err error) {
 	}
 }
 
-// BindConfigs is the configuration service as the proven caller of a request may use it. serves is false without that service.
-func (s *Server) BindConfigs(r *request.Context) (access configservice.Access, serves bool) {
-	if s.opts.Configs.Service == nil {
-		return access, false
-	}
-	return s.configCallers().Bind(r), true
+// BindConfigs returns the configuration service as the authenticated caller of a request may use it.
+func (s *Server) BindConfigs(r *request.Context) configservice.Access {
+	return s.configCallers().Bind(r)
 }

@@ -60,11 +60,7 @@ func (w *consistency) nameCluster(r *request.Context) (foreign bool) {
 	if len(named) == 0 {
 		return false
 	}
-	state, tells := w.reader.(interface{ ClusterID() string })
-	if !tells {
-		return false
-	}
-	id := state.ClusterID()
+	id := w.reader.ClusterID()
 	r.Gin.Header(clusterHeader, id)
 	return id != "" && named[0] != anyCluster && named[0] != id
 }

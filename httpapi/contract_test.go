@@ -88,7 +88,7 @@ func TestContract_EveryRouteHasACase(t *testing.T) {
 	}
 	missing := 0
 	s, _ := newTestServer(t, nil)
-	for _, rt := range s.routes {
+	for _, rt := range registryRoutes(s) {
 		prefix, _, parameter := strings.Cut(rt.Path, ":")
 		n := cases[rt.Method+" "+rt.Path]
 		for request := range cases {
@@ -101,7 +101,7 @@ func TestContract_EveryRouteHasACase(t *testing.T) {
 			missing++
 		}
 	}
-	t.Logf("%d endpoints, %d cases, %d endpoints without a case", len(s.routes), total, missing)
+	t.Logf("%d endpoints, %d cases, %d endpoints without a case", len(registryRoutes(s)), total, missing)
 }
 
 type contractStep struct {

@@ -2,19 +2,17 @@ package httpapi
 
 import (
 	"maps"
-	"slices"
 	"strings"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/httpapi/internal/loader"
 	"github.com/rollcall-io/rollcall/httpapi/native"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 )
 
-// declaredRoutes are the routes of a server with its optional parts.
+// declaredRoutes are the routes of a server with some endpoints of /api/v1.
 func declaredRoutes(t *testing.T) []request.Route {
 	s, _ := newTestServer(t, func(o *Options) { o.Native = native.Quotas{}.Endpoints() })
-	return slices.Concat(s.routes, new(loader.Loader).Routes())
+	return s.routes
 }
 
 // The audit log leaves out only what SDKs send all the time.

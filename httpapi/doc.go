@@ -1,5 +1,6 @@
 // Package httpapi is the HTTP face of a node: the Nacos APIs v1, v2 and v3 for naming,
 // configurations and accounts, rollcall's own API under /api/v1, probes and metrics.
+// Like the packages below it, it is no API for other programs: its Go names can change in any release.
 //
 // The root holds what all routes share: the router (routes.go), what happens around a
 // handler (middleware.go), permissions (authorize.go), how far a read must see

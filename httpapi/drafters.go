@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/config"
-	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/config/draft"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/security/auth"
@@ -17,13 +16,11 @@ import (
 // because their account may be deleted and come back under another name.
 const ownerUser, ownerToken, ownerPerson = "user ", "token ", "person "
 
-// draftCaller is a requestCaller that takes part in drafts.
+// draftCaller is the configservice.Drafter of a request.
 type draftCaller struct {
 	requestCaller
 	accounts Reader
 }
-
-var _ configservice.DraftCaller = draftCaller{}
 
 func (c draftCaller) May(action byte, k config.Key) bool {
 	return c.r.Rights != nil && c.r.Rights.Authorize(c.r.Caller, auth.Action(action), auth.Config(k.Namespace, k.Group, k.DataID)) == nil

@@ -20,11 +20,11 @@ import (
 // does for unknown paths and verbs alike. Elsewhere a known path with another verb is
 // 500, with the text of its framework, and an unknown one 404.
 func (s *Server) noRoute(r *request.Context) error {
-	if s.lacksAIRoute(r.Gin.Request.URL.Path) {
+	if lacksAIRoute(r.Gin.Request.URL.Path) {
 		return noAIRoute(r)
 	}
 	path, advice := s.root.Declared(r.Gin.Request.URL.Path), s.wrongContextPath(r)
-	if err := s.noConfigRoute(r, path, advice); err != nil {
+	if err := noConfigRoute(r, path, advice); err != nil {
 		return err
 	}
 	if advice != "" {

@@ -34,7 +34,7 @@ func ContractScripts(t *testing.T) map[string][]Step {
 // Routes are the methods and paths of all routes.
 func Routes(t testing.TB) (routes [][2]string) {
 	s, _ := newTestServer(t, nil)
-	for _, rt := range s.routes {
+	for _, rt := range registryRoutes(s) {
 		routes = append(routes, [2]string{rt.Method, target(rt)})
 	}
 	return routes

@@ -3,21 +3,36 @@ package httpapi
 import (
 	"context"
 	"net/netip"
+	"slices"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/crypto/bcrypt"
 
-	"github.com/rollcall-io/rollcall/httpapi/jsonscan"
+	"github.com/rollcall-io/rollcall/httpapi/internal/loader"
+	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/httpapi/watch"
+	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/registry/liveness"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 	"github.com/rollcall-io/rollcall/internal/registry/report"
+	"github.com/rollcall-io/rollcall/internal/registry/roster"
+	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 	"github.com/rollcall-io/rollcall/internal/security/auth"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 )
 
 // fake is a one-node registry without a log: it applies commands at once. It stands for
@@ -34,6 +49,7 @@ type fake struct {
 	beat      func(context.Context, liveness.Beat) (liveness.BeatReply, error)
 	readIndex func(context.Context) (uint64, error)
 	notReady  error
+	wasReady  atomic.Bool
 	leader    string
 	proposed  []command.Command
 }
@@ -64,6 +80,9 @@ func newTestServer(t testing.TB, change func(*Options)) (*Server, *fake) {
 	opts := DefaultOptions()
 	opts.Reader, opts.Writer, opts.Beater, opts.Cluster = f, f, f, f
 	opts.Anonymous = everybody(anonymous.All)
+	opts.Condition = f.condition
+	withoutClients(&opts)
+	withConfigs(&opts, config.NewStore().Freeze())
 	opts.Logger = hclog.NewNullLogger()
 	opts.Metrics = prometheus.NewRegistry()
 	if change != nil {
@@ -77,6 +96,50 @@ func newTestServer(t testing.TB, change func(*Options)) (*Server, *fake) {
 		t.Fatalf("New: %v", err)
 	}
 	return s, f
+}
+
+// withoutClients gives a node that keeps up with its cluster the collaborators that would know of clients.
+func withoutClients(o *Options) {
+	o.Pusher, o.Watcher, o.Balancer = nobody{}, nobody{}, nobody{}
+	o.Consumers = consumers.NewMemory(time.Minute, consumers.DefaultBytes)
+	o.Mistakes = mistakes.NewLog(nobody{})
+	o.Connections = func(context.Context, report.ConnectionQuery) []report.Connection { return nil }
+	o.LastBeats = func(_ context.Context, leases []registry.LeaseRef) []int64 { return make([]int64, len(leases)) }
+	o.ProbeTimes = func(context.Context, registry.ServiceKey) map[string]report.ProbeTimes { return nil }
+	o.Status = func() report.NodeStatus {
+		return report.NodeStatus{ID: o.Cluster.NodeID(), Members: o.Cluster.Members()}
+	}
+	o.Questions = func() []apiv1.Question { return nil }
+	o.CutOff = func() bool { return false }
+	o.Salvageable = func() bool { return false }
+	o.AwaitCurrent = func(context.Context) {}
+}
+
+// nobody stands for the collaborators of a node without subscribers and connections.
+type nobody struct{ loader.Balancer }
+
+func (nobody) Subscribe(notify.Subscriber, *registry.Service) bool { return false }
+
+func (nobody) Subscribers(context.Context, notify.SubscriberQuery, bool) []notify.Subscriber {
+	return nil
+}
+
+func (nobody) Counts(context.Context, bool) notify.PushCounts { return notify.PushCounts{} }
+
+func (nobody) Watch(notify.Watch) (watch.Stream, error) { return nil, registry.ErrOverloaded }
+
+func (nobody) Cause(error) string { return "" }
+
+func (nobody) Claimed(mistakes.Shown) string { return "" }
+
+func (nobody) Permits(string, mistakes.Subject) error { return nil }
+
+// registryRoutes leaves out the routes of configurations, the AI registry and the loader, which tests walk on whole nodes.
+func registryRoutes(s *Server) []request.Route {
+	return slices.DeleteFunc(slices.Clone(s.routes), func(rt request.Route) bool {
+		isNative := strings.HasPrefix(rt.Path, apiv1.Prefix+"/") && rt.Path != apiv1.Prefix+"/status" && rt.Path != apiv1.Prefix+"/watch"
+		return isNative || isConfigPath(rt.Path) || aiRoute.MatchString(rt.Path) || strings.Contains(rt.Path, "/loader/")
+	})
 }
 
 func (f *fake) Service(k registry.ServiceKey) *registry.Service {
@@ -134,6 +197,27 @@ func (f *fake) Leader() (id string, term uint64, self bool) { return f.leader, 1
 func (f *fake) NodeID() string { return "n1" }
 
 func (f *fake) Ready() error { return f.notReady }
+
+// condition is Serving once the fake has been ready.
+func (f *fake) condition() roster.Condition {
+	if f.notReady != nil && !f.wasReady.Load() {
+		return roster.Starting
+	}
+	f.wasReady.Store(true)
+	return roster.Serving
+}
+
+func (f *fake) ClusterID() string { return "" }
+
+func (f *fake) Session(string) (*registry.Session, bool) { return nil, false }
+
+func (f *fake) Override(registry.InstanceKey) *registry.Override { return nil }
+
+func (f *fake) StandingDrains() standing.Rules { return nil }
+
+func (f *fake) Events(timeline.Query) []*timeline.Event { return nil }
+
+func (f *fake) IsMirror(string) bool { return false }
 
 func (f *fake) LagMs() int64 { return 0 }
 

@@ -39,7 +39,7 @@ func TestHead_IsGetWithoutABody(t *testing.T) {
 		}
 		return resp, string(text)
 	}
-	for _, rt := range s.routes {
+	for _, rt := range registryRoutes(s) {
 		if rt.Method != http.MethodGet {
 			continue
 		}

@@ -30,12 +30,8 @@ type metrics struct {
 // latencyBuckets reach from an answer out of memory to the deadline of a write.
 var latencyBuckets = []float64{.0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5}
 
-// newMetrics registers the metrics. Without a registry they are kept and shown nowhere
-// else than on /metrics.
+// newMetrics registers the metrics.
 func newMetrics(reg *prometheus.Registry) (*metrics, error) {
-	if reg == nil {
-		reg = prometheus.NewRegistry()
-	}
 	m := &metrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "rollcall_http_requests_total", Help: "Requests by route and status code."},

@@ -72,9 +72,7 @@ func (s *Server) admit(r *request.Context, rt request.Route, read func(*request.
 		s.auth.rehearse(r, rt)
 	}
 	if rt.Access.State == request.NeedConsistent {
-		if s.opts.AwaitCurrent != nil {
-			s.opts.AwaitCurrent(r.Context())
-		}
+		s.opts.AwaitCurrent(r.Context())
 		return s.reads.consistent(r)
 	}
 	return nil
@@ -136,7 +134,7 @@ func (s *Server) ready() error {
 // readyFor is ready, except for a read that asks a replaced node for its old data.
 func (s *Server) readyFor(r *request.Context, rt request.Route) error {
 	err := s.ready()
-	if err != nil && r.Native && rt.Access.State == request.NeedConsistent && s.opts.Salvageable != nil &&
+	if err != nil && r.Native && rt.Access.State == request.NeedConsistent &&
 		r.Gin.GetHeader(apiv1.SalvageHeader) == "true" && s.opts.Salvageable() {
 		r.Gin.Header(apiv1.SalvageHeader, "true")
 		return nil

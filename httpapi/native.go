@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/httpapi/audit"
+	"github.com/rollcall-io/rollcall/httpapi/internal/nativeai"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/httpapi/request"
@@ -23,7 +24,7 @@ var errCrossOrigin = &request.Error{Status: http.StatusForbidden,
 func (s *Server) nativeRoutes() []request.Route {
 	env := &rest.Env{Auth: s.opts.Auth, Prove: s.auth.login, Writer: s.opts.Writer,
 		Audit: s.opts.Audit, AuditLogin: s.auth.recordOutsideLogin}
-	endpoints := slices.Concat(s.opts.Native, s.configEndpoints(), s.aiEndpoints())
+	endpoints := slices.Concat(s.opts.Native, s.configEndpoints(), nativeai.Endpoints(s.ai.BindAI))
 	return append(rest.Routes(env, endpoints), request.Get(apiv1.Prefix+"/status", request.Figures, s.status).In(request.DialectNative))
 }
 
@@ -32,9 +33,7 @@ func (s *Server) nativeRoutes() []request.Route {
 // caller to judge.
 func (s *Server) status(r *request.Context) error {
 	status := view.Status(s.opts.Status())
-	if s.opts.Questions != nil {
-		status.Questions = s.opts.Questions()
-	}
+	status.Questions = s.opts.Questions()
 	if r.Rights != nil && s.opts.Auth.Authorize(r.Caller, auth.Read, auth.Namespace(auth.Any)) != nil {
 		status.Leases.Groups = nil // they name services and addresses
 	}

@@ -15,11 +15,6 @@ var configPrefixes = []string{
 	request.V3Prefix + "client/cs/", request.V3Prefix + "admin/cs/", request.V3Prefix + "console/cs/",
 }
 
-// errNoConfig is a 503 because SDKs take 404 for "this configuration was deleted" and delete
-// their local copy. After a 503 they keep it.
-var errNoConfig = &request.Error{Status: http.StatusServiceUnavailable, Bare: true,
-	Text: "rollcall has no configuration service; point the configuration client at a Nacos server"}
-
 // isConfigPath leaves out the maintenance routes of Nacos' database. No SDK calls them, and
 // vulnerability scanners should see that they do not exist.
 func isConfigPath(path string) bool {
@@ -30,19 +25,17 @@ func isConfigPath(path string) bool {
 // noConfigRoute is the error for a path of the configuration service that no route takes, in the format
 // of the API that the path belongs to. It is nil for any other path. path is as routes are declared,
 // and advice is that of wrongContextPath.
-func (s *Server) noConfigRoute(r *request.Context, path, advice string) error {
+//
+// The status is 503 because SDKs take 404 for "this configuration was deleted" and delete their local copy.
+func noConfigRoute(r *request.Context, path, advice string) error {
 	sent := r.Gin.Request.URL.Path
-	resembles := contextpath.IsConfigRoute(sent) && (s.configs != nil || nacosRoute.MatchString(sent))
-	if !isConfigPath(path) && !resembles {
+	if !isConfigPath(path) && !contextpath.IsConfigRoute(sent) {
 		return nil
 	}
 	r.V2, r.V3 = strings.HasPrefix(path, request.V2Prefix), strings.HasPrefix(path, request.V3Prefix)
-	if s.configs == nil {
-		return errNoConfig
-	}
 	text := "the configuration service has no route " + request.Shorten(r.Gin.Request.Method+" "+sent)
 	if advice != "" {
 		text += "; " + advice
 	}
-	return &request.Error{Status: errNoConfig.Status, Bare: true, Text: text}
+	return &request.Error{Status: http.StatusServiceUnavailable, Bare: true, Text: text}
 }

@@ -24,8 +24,10 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/notify"
 	"github.com/rollcall-io/rollcall/internal/registry/report"
 	"github.com/rollcall-io/rollcall/internal/registry/roster"
+	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 	"github.com/rollcall-io/rollcall/internal/security/auth"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 )
 
 // Reader reads the state of this node. Services and instances that it returns are
@@ -49,6 +51,18 @@ type Reader interface {
 	Switches() registry.Switches
 	// Accounts are the users, roles and permissions; the value is immutable.
 	Accounts() *account.Accounts
+	// Session is the record of a gRPC connection that registers, and whether there is one.
+	Session(id string) (*registry.Session, bool)
+	// Override is that of a key, nil when there is none.
+	Override(registry.InstanceKey) *registry.Override
+	// StandingDrains are the rules of all namespaces.
+	StandingDrains() standing.Rules
+	// Events are those of the timeline that a query selects, the newest first.
+	Events(timeline.Query) []*timeline.Event
+	// IsMirror reports whether the instances of a namespace belong to another cluster.
+	IsMirror(namespace string) bool
+	// ClusterID is "" until the cluster has one.
+	ClusterID() string
 	// Applied is the Raft index up to which this node's state goes.
 	Applied() uint64
 	// WaitApplied returns when Applied has reached index, or ErrTimeout with ctx.
@@ -103,46 +117,44 @@ type Pusher interface {
 // WatchStream is one watch, for one goroutine.
 type WatchStream = watch.Stream
 
-// Options configure a Server. Reader, Writer, Beater, Cluster and Anonymous are required; for
-// the rest see DefaultOptions.
+// Options configure a Server. Only Audit, HasPeers and Tracer may be nil. DefaultOptions has the limits.
 type Options struct {
 	// Reader, Writer, Beater and Cluster are the node that is shown.
 	Reader  Reader
 	Writer  Writer
 	Beater  Beater
 	Cluster Cluster
-	// Pusher is nil on a node that pushes to nobody.
-	Pusher Pusher
-	// Watcher is nil on a node without watches.
+	// Pusher and Watcher tell clients of changes.
+	Pusher  Pusher
 	Watcher watch.Watcher
 
-	// Consumers, unless nil, is told which lists pollers and watches get. While CutOff, unless nil, reports that this node
+	// Consumers is told which lists pollers and watches get. While CutOff reports that this node
 	// has long been without a leader, Java's subscribers that have a list get none from it, and long polls are sent away.
 	Consumers *consumers.Memory
 	CutOff    func() bool
-	// Mistakes, unless nil, is told of the applications that are refused.
+	// Mistakes is told of the applications that are refused.
 	Mistakes *mistakes.Log
 
-	// Connections lists gRPC connections, sorted by id. It may wait for other nodes. Nil lists none.
+	// Connections lists gRPC connections, sorted by id. It may wait for other nodes.
 	Connections func(context.Context, report.ConnectionQuery) []report.Connection
 
-	// Balancer serves Nacos' loader routes and needs Connections. Nil leaves these routes out.
+	// Balancer serves Nacos' loader routes.
 	Balancer loader.Balancer
 
-	// Configs serves Nacos' configuration routes. Without its Service they respond 503.
+	// Configs serves the routes of configurations, MCP servers and agents.
 	Configs ConfigOptions
 
-	// Native are the endpoints of /api/v1. Status and watch are served without any.
+	// Native are the endpoints of /api/v1, except for status, watch and those of Configs.
 	Native []rest.Endpoint
 	// Audit is Record of the audit.Recorder that is the Writer; nil without an audit log.
 	Audit func(ctx context.Context, action, target string, before, after any, err error)
 
-	// Condition decides whether clients are served. If it is nil they are once Cluster.Ready has passed.
+	// Condition decides whether clients are served.
 	Condition func() roster.Condition
-	// Salvageable, unless nil, reports whether a node that serves nobody may respond to native reads that
+	// Salvageable reports whether a node that serves nobody may respond to native reads that
 	// have the header X-Rollcall-Salvage.
 	Salvageable func() bool
-	// AwaitCurrent, unless nil, is called before each read. It may hold the read back for a moment
+	// AwaitCurrent is called before each read. It may hold the read back for a moment
 	// while this node catches up.
 	AwaitCurrent func(context.Context)
 
@@ -160,18 +172,18 @@ type Options struct {
 	// Tracer is nil when tracing is off.
 	Tracer *tracing.Tracer
 
-	// Status tells how this node is; nil means the little that Cluster knows.
+	// Status tells how this node is.
 	Status func() report.NodeStatus
-	// Questions, unless nil, adds the open ones to the status.
+	// Questions adds the open ones to the status.
 	Questions func() []apiv1.Question
 
 	// LastBeats are when leases were last renewed, in milliseconds since 1970 and 0 where that
-	// cannot be told. It may wait for other nodes. Nil tells nothing.
+	// cannot be told. It may wait for other nodes.
 	LastBeats func(context.Context, []registry.LeaseRef) []int64
 	// ProbeTimes are how long the probes of a service take, by cluster; otherwise as LastBeats.
 	ProbeTimes func(context.Context, registry.ServiceKey) map[string]report.ProbeTimes
 
-	// Auth proves callers; nil means one with defaults over Reader's accounts.
+	// Auth authenticates callers.
 	Auth *auth.Authority
 	// Anonymous says what a caller may do without a login. A browser must also use one of Names for that.
 	Anonymous anonymous.Rule
@@ -257,7 +269,11 @@ func (o Options) validate() error {
 	need(o.Beater != nil, "no Beater")
 	need(o.Cluster != nil, "no Cluster")
 	need(o.Anonymous != nil, "no Anonymous")
-	need(o.Balancer == nil || o.Connections != nil, "a Balancer needs Connections")
+	need(o.Pusher != nil && o.Watcher != nil && o.Consumers != nil && o.Mistakes != nil, "no Pusher, Watcher, Consumers or Mistakes")
+	need(o.Connections != nil && o.Balancer != nil && o.LastBeats != nil && o.ProbeTimes != nil, "no Connections, Balancer, LastBeats or ProbeTimes")
+	need(o.Condition != nil && o.CutOff != nil && o.Salvageable != nil && o.AwaitCurrent != nil, "no Condition, CutOff, Salvageable or AwaitCurrent")
+	need(o.Status != nil && o.Questions != nil && o.Auth != nil && o.Metrics != nil, "no Status, Questions, Auth or Metrics")
+	need(o.Configs.Service != nil && o.Configs.Roster != nil && o.Configs.LentTo != nil && o.Configs.MaxPolls > 0, "Configs are incomplete")
 	need(o.Logger != nil, "no Logger")
 	need(o.ReadTimeout > 0, "ReadTimeout must be positive")
 	need(o.MaxBody > 0 && o.MaxBodies > 0 && o.MaxAnswers > 0 && o.MaxHeader > 0 && o.MaxStreams > 0,

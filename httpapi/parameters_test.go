@@ -227,7 +227,7 @@ func TestParameters_EveryRouteIsListed(t *testing.T) {
 	twice := strings.NewReplacer("/ns/ops/", "/ns/operator/", "/v1/ns/api/list", "/v1/ns/instance/list", "/v1/ns/api/statuses", "/v1/ns/instance/statuses",
 		"/v1/ns/api/beat", "/v1/ns/instance/beat", "/v1/ns/api/metadata", "/v1/ns/instance/metadata", "/auth/users", "/auth",
 		"/statuses/:key", "/statuses/DEFAULT_GROUP%40%40svc")
-	for _, rt := range s.routes {
+	for _, rt := range registryRoutes(s) {
 		path := strings.NewReplacer(":namespace", "public", "/service/:key", "/service/svc").Replace(rt.Path)
 		if !strings.HasPrefix(path, "/nacos/") || rt.Method == http.MethodHead {
 			continue

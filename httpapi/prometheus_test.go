@@ -10,7 +10,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/native"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
@@ -53,12 +52,17 @@ func TestPrometheusRoutes_ListWhatTheCallerMayRead(t *testing.T) {
 	}
 }
 
-// withoutSessions completes a Reader to a native.State.
-type withoutSessions struct{ Reader }
+// nativeState completes a Reader with the methods that discovery does not call.
+type nativeState struct {
+	Reader
+	uncalled
+}
 
-func (withoutSessions) FeatureLevel() uint32 { return 0 }
+type uncalled struct{ native.State }
 
-func (withoutSessions) Session(string) (*registry.Session, bool) { return nil, false }
+type noLinks struct{ native.Linker }
+
+func (noLinks) Status() apiv1.Links { return apiv1.Links{} }
 
 // Prometheus drops its targets after an empty list, and keeps them after an error.
 func TestDiscovery_RefusesACallerWhoMayReadNothingOfWhatItNames(t *testing.T) {
@@ -77,7 +81,9 @@ func TestDiscovery_RefusesACallerWhoMayReadNothingOfWhatItNames(t *testing.T) {
 		{"a*:G*:naming/s*", "r", []string{sd, sd + "namespace=ab", sd + "service=st"}, []string{sd + "namespace=b", sd + "service=t"}},
 		{"*:naming/s", "r", []string{sd, sd + "namespace=b&group=G"}, []string{sd + "service=t"}},
 	} {
-		s, f := newGuardedServer(t, func(o *Options) { o.Native = (&native.API{State: withoutSessions{o.Reader}}).Endpoints() })
+		s, f := newGuardedServer(t, func(o *Options) {
+			o.Native = (&native.API{State: nativeState{Reader: o.Reader}, Links: noLinks{}}).Endpoints()
+		})
 		alice, _ := f.Accounts().User("alice")
 		for _, change := range []command.Command{
 			command.UserCreate{User: account.User{Name: "scraper", Hash: alice.Hash}},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/clients"
 	"github.com/rollcall-io/rollcall/httpapi/form"
+	"github.com/rollcall-io/rollcall/httpapi/internal/aiapi"
 	"github.com/rollcall-io/rollcall/httpapi/internal/configapi"
 	"github.com/rollcall-io/rollcall/httpapi/internal/loader"
 	"github.com/rollcall-io/rollcall/httpapi/internal/promsd"
@@ -30,7 +31,7 @@ import (
 
 // allRoutes are all routes there are.
 func (s *Server) allRoutes() []request.Route {
-	return slices.Concat(s.v1Routes(), s.v2Routes(), s.configRoutes(), s.aiRoutes(), s.loaderRoutes(), s.watches().Routes(), s.probeRoutes(), s.nativeRoutes(),
+	return slices.Concat(s.v1Routes(), s.v2Routes(), s.configs.Routes(), aiapi.Routes(s.ai), s.loaderRoutes(), s.watches().Routes(), s.probeRoutes(), s.nativeRoutes(),
 		promsd.Routes(s.opts.Reader), serverlist.Routes(s.opts.Cluster, s.opts.Condition))
 }
 
@@ -58,7 +59,7 @@ func (s *Server) v1Routes() []request.Route {
 	operators := &operator.Operator{Reader: o.Reader, Writer: o.Writer, Cluster: o.Cluster, Pusher: o.Pusher, CPU: s.cpu.Used, Logger: s.log,
 		CountClients: s.directory().Count}
 	core := &operator.Core{Cluster: o.Cluster, Logger: s.log}
-	namespaces := &console.Namespaces{Reader: s.namespaceReader(), Writer: o.Writer}
+	namespaces := &console.Namespaces{Reader: o.Reader, ConfigCount: s.configs.Count, Writer: o.Writer}
 	users := &accounts.Accounts{Reader: o.Reader, Writer: o.Writer, Auth: o.Auth, Prove: s.auth.login,
 		StrictPasswordChange: o.StrictPasswordChange}
 	routes := slices.Concat(instances.Routes(), services.Routes(), clusters.Routes(), catalog.Routes(),
@@ -76,7 +77,7 @@ func (s *Server) v2Routes() []request.Route {
 	services := &v2.Services{Reader: o.Reader, Writer: o.Writer, CatchUp: s.reads.catchUp}
 	directory := s.directory()
 	clients := &v2.Clients{Directory: directory}
-	consoles := &v2.Console{Reader: s.namespaceReader(), Writer: o.Writer, Cluster: o.Cluster, Logger: s.log}
+	consoles := &v2.Console{Reader: o.Reader, ConfigCount: s.configs.Count, Writer: o.Writer, Cluster: o.Cluster, Logger: s.log}
 	operators := &v2.Operator{Reader: o.Reader, Writer: o.Writer, Clients: directory, CPU: s.cpu.Used}
 	return slices.Concat(
 		request.DialectV2.Routes(instances.Routes(), services.Routes(), clients.Routes(), consoles.Routes(), operators.Routes()),
@@ -91,9 +92,6 @@ func (s *Server) v2Routes() []request.Route {
 // loaderRoutes count and move gRPC connections.
 func (s *Server) loaderRoutes() []request.Route {
 	o := s.opts
-	if o.Balancer == nil {
-		return nil
-	}
 	return (&loader.Loader{Balancer: o.Balancer, Cluster: o.Cluster, Connections: o.Connections, Audit: o.Audit}).Routes()
 }
 

@@ -21,10 +21,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/oncelog"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/protocol/contextpath"
-	"github.com/rollcall-io/rollcall/internal/protocol/readyonce"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/report"
-	"github.com/rollcall-io/rollcall/internal/security/auth"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
 )
 
@@ -59,9 +56,9 @@ type Server struct {
 	timeouts *form.Warnings
 	reads    *consistency
 	auth     *authorizer
-	configs  *configapi.API // nil without a configuration service
-	ai       aiapi.Callers  // nil without configs
-	oneUse   *oneUse        // nil without HasPeers
+	configs  *configapi.API
+	ai       aiapi.Callers
+	oneUse   *oneUse // nil without HasPeers
 	root     contextpath.Path
 	routes   []request.Route
 	paths    map[string]bool // of Nacos' routes, as declared; not changed after New
@@ -80,23 +77,9 @@ func New(opts Options) (*Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("http api options: ContextPath %q: %w", opts.ContextPath, err)
 	}
-	if opts.Status == nil {
-		opts.Status = func() report.NodeStatus {
-			return report.NodeStatus{ID: opts.Cluster.NodeID(), Members: opts.Cluster.Members()}
-		}
-	}
-	if opts.Condition == nil {
-		opts.Condition = readyonce.Condition(opts.Cluster.Ready)
-	}
-	if opts.Connections == nil {
-		opts.Connections = func(context.Context, report.ConnectionQuery) []report.Connection { return nil }
-	}
 	m, err := newMetrics(opts.Metrics)
 	if err != nil {
 		return nil, fmt.Errorf("http api metrics: %w", err)
-	}
-	if opts.Auth == nil {
-		opts.Auth = auth.New(auth.Options{Accounts: opts.Reader.Accounts})
 	}
 	s := &Server{opts: opts, root: root, log: opts.Logger, metrics: m, lists: encode.NewCache(opts.listCacheLimit, m.lists),
 		reads: &consistency{reader: opts.Reader, readIndex: opts.Cluster.ReadIndex, timeout: opts.ReadTimeout}}
@@ -139,9 +122,7 @@ func (s *Server) HTTPServer(base context.Context) *http.Server {
 		ConnContext:       sockets.WithConn,
 		ErrorLog:          s.errorLog(),
 	}
-	if s.configs != nil {
-		server.RegisterOnShutdown(s.configs.EndPolls)
-	}
+	server.RegisterOnShutdown(s.configs.EndPolls)
 	return server
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/registry/notify"
@@ -36,6 +37,8 @@ func (f *fakeWatch) Watch(q notify.Watch) (watch.Stream, error) { f.asked = q; r
 func (f *fakeWatch) Index() uint64 { return 99 }
 
 func (f *fakeWatch) Sent(notify.WatchBatch) { f.sent++ }
+
+func (f *fakeWatch) Holds() (consumers.Sighting, int64) { return consumers.Sighting{}, 0 }
 
 func (f *fakeWatch) Close() { close(f.closed) }
 

@@ -49,7 +49,7 @@ func (n *Node) newAPI(metrics *prometheus.Registry) (api *httpapi.Server, err er
 	}
 	apiOpts.ListCacheBytes, apiOpts.ListCacheMaxBytes = cacheBytes(apiOpts.ListCacheBytes, listCacheParts), largeListCacheBytes()
 	// Long polls leave half of the connections to the registry's clients.
-	apiOpts.Configs = httpapi.ConfigOptions{Service: n.configs, Roster: configRoster{n}, MaxPolls: (n.share.Clients + 1) / 2, Links: n.links}
+	apiOpts.Configs = httpapi.ConfigOptions{Service: n.configs, Roster: configRoster{n}, MaxPolls: (n.share.Clients + 1) / 2, LentTo: n.links.LentTo}
 	// The allowance is the only bound of a node.
 	apiOpts.Memory, apiOpts.MaxBodies, apiOpts.MaxAnswers, apiOpts.MaxStreams = n.memory, unbounded, unbounded, unbounded
 	apiOpts.Native = n.nativeEndpoints()
@@ -72,9 +72,9 @@ func (n *Node) nativeEndpoints() []rest.Endpoint {
 // registryEndpoints serve what the registry stores.
 func (n *Node) registryEndpoints() []rest.Endpoint {
 	resources := &native.API{
-		State: n.state, Inspector: n.inspector(), Roster: n.clientRoster(), Reach: n.reach, Waits: n.reach, Links: n.links, Beat: n.monitor.Beat,
-		LastBeats: n.lastBeats().Of, Now: n.raft.Now, V1Compat2: n.opts.v1Compat2(), Standing: n.state.Inspector(), Fallbacks: n.state.Inspector(),
-		Configs:  func(r *request.Context) (configservice.Access, bool) { return n.api.BindConfigs(r) },
+		State: n.state, Inspector: n.inspector(), Roster: n.clientRoster(), Reach: n.reach, Links: n.links, Beat: n.monitor.Beat,
+		LastBeats: n.lastBeats().Of, Now: n.raft.Now, V1Compat2: n.opts.v1Compat2(),
+		Configs:  func(r *request.Context) configservice.Access { return n.api.BindConfigs(r) },
 		Mistakes: n.gatherMistakes,
 		Statuses: func(ctx context.Context) []apiv1.Status { return n.statusTopic().All(ctx, struct{}{}) },
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 )
 
-// apiState is the state as the HTTP and gRPC ports read it. Its methods make it an airegistry.Cluster.
+// apiState is the state as the HTTP and gRPC ports read it.
 type apiState struct{ *fsm.FSM }
 
 func (s apiState) Override(k registry.InstanceKey) *registry.Override {

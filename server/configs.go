@@ -10,8 +10,6 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
-	"github.com/rollcall-io/rollcall/internal/observe/problems"
-	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/raftnode/identity"
@@ -88,11 +86,6 @@ func (r configRoster) Listeners(ctx context.Context, q configservice.ListenerQue
 func (r configRoster) Lost(ctx context.Context) []string { return r.n.reach.Lost(ctx) }
 
 func (r configRoster) RestartedWithin(d time.Duration) bool { return r.n.reach.RestartedWithin(d) }
-
-// Registry lets the plan of a gray release find the instances of its canaries.
-func (r configRoster) Registry() (topology.State, problems.Timeline) {
-	return r.n.state, r.n.state.Inspector()
-}
 
 // wideRoles are the roles with a permission that names no kind and so covers configurations too.
 func (n *Node) wideRoles() []string {

@@ -36,7 +36,7 @@ func (n *Node) listenHTTP() error {
 		ProbePaths: probePaths, Metrics: n.metrics})
 	n.listener = proxyhint.New(n.hints.Logger("HTTP", n.log.Named("http"))).Listener(n.listener)
 	general := n.api.HTTPServer(n.base)
-	general.Handler = console.MountWith(general.Handler, console.Options{ContextPath: n.api.ContextPath()})
+	general.Handler = console.Mount(general.Handler, n.api.ContextPath())
 	general.Handler = n.closeWhileLeaving(general.Handler)
 	hangup.Install(general, n.leaderless)
 	var fastPaths []string

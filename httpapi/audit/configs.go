@@ -6,10 +6,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config"
 )
 
-// Configs reads the applied configurations, nil below their feature level. A Recorder's State may
-// implement it; otherwise records of configurations have no values.
-type Configs interface{ Configs() *config.View }
-
 // configValue describes a content. It has neither the content nor its md5, from which a short secret
 // could be guessed; the history has both under the revision.
 type configValue struct {
@@ -51,11 +47,11 @@ func targetOf(op *config.Op) string {
 }
 
 func (w *Recorder) configValue(op *config.Op) any {
-	state, ok := w.State.(Configs)
-	if !ok || state.Configs() == nil {
+	configs := w.State.Configs()
+	if configs == nil {
 		return nil
 	}
-	v := state.Configs().Get(op.Key).Content(op.Gray.Name)
+	v := configs.Get(op.Key).Content(op.Gray.Name)
 	if v == nil {
 		return nil
 	}

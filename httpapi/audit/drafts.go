@@ -12,8 +12,8 @@ type draftValue struct {
 }
 
 func (w *Recorder) drafts() config.Drafts {
-	if state, ok := w.State.(Configs); ok && state.Configs() != nil {
-		return state.Configs().Drafts
+	if configs := w.State.Configs(); configs != nil {
+		return configs.Drafts
 	}
 	return nil
 }

@@ -53,7 +53,7 @@ func TestLog_RotatesAndBoundsMemory(t *testing.T) {
 
 func TestLog_TornLineCostsNoOtherRecord(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "audit.log")
-	if err := os.WriteFile(path, []byte(`{"action":"before"}`+"\n"+`{"action":"to`), 0o600); err != nil {
+	if err := os.WriteFile(path, []byte(`{"time":"2001-01-01T00:00:00Z","action":"before"}`+"\n"+`{"action":"to`), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	open(t, path, io.Discard).write(apiv1.AuditRecord{Action: "after"})

@@ -55,23 +55,20 @@ type State interface {
 	Dependents(namespace string) dependents.Outlook
 	Switches() registry.Switches
 	Accounts() *account.Accounts
+	Configs() *config.View
 }
 
 // Recorder is a request.Proposer that records the commands it passes on, so no route can forget to.
-// It is safe for concurrent use.
+// All fields are required. It is safe for concurrent use.
 type Recorder struct {
-	Log      *Log
-	Next     request.Proposer
-	State    State
-	Override func(registry.InstanceKey) *registry.Override
-	// Quotas may be nil: records of quotas then have no values.
-	Quotas func() registry.Quotas
-	// Standing may be nil: records of standing drains then have no values.
-	Standing standing.Source
-	// Fallbacks may be nil likewise.
+	Log       *Log
+	Next      request.Proposer
+	State     State
+	Override  func(registry.InstanceKey) *registry.Override
+	Quotas    func() registry.Quotas
+	Standing  standing.Source
 	Fallbacks fallback.Reader
-	// Links may be nil likewise.
-	Links mirror.Reader
+	Links     mirror.Reader
 }
 
 // Propose commits a command of an HTTP request, and records it if the policy of the context's

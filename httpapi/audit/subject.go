@@ -218,9 +218,6 @@ func (w *Recorder) standingDrain(c standing.Change) subject {
 		action = "standing_drain.end"
 	}
 	return subject{action, c.Namespace + "/" + c.String(), func() any {
-		if w.Standing == nil {
-			return nil
-		}
 		if r := w.Standing.StandingDrains().Get(&c.Selector); r != nil {
 			return apiv1.Terms{Reason: r.Reason, Until: apiv1.Time(r.Until)}
 		}
@@ -234,9 +231,6 @@ func (w *Recorder) fallback(c fallback.Rule) subject {
 		action = "fallback.delete"
 	}
 	return subject{action, c.String(), func() any {
-		if w.Fallbacks == nil {
-			return nil
-		}
 		if r := w.Fallbacks.Fallbacks().Get(c.Scope); r != nil {
 			return apiv1.FallbackSpec{Sources: r.Names()}
 		}
@@ -246,9 +240,6 @@ func (w *Recorder) fallback(c fallback.Rule) subject {
 
 func (w *Recorder) keep(id string) subject {
 	return subject{"namespace.keep", id, func() any {
-		if w.Links == nil {
-			return nil
-		}
 		if until := w.Links.Keeps().Until(id); until != 0 {
 			return apiv1.Terms{Until: apiv1.Time(until)}
 		}
@@ -373,9 +364,6 @@ func (w *Recorder) quota(q registry.Quota) subject {
 		action = "quota.delete"
 	}
 	return subject{action, q.Namespace, func() any {
-		if w.Quotas == nil {
-			return nil
-		}
 		if present := w.Quotas().Get(q.Namespace); present.Limits() {
 			return view.Quota(present)
 		}

@@ -41,7 +41,6 @@ type SubscriberLister interface {
 // for other nodes, at most until it ends.
 type Directory struct {
 	Reader Reader
-	// Pusher is nil on a node that pushes to nobody.
 	Pusher SubscriberLister
 	// Connections lists gRPC connections.
 	Connections func(context.Context, report.ConnectionQuery) []report.Connection
@@ -129,9 +128,6 @@ func (d Directory) Find(ctx context.Context, id string) Client {
 
 // Subscribers returns the subscribers that q selects, one for each service and client.
 func (d Directory) Subscribers(ctx context.Context, q notify.SubscriberQuery, everywhere bool) []notify.Subscriber {
-	if d.Pusher == nil {
-		return nil
-	}
 	return slices.CompactFunc(slices.Clone(d.Pusher.Subscribers(ctx, q, everywhere)), func(a, b notify.Subscriber) bool {
 		return a.Service == b.Service && a.Addr == b.Addr && a.Connection == b.Connection
 	})

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/httpapi/encode"
-	"github.com/rollcall-io/rollcall/httpapi/jsonscan"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
 	"github.com/rollcall-io/rollcall/internal/registry"
 )
 

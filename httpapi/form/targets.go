@@ -1,8 +1,8 @@
 package form
 
 import (
-	"github.com/rollcall-io/rollcall/httpapi/jsonscan"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 )

@@ -72,15 +72,14 @@ func (h applications) get(c *rest.Call, in *applicationRef) (out apiv1.Applicati
 	}
 	out = apiv1.ApplicationDetail{Application: m.Describe(a), Connections: a.Connections(), Doubts: doubts}
 	var keys []config.Key
-	if configs, serves := h.configs(c); serves {
-		for _, host := range out.Hosts[:min(len(out.Hosts), apiv1.ListenedHosts)] {
-			shared := m.Shares(a, host)
-			for _, l := range configs.ListenersAt(c, host) {
-				// Spring Cloud and Dubbo report no name, but name their configurations after the application.
-				likely := !shared || l.Key.Namespace == a.Namespace && strings.HasPrefix(l.Key.DataID, a.Text)
-				if app := topology.Reported(l.App); app == a.Text || app == "" && likely {
-					keys = append(keys, l.Key)
-				}
+	configs := h.Configs(c.Request)
+	for _, host := range out.Hosts[:min(len(out.Hosts), apiv1.ListenedHosts)] {
+		shared := m.Shares(a, host)
+		for _, l := range configs.ListenersAt(c, host) {
+			// Spring Cloud and Dubbo report no name, but name their configurations after the application.
+			likely := !shared || l.Key.Namespace == a.Namespace && strings.HasPrefix(l.Key.DataID, a.Text)
+			if app := topology.Reported(l.App); app == a.Text || app == "" && likely {
+				keys = append(keys, l.Key)
 			}
 		}
 	}

@@ -11,17 +11,13 @@ import (
 	"github.com/rollcall-io/rollcall/internal/traffic/planner"
 )
 
-// bridgeMemory is a waiter that remembers the reads of the bridge to Nacos.
-type bridgeMemory interface{ BridgeHasRead(namespaces []string) }
-
 // noteBridge lets waits know in which namespaces the bridge has just found instances. It copies none from a mirror.
 func (a *API) noteBridge(c *rest.Call, listed []placed) {
-	memory, has := a.Waits.(bridgeMemory)
-	if !has || c.Request.Gin.Request.UserAgent() != apiv1.BridgeAgent {
+	if c.Request.Gin.Request.UserAgent() != apiv1.BridgeAgent {
 		return
 	}
 	namespaces := slices.Compact(rest.Map(listed, func(p placed) string { return p.service.Namespace }))
-	memory.BridgeHasRead(slices.DeleteFunc(namespaces, a.isMirror))
+	a.Reach.BridgeHasRead(slices.DeleteFunc(namespaces, a.State.IsMirror))
 }
 
 // drainedCopies names some of the bridge's copies that a plan drains while their originals serve.

@@ -6,47 +6,21 @@ import (
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
-	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/observe/history"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/roster"
 	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 )
 
-// chronicle is what a State may offer besides.
-type chronicle interface {
-	Members() roster.Roster
-	// TimelineGaps is documented in package fsm.
-	TimelineGaps(since int64) (all int64, byService map[registry.ServiceKey]int64)
-}
-
-// outageRecord is a State that knows when services were down.
-type outageRecord interface {
-	ReadOutbox(func(*outbox.Outbox))
-}
-
 // The memory that the timeline takes for each stored event and outage, and for each line.
 const eventBytes, outageBytes, lineBytes = 64, 600, 2000
-
-// configs is the configuration service as the caller may use it.
-func (a *API) configs(c *rest.Call) (access configservice.Access, serves bool) {
-	if a.Configs == nil {
-		return access, false
-	}
-	return a.Configs(c.Request)
-}
 
 // gaps has the time from which each service has lost no event, and the latest of those times among the visible ones. That is
 // zero if no event from since on can be missing.
 func (a *API) gaps(visible func(registry.ServiceKey) bool, since int64) (map[registry.ServiceKey]int64, time.Time) {
-	state, has := a.State.(chronicle)
-	if !has {
-		return nil, time.Time{}
-	}
-	from, gaps := state.TimelineGaps(since)
+	from, gaps := a.State.TimelineGaps(since)
 	for k, at := range gaps {
 		if visible(k) {
 			from = max(from, at)
@@ -106,11 +80,9 @@ func (h events) changes(c *rest.Call, q *changeQuery) (out apiv1.Changes, err er
 		if lines, err = h.addConfigs(c, q, since, lines, &out); err != nil {
 			return out, err
 		}
-		if state, has := h.State.(chronicle); has {
-			for _, m := range state.Members() {
-				if m.Since >= since {
-					lines = append(lines, history.Member(m))
-				}
+		for _, m := range h.State.Members() {
+			if m.Since >= since {
+				lines = append(lines, history.Member(m))
 			}
 		}
 	}
@@ -133,9 +105,7 @@ func (h events) changes(c *rest.Call, q *changeQuery) (out apiv1.Changes, err er
 func (h events) outagesSince(c *rest.Call, scope Scope, since int64) (history.Outages, error) {
 	var open []*outbox.Outage
 	var ended []*outbox.Gap
-	if state, has := h.State.(outageRecord); has {
-		state.ReadOutbox(func(o *outbox.Outbox) { open, ended = o.Outages(), o.Gaps() })
-	}
+	h.State.ReadOutbox(func(o *outbox.Outbox) { open, ended = o.Outages(), o.Gaps() })
 	if err := c.Request.Reserve(outageBytes * (len(open) + len(ended))); err != nil {
 		return history.Outages{}, err
 	}
@@ -150,11 +120,7 @@ func (h events) mayBeEmpty(k registry.ServiceKey) bool {
 }
 
 func (h events) addConfigs(c *rest.Call, q *changeQuery, since int64, lines []*history.Line, out *apiv1.Changes) ([]*history.Line, error) {
-	configs, serves := h.configs(c)
-	if !serves {
-		return lines, nil
-	}
-	state, err := configs.Local(c)
+	state, err := h.Configs(c.Request).Local(c)
 	if err != nil {
 		out.Incomplete = append(out.Incomplete, "configurations are left out: "+err.Error())
 		return lines, nil

@@ -37,11 +37,8 @@ func (a *API) describe(ctx *rest.Call, all ...placed) []apiv1.Instance {
 			persistent = append(persistent, p.In(p.service))
 		}
 	}
-	unheard, probes := make([]bool, len(leases)), make([]*apiv1.Probe, len(persistent))
-	if health, ok := a.Inspector.(HealthInspector); ok {
-		// Before the times: a heartbeat in between must not turn the time of a grant into that of a heartbeat.
-		unheard, probes = health.Unheard(ctx, leases), health.Probes(ctx, persistent)
-	}
+	// Before the times: a heartbeat in between must not turn the time of a grant into that of a heartbeat.
+	unheard, probes := a.Inspector.Unheard(ctx, leases), a.Inspector.Probes(ctx, persistent)
 	renewed, now := a.LastBeats(ctx, leases), a.Now().UnixMilli()
 	described := rest.Map(all, func(p placed) apiv1.Instance {
 		if p.Lease == 0 {
@@ -59,7 +56,7 @@ func (a *API) describe(ctx *rest.Call, all ...placed) []apiv1.Instance {
 		return out
 	})
 	a.addShares(described, all)
-	names, rules, mirrors := a.view(ctx), a.standingDrains(), a.mirrorsByNamespace()
+	names, rules, mirrors := a.view(ctx), a.Inspector.StandingDrains(), a.mirrorsByNamespace()
 	for i, p := range all {
 		described[i].Application = names.Provider(p.service, p.Instance).Text
 		described[i].Link = mirrors[p.service.Namespace].Link

@@ -44,10 +44,7 @@ func (h troubles) checkFailover(c *rest.Call, _ *struct{}) (apiv1.FailoverFindin
 	if len(sites.Mirrors) == 0 {
 		return out, nil
 	}
-	s, err := h.survey(c, true)
-	if err != nil {
-		return out, err
-	}
+	s := h.survey(c, true)
 	lost := slices.DeleteFunc(s.problems.List(), func(p apiv1.Problem) bool { return p.Kind != apiv1.ProblemNoFailover })
 	for _, k := range sites.Losses(true) {
 		if f := problems.LostFailover(sites, s.view, k); f != nil && f.Cause == apiv1.FailoverIsolated {
@@ -135,9 +132,6 @@ func unmirrored(sites planner.Sites, clients *topology.Report) (ids []string) {
 func (h troubles) misnamedInLinks(c *rest.Call) []apiv1.FailoverFinding {
 	const advice = "links take the id of a namespace, which rollcall namespaces shows: correct the settings mirror and lend in both sites"
 	findings := []apiv1.FailoverFinding{}
-	if h.Links == nil {
-		return findings
-	}
 	add := func(format string, args ...any) {
 		findings = append(findings, apiv1.FailoverFinding{Problem: fmt.Sprintf(format, args...), Advice: advice})
 	}

@@ -26,13 +26,6 @@ func (h fallbacks) endpoints() []rest.Endpoint {
 	)
 }
 
-func (a *API) fallbacks() fallback.Rules {
-	if a.Fallbacks == nil {
-		return fallback.Rules{}
-	}
-	return a.Fallbacks.Fallbacks()
-}
-
 type putFallback struct {
 	apiv1.FallbackQuery
 	Body apiv1.FallbackSpec
@@ -80,13 +73,13 @@ func (h fallbacks) plan(c *rest.Call, q *apiv1.SourcesQuery) (out apiv1.Fallback
 	if err != nil {
 		return out, err
 	}
-	out.Present, out.Sources = h.fallbacks().Get(rule.Scope).Names(), rule.Names()
+	out.Present, out.Sources = h.Inspector.Fallbacks().Get(rule.Scope).Names(), rule.Names()
 	f, err := h.forecast(c, []planner.Change{planner.Fallback{Rule: rule}})
 	if err != nil {
 		return out, err
 	}
 	for i, lender := range rule.Lenders() {
-		if !h.isMirror(lender.Namespace) && !slices.ContainsFunc(h.State.Services(lender.Namespace), func(s *registry.Service) bool { return lender.Covers(s.Key) && !s.OnlyBorrows() }) {
+		if !h.State.IsMirror(lender.Namespace) && !slices.ContainsFunc(h.State.Services(lender.Namespace), func(s *registry.Service) bool { return lender.Covers(s.Key) && !s.OnlyBorrows() }) {
 			out.Unknown = append(out.Unknown, out.Sources[i])
 		}
 	}

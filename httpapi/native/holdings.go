@@ -19,7 +19,7 @@ const maxHoldings = 20
 
 // addHoldings says whether the consumers at an address have what a question names.
 func (a *API) addHoldings(c *rest.Call, out *apiv1.Explanation, q explain.Question, address string) {
-	census := a.census(c, consumers.Query{Services: []registry.ServiceKey{q.Service}})
+	census := a.Reach.Census(c, consumers.Query{Services: []registry.ServiceKey{q.Service}})
 	found := slices.DeleteFunc(census.Consumers, func(one consumers.Consumer) bool { return !isAt(one.Identity, address) })
 	slices.SortFunc(found, func(a, b consumers.Consumer) int { return a.Addr.Compare(b.Addr) })
 	for _, one := range found[:min(len(found), maxHoldings)] {
@@ -29,7 +29,7 @@ func (a *API) addHoldings(c *rest.Call, out *apiv1.Explanation, q explain.Questi
 }
 
 func (a *API) holding(c consumers.Consumer, q explain.Question) apiv1.Holding {
-	history := a.Waits.History(c.Service)
+	history := a.Reach.History(c.Service)
 	service, current := history.Service, history.Assess(&c, time.Now())
 	h := apiv1.Holding{Consumer: view.Consumer(c, service, current), Has: apiv1.HasUnknown}
 	q.Query.Clusters, q.V2 = registry.SplitClusters(c.Clusters), q.V2 || c.Protocol == consumers.GRPC

@@ -143,13 +143,13 @@ func itemOf(key registry.InstanceKey, old, next *registry.Override, ends bool) a
 // whyDisabled is "" for an instance that consumers get, and for an absent one.
 func (a *API) whyDisabled(key registry.InstanceKey) string {
 	in := a.State.Instance(key)
-	holding := a.standingDrains().Holding(key.Service, in)
+	holding := a.Inspector.StandingDrains().Holding(key.Service, in)
 	switch {
 	case in == nil, in.Enabled:
 		return ""
 	case in.Override().Drained():
 		return "it has a drain of its own"
-	case a.isMirror(key.Service.Namespace) && len(holding) == 0:
+	case a.State.IsMirror(key.Service.Namespace) && len(holding) == 0:
 		return "it is disabled in the other site"
 	case len(holding) > 0:
 		return "it is excluded by the standing drain " + holding.Labels()

@@ -23,7 +23,7 @@ func (h instances) endpoints() []rest.Endpoint {
 		rest.JSON(rest.Delete("/instance", "deregisterInstance", "Deregister an instance", write), h.deregister),
 		rest.JSON(rest.Post("/instance/disable", "disableInstance", "For a stop hook: disable an instance and wait until nobody can call it, or fail with 404 or 409", write), h.disable),
 		rest.JSON(rest.Post("/instance/beat", "beat", "Renew the lease of an instance", write), h.beat),
-		rest.RefusableArray(rest.Get("/sd", "listTargets", "List instances for Prometheus' http_sd", read), h.targets),
+		rest.Array(rest.Get("/sd", "listTargets", "List instances for Prometheus' http_sd", read), h.targets),
 	)
 }
 

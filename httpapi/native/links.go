@@ -7,59 +7,46 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rollcall-io/rollcall/httpapi/internal/waiting"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/link"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/security/auth"
 )
 
-// linker is the node's part in links between clusters; package linker documents the methods.
-type linker interface {
+// Linker is the node's part in links between clusters; package linker documents the methods.
+type Linker interface {
+	waiting.Links
 	Status() apiv1.Links
-	IsMirror(namespace string) bool
+	Unreachable(ctx context.Context, namespaces []string) []string
 	Check(context.Context) apiv1.LinkFindings
 	End(name string, mayRead func(namespace string) bool) apiv1.LinkEnd
 	Lend(ctx context.Context, name, namespace, caller string, since link.Position) (iter.Seq[apiv1.LinkChange], error)
-	LentTo(namespace string) []string
-	Cross(context.Context, apiv1.LinkWait) (r apiv1.Rollout, lost bool)
 	MirrorFor(*apiv1.LinkWait) (string, error)
-	Arrive(ctx context.Context, namespace string, w *apiv1.LinkWait) (revision uint64, lacks string)
 }
 
 type links struct{ *API }
 
 func (h links) endpoints() []rest.Endpoint {
-	if h.Links == nil {
-		return nil
-	}
 	return rest.Tagged("cluster",
 		rest.JSON(rest.Get("/links", "listLinks", "Show what this cluster mirrors and exports", request.Shared), h.list),
 		rest.JSON(rest.Get("/links/check", "checkLinks", "Have every member try its links", request.RoutineFigures),
 			func(c *rest.Call, _ *struct{}) (apiv1.LinkFindings, error) { return h.Links.Check(c), nil }),
 		rest.JSON(rest.Put("/mirror/keep", "keepMirror", "Keep a mirror beyond its TTL", request.AdminWrite), h.keep),
 		rest.JSON(rest.Get("/link", "getLinkEnd", "For a linked cluster: show this side of the link", request.Shared), h.end),
-		rest.RefusableArray(rest.Get("/link/changes", "getLinkChanges", "For a linked cluster: read what its mirror lacks", request.Shared), h.changes),
+		rest.Array(rest.Get("/link/changes", "getLinkChanges", "For a linked cluster: read what its mirror lacks", request.Shared), h.changes),
 		rest.JSON(rest.Post("/link/wait", "waitAcrossLink", "For a linked cluster: wait for the consumers of a mirror", request.Shared), h.wait),
 	)
 }
 
 // mirrors has those that exist, whether the caller may read them or not.
 func (a *API) mirrors() []apiv1.Mirror {
-	if a.Links == nil {
-		return nil
-	}
-	return slices.DeleteFunc(a.Links.Status().Mirrors, func(m apiv1.Mirror) bool { return !a.Links.IsMirror(m.Namespace) })
+	return slices.DeleteFunc(a.Links.Status().Mirrors, func(m apiv1.Mirror) bool { return !a.State.IsMirror(m.Namespace) })
 }
-
-func (a *API) isMirror(namespace string) bool { return a.Links != nil && a.Links.IsMirror(namespace) }
 
 // uncounted names the links behind which some namespaces may have more consumers than a plan or a list has.
 func (a *API) uncounted(what string, namespaces []string) (notes []string) {
-	if a.Links == nil {
-		return nil
-	}
 	for _, id := range slices.Compact(namespaces) {
 		for _, name := range a.Links.LentTo(id) {
 			notes = append(notes, "the "+what+" does not count those behind link "+name)
@@ -86,16 +73,11 @@ type linkQuery struct {
 
 func (h links) end(c *rest.Call, q *linkQuery) (apiv1.LinkEnd, error) {
 	end := h.Links.End(q.Link, func(namespace string) bool { return mayReadAll(c, namespace) })
-	if state, has := h.State.(accountState); has {
-		if t := state.Accounts().Token(c.Request.Caller.APIToken()); t != nil {
-			end.TokenExpiresAt = apiv1.Time(t.Expires)
-		}
+	if t := h.State.Accounts().Token(c.Request.Caller.APIToken()); t != nil {
+		end.TokenExpiresAt = apiv1.Time(t.Expires)
 	}
 	return end, nil
 }
-
-// accountState is a State that has accounts.
-type accountState interface{ Accounts() *account.Accounts }
 
 type linkChangesQuery struct {
 	Link      string `query:"link" required:"true" maxLength:"64" example:"east-west"`

@@ -31,7 +31,7 @@ func (a *API) listMistakes(c *rest.Call, q *mistakeQuery) (apiv1.Mistakes, error
 	search := a.mistakeSearch(c, q.Scope, kinds...)
 	search.DataID = q.DataID
 	search.Address = q.Address
-	return search.Find(a.mistakeReport(c, search.Question())), nil
+	return search.Find(a.Mistakes(c, search.Question())), nil
 }
 
 func (a *API) mistakeSearch(c *rest.Call, scope Scope, kinds ...string) *mistakes.Search {
@@ -45,10 +45,8 @@ func (a *API) mistakeSearch(c *rest.Call, scope Scope, kinds ...string) *mistake
 	search.UserMayRead = func(user string, s mistakes.Subject) bool {
 		return auth.Allowed(a.State.Accounts(), user, resourceOf(s), auth.Read)
 	}
-	if access, serves := a.configs(c); serves {
-		if state, err := access.Local(c); err == nil {
-			search.Configs = state
-		}
+	if state, err := a.Configs(c.Request).Local(c); err == nil {
+		search.Configs = state
 	}
 	return search
 }
@@ -65,7 +63,7 @@ func (a *API) missingConfigs(c *rest.Call, keys []apiv1.ConfigKey) (missing []ap
 	if len(keys) == 0 {
 		return nil
 	}
-	access, _ := a.configs(c) // the keys come from there
+	access := a.Configs(c.Request)
 	state, err := access.Local(c)
 	if err != nil {
 		return nil
@@ -78,13 +76,6 @@ func (a *API) missingConfigs(c *rest.Call, keys []apiv1.ConfigKey) (missing []ap
 	return missing
 }
 
-func (a *API) mistakeReport(c *rest.Call, q mistakes.Question) mistakes.Report {
-	if a.Mistakes == nil {
-		return mistakes.Report{}
-	}
-	return a.Mistakes(c, q)
-}
-
 // mistakesBeside are those that go with a page of problems, or nil.
 func (a *API) mistakesBeside(c *rest.Call, q *problemQuery, doubts apiv1.Doubts) *apiv1.Mistakes {
 	kinds := slices.DeleteFunc([]string{apiv1.MistakeRefused, apiv1.MistakeNamespace}, func(kind string) bool { return !fits(q.Kind, kind) })
@@ -92,7 +83,7 @@ func (a *API) mistakesBeside(c *rest.Call, q *problemQuery, doubts apiv1.Doubts)
 		return nil
 	}
 	search := a.mistakeSearch(c, q.Scope, kinds...)
-	report := a.mistakeReport(c, search.Question())
+	report := a.Mistakes(c, search.Question())
 	if len(report.Unheard) <= len(doubts.Unheard) { // the page names them already
 		report.Unheard = nil
 	}
@@ -118,7 +109,7 @@ func (a *API) addEvidence(c *rest.Call, out *apiv1.Explanation, q explain.Questi
 	if service == nil || service.Len() == 0 {
 		question.Reads = mistakes.ReadsOf(key.FullName())
 	}
-	report := a.mistakeReport(c, question)
+	report := a.Mistakes(c, question)
 	if service != nil && (in != nil || q.IP == "") {
 		addClaims(out, service, in, report)
 	}

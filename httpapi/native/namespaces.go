@@ -43,7 +43,7 @@ func (h namespaces) list(c *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.Na
 		n := entry(record.ID)
 		n.Name, n.Description, n.Manual = record.Name, record.Description, true
 	}
-	rules, borrowing := h.fallbacks(), map[*fallback.Rule]int{}
+	rules, borrowing := h.Inspector.Fallbacks(), map[*fallback.Rule]int{}
 	for _, s := range h.servicesIn(c, Scope{}) {
 		n := entry(s.Key.Namespace)
 		n.Services++
@@ -78,15 +78,11 @@ func (h namespaces) list(c *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.Na
 	return rest.Paginate(*paging, slices.Values(ids), rest.ByName, func(id string) apiv1.Namespace { return *all[id] })
 }
 
-// configCounts counts, by namespace, the configurations that the caller may read. A State need not have any.
+// configCounts counts, by namespace, the configurations that the caller may read.
 // A namespace in which the caller may read only MCP servers or agents has the count 0.
 func (h namespaces) configCounts(c *rest.Call) map[string]int {
-	state, has := h.State.(interface{ Configs() *config.View })
-	if !has {
-		return nil
-	}
 	counts := map[string]int{}
-	if all := state.Configs(); all != nil {
+	if all := h.State.Configs(); all != nil {
 		for stored := range all.Stored() {
 			if k := stored.Key; stored.Live() && c.May(auth.Read, auth.Config(k.Namespace, k.Group, k.DataID)) {
 				counts[k.Namespace]++

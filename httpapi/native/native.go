@@ -9,20 +9,27 @@ import (
 	"slices"
 	"time"
 
+	"github.com/rollcall-io/rollcall/httpapi/internal/waiting"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/config/dependents"
+	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
+	"github.com/rollcall-io/rollcall/internal/observe/problems"
+	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/registry/explain"
 	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 	"github.com/rollcall-io/rollcall/internal/registry/report"
+	"github.com/rollcall-io/rollcall/internal/registry/roster"
 	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
+	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 )
 
 // State reads this node's replicated state. Values are immutable and lists sorted by key; what does
@@ -37,11 +44,21 @@ type State interface {
 	Switches() registry.Switches
 	Accounts() *account.Accounts
 	Session(id string) (*registry.Session, bool)
+	IsMirror(namespace string) bool
 	FeatureLevel() uint32
+	Members() roster.Roster
+	Configs() *config.View
+	// Challenges are the claims that wait for the leader's verdict.
+	Challenges() []registry.Challenge
+	// TimelineGaps is documented in package fsm.
+	TimelineGaps(since int64) (all int64, byService map[registry.ServiceKey]int64)
+	ReadOutbox(func(*outbox.Outbox))
 }
 
-// Inspector reads overrides and the timeline, under the rules of State.
+// Inspector reads overrides, rules and the timeline, under the rules of State.
 type Inspector interface {
+	standing.Source
+	fallback.Reader
 	Override(registry.InstanceKey) *registry.Override
 	Overrides() []*registry.Override
 	Events(timeline.Query) []*timeline.Event
@@ -54,25 +71,26 @@ type Roster interface {
 	Connections(context.Context, report.ConnectionQuery) []report.Connection
 }
 
-// API serves the registry's resources. All fields but Reach, Waits, Standing, Fallbacks, Links and Configs are required and safe for concurrent use; those
-// that take a context may wait for other nodes, and bound that wait.
+// Reach tells what the consumers of all nodes hold; package reach documents the methods.
+type Reach interface {
+	waiting.Reach
+	Census(context.Context, consumers.Query) consumers.Census
+	Wait(ctx context.Context, caller string, key registry.ServiceKey, revision uint64, timeout time.Duration) (consumers.Progress, error)
+	Problems(ctx context.Context, view *topology.View, allClients bool) (*problems.Set, topology.Census)
+	BridgeHasRead(namespaces []string)
+}
+
+// API serves the registry's resources. All fields are required and safe for concurrent use; those that take a context
+// may wait for other nodes, and bound that wait.
 type API struct {
 	State     State
-	Inspector Inspector
+	Inspector HealthInspector
 	Roster    Roster
-	// Reach may be nil. Subscribers are then listed without what they hold.
-	Reach Reach
-	// Waits must be set if Reach is. Without it, waits are refused.
-	Waits waiter
-	// Standing may be nil. Standing drains are then refused.
-	Standing standing.Source
-	// Fallbacks may be nil. They are then refused.
-	Fallbacks fallback.Reader
-	// Links may be nil. Their routes are then absent.
-	Links linker
-	// Configs, unless nil, binds the configuration service to the caller of a request, if the node serves that.
-	Configs func(*request.Context) (access configservice.Access, serves bool)
-	// Mistakes, unless nil, asks all members what they have seen of clients that are set up wrongly.
+	Reach     Reach
+	Links     Linker
+	// Configs binds the configuration service to the caller of a request.
+	Configs func(*request.Context) configservice.Access
+	// Mistakes asks all members what they have seen of clients that are set up wrongly.
 	Mistakes func(context.Context, mistakes.Question) mistakes.Report
 	// Beat renews a lease.
 	Beat func(context.Context, liveness.Beat) (liveness.BeatReply, error)

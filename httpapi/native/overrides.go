@@ -122,7 +122,7 @@ func (h overrides) delete(c *rest.Call, in *deleteOverride) (apiv1.Result, error
 		return apiv1.Result{}, err
 	}
 	cleared, err := in.Commit(c, command.OverrideClear{Key: in.Key()})
-	if err != nil || !in.Edit || h.isMirror(in.Key().Service.Namespace) { // a mirror has no edits
+	if err != nil || !in.Edit || h.State.IsMirror(in.Key().Service.Namespace) { // a mirror has no edits
 		return cleared, err
 	}
 	had := h.State.Instance(in.Key()).Edit() != nil

@@ -25,7 +25,7 @@ func (h plans) endpoints() []rest.Endpoint {
 }
 
 func (a *API) planState(c *rest.Call) planner.State {
-	return planner.State{Catalog: a.State, Override: a.Inspector.Override, Drains: a.standingDrains(), Fallbacks: a.fallbacks(), Reserve: c.Request.Reserve}
+	return planner.State{Catalog: a.State, Override: a.Inspector.Override, Drains: a.Inspector.StandingDrains(), Fallbacks: a.Inspector.Fallbacks(), Reserve: c.Request.Reserve}
 }
 
 // forecast is for the routes of one change, whose callers may take a response without services as harmless.

@@ -58,9 +58,6 @@ func instanceOf(c *consumers.Consumer, s *registry.Service) *registry.Instance {
 
 // emptiedLoans are the services that another site mirrors, and that the plan leaves without any instance.
 func (r *planReport) emptiedLoans(keys []registry.ServiceKey) []registry.ServiceKey {
-	if r.Links == nil {
-		return nil
-	}
 	return slices.DeleteFunc(slices.Clone(keys), func(k registry.ServiceKey) bool {
 		outcome := r.Outcome(k)
 		return !outcome.LosesLast || outcome.Verdict != planner.Outage || len(r.Links.LentTo(k.Namespace)) == 0

@@ -1,18 +1,12 @@
 package native
 
 import (
-	"context"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/observe/problems"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/traffic/planner"
 )
-
-// sourceProber is a linker that can ask the sources of mirrors.
-type sourceProber interface {
-	Unreachable(ctx context.Context, namespaces []string) []string
-}
 
 // reliedOn are the namespaces from which some services would begin to borrow, or from which the named ones borrow now.
 func (r *planReport) reliedOn(keys []registry.ServiceKey) (namespaces []string) {
@@ -33,11 +27,7 @@ func (r *planReport) reliedOn(keys []registry.ServiceKey) (namespaces []string) 
 // unreachableAmong asks the sites behind some namespaces. A link calls a mirror stale only after 30 s, and its
 // site may have been lost just before the plan.
 func (r *planReport) unreachableAmong(namespaces []string) []string {
-	prober, can := r.Links.(sourceProber)
-	if !can {
-		return nil
-	}
-	return prober.Unreachable(r.call, namespaces)
+	return r.Links.Unreachable(r.call, namespaces)
 }
 
 // stale reports whether a source is a mirror whose instances may be gone.

@@ -12,9 +12,6 @@ import (
 // ailingMirrors are those that are not live and concern a scope. A cause names servers and files, so it needs the permission
 // for the whole mirror.
 func (h troubles) ailingMirrors(c *rest.Call, scope Scope, found []apiv1.Problem) (shown []apiv1.Mirror) {
-	if h.Links == nil {
-		return nil
-	}
 	ailing := slices.DeleteFunc(h.Links.Status().Mirrors, func(m apiv1.Mirror) bool { return m.State == apiv1.MirrorLive })
 	if len(ailing) == 0 {
 		return nil
@@ -42,10 +39,10 @@ func (h troubles) neededNamespaces(c *rest.Call, scope Scope, found []apiv1.Prob
 	needed := map[string]bool{}
 	for _, k := range keys {
 		needed[k.Namespace] = true
-		if h.Fallbacks == nil || scope.Service != "" && outbox.Serves(h.State.Service(k)) {
+		if scope.Service != "" && outbox.Serves(h.State.Service(k)) {
 			continue
 		}
-		for source := range h.Fallbacks.Fallbacks().Sources(k) {
+		for source := range h.Inspector.Fallbacks().Sources(k) {
 			needed[source.Namespace] = true
 		}
 	}

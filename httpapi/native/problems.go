@@ -1,7 +1,6 @@
 package native
 
 import (
-	"context"
 	"encoding/binary"
 	"slices"
 
@@ -12,11 +11,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry"
 )
-
-// surveyor is what a Reach may offer besides; package reach documents the method.
-type surveyor interface {
-	Problems(ctx context.Context, view *topology.View, allClients bool) (*problems.Set, topology.Census)
-}
 
 // The memory that deriving a view takes for each client, use, service and instance.
 const clientBytes, useBytes, serviceBytes, instanceBytes = 600, 200, 800, 2000
@@ -37,22 +31,15 @@ func (a *API) view(c *rest.Call) *topology.View {
 	return topology.NewView(a.State, c.MayRead)
 }
 
-func (a *API) survey(c *rest.Call, allClients bool) (*survey, error) {
-	source, can := a.Reach.(surveyor)
-	if !can {
-		return nil, registry.ErrUnsupported.Because("this node does not know its clients")
-	}
+func (a *API) survey(c *rest.Call, allClients bool) *survey {
 	view := a.view(c)
-	found, census := source.Problems(c, view, allClients)
-	return &survey{census.Report, view, found, apiv1.Doubts{Unheard: census.Unheard, Incomplete: census.Incomplete}}, nil
+	found, census := a.Reach.Problems(c, view, allClients)
+	return &survey{census.Report, view, found, apiv1.Doubts{Unheard: census.Unheard, Incomplete: census.Incomplete}}
 }
 
 // applications derives those of a namespace, or of all for "".
 func (a *API) applications(c *rest.Call, namespace string) (*topology.Map, apiv1.Doubts, error) {
-	s, err := a.survey(c, true)
-	if err != nil {
-		return nil, apiv1.Doubts{}, err
-	}
+	s := a.survey(c, true)
 	bytes := 0
 	for _, client := range s.clients.Clients {
 		bytes += clientBytes
@@ -92,10 +79,7 @@ type problemQuery struct {
 }
 
 func (h troubles) list(c *rest.Call, q *problemQuery) (apiv1.Problems, error) {
-	s, err := h.survey(c, false)
-	if err != nil {
-		return apiv1.Problems{}, err
-	}
+	s := h.survey(c, false)
 	out, visible := apiv1.Problems{Counts: map[string]int{}, Doubts: s.Doubts}, q.visible(c)
 	found := slices.DeleteFunc(s.problems.List(), func(p apiv1.Problem) bool {
 		// Who looks at the namespace of the providers wants to know of their lost consumers too.
@@ -104,8 +88,8 @@ func (h troubles) list(c *rest.Call, q *problemQuery) (apiv1.Problems, error) {
 	if fits(q.Kind, apiv1.ProblemMirror) {
 		out.Mirrors = h.ailingMirrors(c, q.Scope, found)
 	}
-	if access, serves := h.configs(c); serves && q.Service == "" && fits(q.Kind, apiv1.ProblemProtection) {
-		out.Protection = apiv1.Protection(access.Protection())
+	if q.Service == "" && fits(q.Kind, apiv1.ProblemProtection) {
+		out.Protection = apiv1.Protection(h.Configs(c.Request).Protection())
 	}
 	found = slices.DeleteFunc(found, func(p apiv1.Problem) bool { return !fits(q.Kind, p.Kind) })
 	for _, p := range found {
@@ -114,7 +98,8 @@ func (h troubles) list(c *rest.Call, q *problemQuery) (apiv1.Problems, error) {
 	key := func(b []byte, p apiv1.Problem) []byte {
 		return rest.AppendKey(append(b, byte(topology.Severity(p.Kind))), p.Namespace, keyOf(p.ServiceKey).Grouped, p.Cause, p.Clusters)
 	}
-	out.Page, err = rest.Paginate(q.Paging, slices.Values(found), key, func(p apiv1.Problem) apiv1.Problem { return p })
+	page, err := rest.Paginate(q.Paging, slices.Values(found), key, func(p apiv1.Problem) apiv1.Problem { return p })
+	out.Page = page
 	h.nameConfigs(c, s, out.Items)
 	out.Mistakes = h.mistakesBeside(c, q, s.Doubts)
 	return out, err

@@ -26,13 +26,6 @@ func (h standingDrains) endpoints() []rest.Endpoint {
 	)
 }
 
-func (a *API) standingDrains() standing.Rules {
-	if a.Standing == nil {
-		return nil
-	}
-	return a.Standing.StandingDrains()
-}
-
 // selectorFrom parses a request's selector, if the caller has one of the permissions for all that it can cover.
 func (h standingDrains) selectorFrom(c *rest.Call, ref apiv1.SelectorQuery, anyOf ...auth.Action) (*standing.Selector, error) {
 	if err := onceEach(c, "namespace", "group", "service"); err != nil {
@@ -73,7 +66,7 @@ func onceEach(c *rest.Call, names ...string) error {
 // room keeps the last quarter of each limit for those with wider permissions, so that one service's owner cannot block an evacuation.
 func (h standingDrains) room(c *rest.Call, s *standing.Selector) error {
 	const inNamespace, inAll = standing.MaxInNamespace * 3 / 4, standing.MaxRules * 3 / 4
-	switch rules := h.standingDrains(); {
+	switch rules := h.Inspector.StandingDrains(); {
 	case rules.Get(s) != nil:
 		return nil
 	case len(rules.In(s.Namespace)) >= inNamespace && !c.May(auth.Write, auth.Namespace(s.Namespace)):
@@ -131,7 +124,7 @@ func (h standingDrains) list(c *rest.Call, q *overrideQuery) (apiv1.Page[apiv1.C
 	if grouped := (registry.ServiceKey{Grouped: q.grouped()}); grouped.Grouped != "" {
 		q.Group, q.Service = grouped.Group(), grouped.Grouped
 	}
-	rules, name := h.standingDrains(), registry.ServiceKey{Grouped: q.Service}.FullName()
+	rules, name := h.Inspector.StandingDrains(), registry.ServiceKey{Grouped: q.Service}.FullName()
 	for _, id := range rules.Namespaces() {
 		if !fits(q.Namespace, id) {
 			continue
@@ -169,7 +162,7 @@ func (h standingDrains) put(c *rest.Call, in *putStandingDrain) (out apiv1.Stand
 	if out.Result, err = c.Commit(standing.Change{Rule: *rule}); err != nil {
 		return out, err
 	}
-	out.Outcome, out.CountedDrain = apiv1.Drained, countRule(cmp.Or(h.standingDrains().Get(s), rule), h.covered(c, s))
+	out.Outcome, out.CountedDrain = apiv1.Drained, countRule(cmp.Or(h.Inspector.StandingDrains().Get(s), rule), h.covered(c, s))
 	return out, nil
 }
 
@@ -185,7 +178,7 @@ func (h standingDrains) end(c *rest.Call, in *apiv1.SelectorQuery) (out apiv1.St
 	if out.Result, err = c.Commit(standing.Change{Rule: rule, End: true}); err != nil {
 		return out, err
 	}
-	services, rules := h.covered(c, s), h.standingDrains()
+	services, rules := h.covered(c, s), h.Inspector.StandingDrains()
 	out.Outcome, out.CountedDrain = apiv1.NotDrained, countRule(&rule, services)
 	if out.Changed {
 		out.Outcome = apiv1.DrainEnded
@@ -209,7 +202,7 @@ func (h standingDrains) end(c *rest.Call, in *apiv1.SelectorQuery) (out apiv1.St
 
 // unlessHeld is the error for the end of an instance's own drain, while a standing drain holds it.
 func (a *API) unlessHeld(key registry.InstanceKey) error {
-	holding := a.standingDrains().Holding(key.Service, a.State.Instance(key))
+	holding := a.Inspector.StandingDrains().Holding(key.Service, a.State.Instance(key))
 	if len(holding) == 0 {
 		return nil
 	}

@@ -27,7 +27,7 @@ func (h standingDrains) plan(c *rest.Call, q *standingPlanQuery) (out apiv1.Stan
 	if err != nil {
 		return out, err
 	}
-	rules, services := h.standingDrains(), h.covered(c, s)
+	rules, services := h.Inspector.StandingDrains(), h.covered(c, s)
 	if err := c.Request.Reserve(serviceBytes * len(services)); err != nil {
 		return out, err
 	}
@@ -70,14 +70,14 @@ func (h standingDrains) plan(c *rest.Call, q *standingPlanQuery) (out apiv1.Stan
 func (h standingDrains) inSources(c *rest.Call, s standing.Selector, end bool) (changes []planner.Change) {
 	own := s.Namespace
 	seen := map[string]bool{own: true}
-	for _, r := range h.fallbacks().All() {
+	for _, r := range h.Inspector.Fallbacks().All() {
 		for _, lender := range r.Sources {
 			if r.Namespace != own || seen[lender.Namespace] {
 				continue
 			}
 			seen[lender.Namespace] = true
 			s.Namespace = lender.Namespace
-			spared := !end && s.Terms[0] == standing.All && h.isMirror(s.Namespace) // a drain of everything fails over to it
+			spared := !end && s.Terms[0] == standing.All && h.State.IsMirror(s.Namespace) // a drain of everything fails over to it
 			if !spared && mayCover(c, &s, auth.Read, auth.Write) == nil {
 				changes = append(changes, planner.Drain{Selector: s, End: end})
 			}

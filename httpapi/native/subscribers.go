@@ -1,7 +1,6 @@
 package native
 
 import (
-	"context"
 	"maps"
 	"slices"
 	"time"
@@ -15,19 +14,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
-
-// Reach tells what the consumers of all nodes hold; package reach documents the methods.
-type Reach interface {
-	Census(context.Context, consumers.Query) consumers.Census
-	Wait(ctx context.Context, caller string, key registry.ServiceKey, revision uint64, timeout time.Duration) (consumers.Progress, error)
-}
-
-func (a *API) census(ctx context.Context, q consumers.Query) consumers.Census {
-	if a.Reach == nil {
-		return consumers.Census{Outdated: true}
-	}
-	return a.Reach.Census(ctx, q)
-}
 
 type subscribers struct{ *API }
 
@@ -55,7 +41,7 @@ func (h subscribers) list(c *rest.Call, q *subscriberQuery) (apiv1.Subscribers, 
 	if grouped := q.grouped(); grouped != "" && q.Namespace != "" {
 		ask.Services = []registry.ServiceKey{{Namespace: q.Namespace, Grouped: grouped}}
 	}
-	census := h.census(c, ask)
+	census := h.Reach.Census(c, ask)
 	visible, names, rows := q.visible(c), h.view(c), map[string]subscriberRow{}
 	add := func(id consumers.Identity, row subscriberRow) {
 		key := rest.AppendKey(nil, id.Service.Namespace, id.Service.Grouped, id.Addr.String(), id.Connection)
@@ -65,7 +51,7 @@ func (h subscribers) list(c *rest.Call, q *subscriberQuery) (apiv1.Subscribers, 
 			rows[string(key)] = row
 		}
 	}
-	past, now := histories{h.Waits, map[registry.ServiceKey]*consumers.History{}}, time.Now()
+	past, now := histories{h.Reach, map[registry.ServiceKey]*consumers.History{}}, time.Now()
 	for i := range census.Consumers {
 		one := &census.Consumers[i]
 		history := past.of(one.Service)
@@ -86,7 +72,7 @@ func (h subscribers) list(c *rest.Call, q *subscriberQuery) (apiv1.Subscribers, 
 
 // lentIn has the lent namespaces in which a query covers a service that the caller may read. One about a client is about this cluster.
 func (h subscribers) lentIn(c *rest.Call, q *subscriberQuery) (ids []string) {
-	if h.Links == nil || q.IP != "" || q.Client != "" {
+	if q.IP != "" || q.Client != "" {
 		return nil
 	}
 	for _, id := range h.State.NamespaceIDs() {
@@ -126,7 +112,7 @@ func someAddresses(all []registry.Address) []string {
 
 // histories has those of the services that one request has looked at.
 type histories struct {
-	source waiter
+	source Reach
 	known  map[registry.ServiceKey]*consumers.History
 }
 

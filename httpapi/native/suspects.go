@@ -11,10 +11,10 @@ import (
 // nameConfigs adds to problems the configurations that may have caused them. They are only a hint, so a node that
 // cannot read configurations still lists the problems.
 func (h troubles) nameConfigs(c *rest.Call, s *survey, found []apiv1.Problem) {
-	access, serves := h.configs(c)
-	if !serves || len(found) == 0 {
+	if len(found) == 0 {
 		return
 	}
+	access := h.Configs(c.Request)
 	state, err := access.Local(c)
 	if err != nil {
 		return

@@ -2,13 +2,11 @@ package native
 
 import (
 	"cmp"
-	"context"
 	"slices"
 	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi/internal/waiting"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
-	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/observe/waits"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry"
@@ -16,12 +14,6 @@ import (
 )
 
 const maxWait = 5 * time.Minute
-
-// waiter waits for consumers, and knows what their lists contain; package reach documents the methods.
-type waiter interface {
-	Await(context.Context, waits.Request) (waits.Result, error)
-	History(registry.ServiceKey) *consumers.History
-}
 
 // waitQuery does not embed rest.ServiceRef: the permission to change the service is enough.
 type waitQuery struct {
@@ -65,16 +57,13 @@ func (q *waitQuery) change() (*waiting.Services, error) {
 
 // newWait is a wait without its timeout.
 func (a *API) newWait(c *rest.Call, ignore []string, limit int) (*waiting.Wait, error) {
-	if a.Waits == nil {
-		return nil, registry.ErrUnsupported.Because("this node does not know which lists consumers have")
-	}
 	rules, err := waits.ParseIgnore(ignore)
 	if err != nil {
 		return nil, err
 	}
 	node := waiting.Node{
-		State: a.State, Reach: a.Waits, Links: a.Links,
-		Events: a.Inspector.Events, Standing: a.standingDrains, Fallbacks: a.fallbacks, Now: a.Now,
+		State: a.State, Reach: a.Reach, Links: a.Links,
+		Events: a.Inspector.Events, Standing: a.Inspector.StandingDrains, Fallbacks: a.Inspector.Fallbacks, Now: a.Now,
 	}
 	r := waits.Request{Ignore: rules, Caller: cmp.Or(c.Request.Caller.Name, c.Request.ClientAddress()), MayRead: c.MayRead}
 	return &waiting.Wait{Node: node, Call: c, Names: a.view(c), Request: r, Ignore: ignore, Limit: limit}, nil

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/httpapi/jsonscan"
+	"github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
 )
 
 // Agent is the kind and version of a client library, told by its User-Agent.

@@ -19,6 +19,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/note"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 	"github.com/rollcall-io/rollcall/internal/security/auth"
 )
@@ -46,6 +47,8 @@ type Catalog interface {
 	Services(namespace string) []*registry.Service
 	// NamespaceIDs are all known namespaces.
 	NamespaceIDs() []string
+	// Events are those of the timeline that a query selects, the newest first.
+	Events(timeline.Query) []*timeline.Event
 }
 
 // Rights checks permissions. It is safe for concurrent use.

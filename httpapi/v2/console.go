@@ -23,6 +23,8 @@ const namespacePath = request.V2ConsolePrefix + "/namespace"
 type Console struct {
 	// Reader reads the state of this node.
 	Reader NamespaceReader
+	// ConfigCount is the number of configurations in a namespace that the caller may read.
+	ConfigCount func(r *request.Context, namespace string) int
 	// Writer commits commands.
 	Writer request.Proposer
 	// Cluster tells of this node and its cluster.
@@ -77,7 +79,7 @@ func (h *Console) appendNamespaceV2(r *request.Context, b []byte, n registry.Nam
 		b = encode.AppendString(b, n.Description)
 	}
 	b = encode.AppendInt(append(b, `,"quota":`...), form.NamespaceQuota)
-	b = encode.AppendInt(append(b, `,"configCount":`...), int64(form.ConfigCount(r, h.Reader, n.ID)))
+	b = encode.AppendInt(append(b, `,"configCount":`...), int64(h.ConfigCount(r, n.ID)))
 	return append(encode.AppendInt(append(b, `,"type":`...), form.NamespaceType(n)), '}')
 }
 

@@ -92,7 +92,7 @@ func (h *Instances) sendList(r *request.Context, key registry.ServiceKey, servic
 // service with its group for every client, as all answers of the open API do.
 func (h *Instances) subscribe(r *request.Context, key registry.ServiceKey, clusters string, told *registry.Service) (consumers.Identity, error) {
 	sub, wanted, err := form.Subscriber(r, key, clusters, form.PushNamesV2)
-	if err != nil || !wanted || h.Pusher == nil {
+	if err != nil || !wanted {
 		return readers.Poller(r, key, clusters), err
 	}
 	sub.Grouped = true

@@ -81,7 +81,7 @@ func (h *Namespaces) list(r *request.Context) error {
 }
 
 func (h *Namespaces) counted(r *request.Context, n namespace) namespace {
-	n.Configs = form.ConfigCount(r, h.V2.Reader, n.ID)
+	n.Configs = h.V2.ConfigCount(r, n.ID)
 	return n
 }
 

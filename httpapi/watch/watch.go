@@ -30,6 +30,7 @@ type Watcher interface {
 
 // Stream is one watch, for one goroutine.
 type Stream interface {
+	consumers.Stream
 	// Next waits for something to tell: until ctx ends, or registry.ErrShuttingDown.
 	Next(ctx context.Context) (notify.WatchBatch, error)
 	// Index is up to where everything has been told.
@@ -42,7 +43,6 @@ type Stream interface {
 
 // Watches answer the routes of watches.
 type Watches struct {
-	// Watcher is nil on a node without watches.
 	Watcher Watcher
 	// State tells how far this node is.
 	State State
@@ -54,9 +54,9 @@ type Watches struct {
 	Memory *budget.Budget
 	// Authorize tells whether a stream's caller may still see what it shows.
 	Authorize func(*request.Context, request.Access) error
-	// Consumers, unless nil, is told of the watches whose Stream is also a consumers.Stream.
+	// Consumers is told which lists the watches get.
 	Consumers *consumers.Memory
-	// NameCluster, unless nil, tells this cluster's id to a request that asks, and reports whether that has named another.
+	// NameCluster tells this cluster's id to a request that asks, and reports whether that has named another.
 	NameCluster func(*request.Context) (foreign bool)
 	// renders are the turns of streams that build their texts.
 	renders chan struct{}
@@ -97,9 +97,6 @@ func (h *Watches) watch(r *request.Context) error {
 	wait, polls, err := pollWait(r)
 	if err != nil {
 		return err
-	}
-	if h.Watcher == nil {
-		return registry.ErrUnsupported.Because("this node has no watches")
 	}
 	q = h.withoutForeignIndex(r, q)
 	if err := h.reached(r, q); err != nil {
@@ -150,17 +147,16 @@ func writeFailure(err error) error {
 // consoleAgent is the User-Agent that the console's requests are given. It only shows lists, and calls no instance.
 const consoleAgent = "console"
 
-// track returns nil if the watch cannot be tracked, or is no consumer's.
+// track returns nil if the watch is no consumer's.
 func (h *Watches) track(r *request.Context, q notify.Watch, stream Stream, polls bool) *consumers.Watcher {
-	tracked, can := stream.(consumers.Stream)
-	if !can || r.Gin.Request.UserAgent() == consoleAgent {
+	if r.Gin.Request.UserAgent() == consoleAgent {
 		return nil
 	}
 	id := readers.Poller(r, registry.ServiceKey{}, "")
 	if id.Protocol = consumers.Watch; !polls {
 		id.Connection = strings.Clone(r.Gin.Request.RemoteAddr)
 	}
-	return h.Consumers.Watch(id, q, tracked)
+	return h.Consumers.Watch(id, q, stream)
 }
 
 // answerHead answers with the headers of a watch alone: no event would be seen.
@@ -175,9 +171,6 @@ func answerHead(r *request.Context, polls bool) error {
 
 // withoutForeignIndex makes a watch start anew if its index is from another cluster, whose log has other entries.
 func (h *Watches) withoutForeignIndex(r *request.Context, q notify.Watch) notify.Watch {
-	if h.NameCluster == nil {
-		return q
-	}
 	foreign := h.NameCluster(r)
 	if foreign {
 		q.After = 0

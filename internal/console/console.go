@@ -28,22 +28,14 @@ const (
 //go:embed dist/index.html
 var page []byte
 
-// Mount returns a handler that serves the console under Path, redirects browsers from / and
-// /nacos/ to it, gives other clients of /nacos/ a link, and passes every other request to api.
+// Mount returns a handler that serves the console under Path, redirects browsers from /, /nacos/ and
+// the context path to it, gives other clients of the last two a link, and passes every other request to api.
 // The files hold no registry data and need no account. The handler is safe for concurrent use.
 //
 // Every URL that the console sends is relative, so a proxy may serve the node under any prefix.
-func Mount(api http.Handler) http.Handler { return MountWith(api, Options{}) }
-
-// Options describe the node that serves the console.
-type Options struct {
-	// ContextPath is where the node serves Nacos' routes, such as "/registry". Empty means "/nacos", and "/" none.
-	ContextPath string
-}
-
-// MountWith is Mount with options. Browsers are redirected from the context path too.
-func MountWith(api http.Handler, o Options) http.Handler {
-	contextPath := strings.TrimSuffix(cmp.Or(o.ContextPath, contextpath.Default), "/")
+// contextPath is where the node serves Nacos' routes, such as "/registry". Empty means "/nacos", and "/" none.
+func Mount(api http.Handler, contextPath string) http.Handler {
+	contextPath = strings.TrimSuffix(cmp.Or(contextPath, contextpath.Default), "/")
 	page := bytes.ReplaceAll(page, []byte(contextPlaceholder), []byte(html.EscapeString(contextPath)))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch path := r.URL.Path; {

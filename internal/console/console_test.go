@@ -16,7 +16,7 @@ const passedOn = http.StatusTeapot
 func ask(method, target string, header http.Header) *httptest.ResponseRecorder {
 	w, r := httptest.NewRecorder(), httptest.NewRequest(method, target, nil)
 	r.Header = header
-	Mount(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(passedOn) })).ServeHTTP(w, r)
+	Mount(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(passedOn) }), "").ServeHTTP(w, r)
 	return w
 }
 

@@ -38,8 +38,8 @@ func TestPage_LinksItsFilesUnderAnyPrefixAndAtAnyDepth(t *testing.T) {
 	}
 }
 
-func TestMountWith_KnowsTheContextPath(t *testing.T) {
-	handler := MountWith(http.NotFoundHandler(), Options{ContextPath: "/a/b"})
+func TestMount_KnowsTheContextPath(t *testing.T) {
+	handler := Mount(http.NotFoundHandler(), "/a/b")
 	get := func(target string) *httptest.ResponseRecorder {
 		w, r := httptest.NewRecorder(), httptest.NewRequest("GET", target, nil)
 		r.Header = http.Header{"User-Agent": {"Mozilla/5.0"}, "Accept": {"text/html"}}

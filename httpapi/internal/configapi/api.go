@@ -44,7 +44,7 @@ type Options struct {
 	Namespaces func() []registry.Namespace
 	// Ready is nil while this node serves clients.
 	Ready func() error
-	// CutOff, unless nil, reports whether this node has long been without a leader.
+	// CutOff reports whether this node has long been without a leader.
 	CutOff func() bool
 	// MaxPolls bounds the long polls that wait.
 	MaxPolls int

@@ -142,7 +142,7 @@ var errCutOff = registry.ErrNotReady.Because("this node has long been without a 
 // sendsAway goes by the time of day, so that all nodes take polls again together.
 func (c call) sendsAway() bool {
 	now := time.Now()
-	return now.Sub(now.Truncate(sendAwayEvery)) < sendAwayFor && c.api.CutOff != nil && c.api.CutOff()
+	return now.Sub(now.Truncate(sendAwayEvery)) < sendAwayFor && c.api.CutOff()
 }
 
 func (c call) respondChanged(changed []configservice.Name) error {

@@ -27,7 +27,7 @@ type handlers struct {
 	suspects   Suspects
 }
 
-// Endpoints returns the routes. lent reports whether a linked cluster may mirror a namespace. suspects may be nil.
+// Endpoints returns the routes. lent reports whether a linked cluster may mirror a namespace.
 func Endpoints(b Binder, namespaces Namespaces, lent func(namespace string) bool, suspects Suspects) []rest.Endpoint {
 	h := handlers{namespaces, lent, suspects}
 	plan := rest.Post("/configs/plan", "planConfigChanges", "Show what changes would do and whom they would reach, without making them", request.Shared)

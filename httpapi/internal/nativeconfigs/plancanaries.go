@@ -43,11 +43,9 @@ func (p *planning) judgeCanaries(s *configplan.Step, watches []configservice.Lis
 			apps = append(apps, problems.Listener{App: w.App, Host: host})
 		}
 	}
-	if p.suspects != nil {
-		for _, d := range p.suspects(p.c.mayRead).Departures(s.Key, apps, s.Trial().Created) {
-			witnesses.Departures = append(witnesses.Departures,
-				configplan.Departure{Host: registry.BareIP(d.IP), Service: d.Service.Name(), At: d.Time, Back: d.Back})
-		}
+	for _, d := range p.suspects(p.c.mayRead).Departures(s.Key, apps, s.Trial().Created) {
+		witnesses.Departures = append(witnesses.Departures,
+			configplan.Departure{Host: registry.BareIP(d.IP), Service: d.Service.Name(), At: d.Time, Back: d.Back})
 	}
 	s.JudgeCanaries(witnesses)
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/internal/jsonarray"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
@@ -25,6 +24,7 @@ import (
 type Reader interface {
 	NamespaceIDs() []string
 	Services(namespace string) []*registry.Service
+	IsMirror(namespace string) bool
 	Accounts() *account.Accounts
 }
 
@@ -57,9 +57,8 @@ func (h handler) readable(r *request.Context, scope Scope) (found []*registry.Se
 	if scope.Namespace == "" {
 		ids = h.state.NamespaceIDs()
 	}
-	state, linked := h.state.(topology.Linked)
 	for _, id := range ids {
-		if linked && scope.Namespace == "" && state.IsMirror(id) { // its own site scrapes it
+		if scope.Namespace == "" && h.state.IsMirror(id) { // its own site scrapes it
 			continue
 		}
 		for _, s := range h.state.Services(id) {

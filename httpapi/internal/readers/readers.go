@@ -15,10 +15,10 @@ import (
 // newlySubscribed in the first such read after polls.
 const subscribedHeader, newlySubscribed = "X-Rollcall-Subscribed", "new"
 
-// Readers is safe for concurrent use. Nil records nothing.
+// Readers is safe for concurrent use.
 type Readers struct {
 	Memory *consumers.Memory
-	// CutOff, unless nil, reports whether this node has long been without a leader.
+	// CutOff reports whether this node has long been without a leader.
 	CutOff func() bool
 }
 
@@ -34,7 +34,7 @@ func Poller(r *request.Context, key registry.ServiceKey, clusters string) consum
 // Note records the outcome of a request for the list of a service, which is nil if it does not exist. It returns err.
 func (rs *Readers) Note(r *request.Context, id consumers.Identity, service *registry.Service, err error) error {
 	switch {
-	case rs == nil, r.Gin.Request.Method == http.MethodHead:
+	case r.Gin.Request.Method == http.MethodHead:
 	case len(r.Gin.Request.Header[subscribedHeader]) > 0:
 		if err == nil && r.Gin.GetHeader(subscribedHeader) == newlySubscribed {
 			rs.Memory.EndPolls(id, consumers.ListOf(service))
@@ -56,7 +56,7 @@ func (rs *Readers) Note(r *request.Context, id consumers.Identity, service *regi
 // Deregisters records a request to deregister an address of a service, which may be nil, if it comes from the client
 // that has registered it. Whether the request succeeds shows later, in the client's instances.
 func (rs *Readers) Deregisters(r *request.Context, service *registry.Service, address registry.Address) {
-	if rs == nil || service == nil {
+	if service == nil {
 		return
 	}
 	in, caller := service.Instance(address), r.Origin.Clean()
@@ -70,7 +70,7 @@ var errCutOff = registry.ErrNotReady.Because("this node has long been without a 
 // TurnAway is the error for a subscriber that must not get this node's list, which may be older than one that it has from the
 // majority. The Java SDK then tries its other nodes, and keeps its list if all fail.
 func (rs *Readers) TurnAway(r *request.Context, id consumers.Identity) error {
-	if id.Protocol == consumers.UDP && rs != nil && rs.CutOff != nil && rs.CutOff() && r.Agent().Kind == request.AgentJava && rs.Memory.TurnAway(id) {
+	if id.Protocol == consumers.UDP && rs.CutOff() && r.Agent().Kind == request.AgentJava && rs.Memory.TurnAway(id) {
 		return errCutOff
 	}
 	return nil

@@ -45,7 +45,7 @@ func (x *crossing) start(ctx context.Context, change *apiv1.LinkWait) {
 	change.SpentMs = w.Request.Spent.Milliseconds()
 	change.Ignore = w.Ignore
 	change.Limit = w.Limit
-	for _, name := range w.lentTo(change.Namespace) {
+	for _, name := range w.Links.LentTo(change.Namespace) {
 		result := &crossed{namespace: change.Namespace, link: name, ignored: w.Request.Ignore.Link(name)}
 		x.results = append(x.results, result)
 		if result.ignored {
@@ -64,7 +64,7 @@ func (x *crossing) stop() {
 
 // join waits for the other clusters, adds their consumers to a result, and returns their parts.
 func (x *crossing) join(out *apiv1.Rollout) (parts []waits.LinkPart) {
-	if slices.ContainsFunc(x.namespaces, x.isMirror) && out.Revision != 0 { // otherwise nothing there has matched
+	if slices.ContainsFunc(x.namespaces, x.Links.IsMirror) && out.Revision != 0 { // otherwise nothing there has matched
 		out.Warnings = append(out.Warnings, "This namespace is a mirror, so the consumers in the cluster of its source are not covered. To stop an instance, drain it there.")
 	}
 	x.running.Wait()

@@ -59,7 +59,7 @@ func (w *Wait) registeredTwice(key registry.ServiceKey) (registry.Address, bool)
 			foreign = append(foreign, instancesOf(service)...)
 		}
 		source, borrows := service.Source()
-		if borrows && source.Namespace != key.Namespace && (w.crossed || w.isMirror(source.Namespace)) {
+		if borrows && source.Namespace != key.Namespace && (w.crossed || w.Links.IsMirror(source.Namespace)) {
 			foreign = append(foreign, instancesOf(service.Served())...)
 		}
 	}

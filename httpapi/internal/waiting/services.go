@@ -74,7 +74,7 @@ func (s *Services) holds(w *Wait) (waits.Part, error) {
 	if why := s.unknown(w); why != "" && looked {
 		return unknownInstance(why), nil
 	}
-	if len(w.lentTo(s.Keys[0].Namespace)) == 0 { // the last look has just read the services linearizably
+	if len(w.Links.LentTo(s.Keys[0].Namespace)) == 0 { // the last look has just read the services linearizably
 		return waits.Proved(), nil
 	}
 	if err := CatchUp(w.Call); err != nil {

@@ -54,7 +54,7 @@ type Links interface {
 	Arrive(ctx context.Context, namespace string, w *apiv1.LinkWait) (revision uint64, lacks string)
 }
 
-// Node is what a wait reads. Only Links may be nil.
+// Node is what a wait reads.
 type Node struct {
 	State     State
 	Reach     Reach
@@ -222,15 +222,6 @@ func (w *Wait) history(key registry.ServiceKey) *consumers.History {
 	}
 	w.histories[key] = readHistory{service, w.Reach.History(key)}
 	return w.histories[key].History
-}
-
-func (w *Wait) isMirror(namespace string) bool { return w.Links != nil && w.Links.IsMirror(namespace) }
-
-func (w *Wait) lentTo(namespace string) []string {
-	if w.Links == nil {
-		return nil
-	}
-	return w.Links.LentTo(namespace)
 }
 
 func provedUnless(refutation string) waits.Part {

@@ -71,7 +71,7 @@ func (r report) aboutSelected(consumers int) []string {
 // emptied goes by the borrowers of a mirror, since consumers ask for those.
 func (r report) emptied(key registry.ServiceKey) bool {
 	empty := func(k registry.ServiceKey) bool { return leavesNothing(r.State.Service(k)) }
-	if borrowers := slices.Collect(r.Fallbacks().Borrowers(key)); len(borrowers) > 0 && r.isMirror(key.Namespace) {
+	if borrowers := slices.Collect(r.Fallbacks().Borrowers(key)); len(borrowers) > 0 && r.Links.IsMirror(key.Namespace) {
 		return slices.ContainsFunc(borrowers, empty)
 	}
 	return empty(key)

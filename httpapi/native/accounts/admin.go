@@ -89,10 +89,7 @@ func (a *API) roles(_ *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.Role], 
 	for _, p := range accounts.People {
 		names = append(names, p.Roles...)
 	}
-	var groups map[string][]string
-	if a.SignIn != nil {
-		groups = a.SignIn.GroupsByRole()
-	}
+	groups := a.SignIn.GroupsByRole()
 	names = slices.AppendSeq(names, maps.Keys(groups))
 	slices.Sort(names)
 	return rest.Paginate(*paging, slices.Values(slices.Compact(names)), rest.ByName, func(name string) apiv1.Role {
@@ -109,7 +106,7 @@ type grant struct {
 }
 
 func (a *API) grantRole(c *rest.Call, in *grant) (apiv1.Result, error) {
-	if in.Subject != "" && a.SignIn != nil {
+	if in.Subject != "" {
 		cmd, err := a.SignIn.BindSubject(account.RoleBinding{Role: in.Role, User: in.User}, in.Subject)
 		if err != nil {
 			return apiv1.Result{}, err

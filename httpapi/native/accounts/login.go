@@ -14,7 +14,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/security/signin"
 )
 
-// API serves accounts. Its fields are safe for concurrent use, and required unless they say otherwise.
+// API serves accounts. Its fields are required, and safe for concurrent use.
 type API struct {
 	// Accounts returns the present accounts, an immutable value.
 	Accounts func() *account.Accounts
@@ -23,9 +23,9 @@ type API struct {
 	Mode func() account.AuthMode
 	// Now is the clock that Auth uses.
 	Now func() time.Time
-	// Namespaces lets a new permission be checked against the namespaces; it may be nil.
+	// Namespaces lets a new permission be checked against the namespaces.
 	Namespaces namespaceState
-	// SignIn adds the endpoints of company sign-in; it may be nil.
+	// SignIn serves company sign-in.
 	SignIn *signin.Service
 }
 

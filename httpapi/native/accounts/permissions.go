@@ -44,9 +44,6 @@ type namespaceState interface {
 
 // namespaces may list one twice.
 func (a *API) namespaces() (all []permcheck.Namespace) {
-	if a.Namespaces == nil {
-		return nil
-	}
 	for _, n := range a.Namespaces.Namespaces() {
 		all = append(all, permcheck.Namespace{ID: n.ID, Name: n.Name})
 	}

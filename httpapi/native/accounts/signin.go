@@ -15,11 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
 )
 
-// signInEndpoints are none without a signin.Service.
 func (a *API) signInEndpoints() []rest.Endpoint {
-	if a.SignIn == nil {
-		return nil
-	}
 	callback := rest.Get(signin.CallbackPath, "oidcCallback", "Send a browser from the provider on to the console or command that began the sign-in", request.Login)
 	callback.Redirects, callback.OtherParams = true, true // providers add iss, session_state, scope and more
 	return []rest.Endpoint{

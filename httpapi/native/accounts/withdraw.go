@@ -14,7 +14,7 @@ import (
 )
 
 func (a *API) deleteUser(c *rest.Call, in *UserRef) (apiv1.Withdrawn, error) {
-	before, user := a.Accounts(), a.storedName(in.User)
+	before, user := a.Accounts(), a.SignIn.StoredName(in.User)
 	result, err := c.Commit(command.UserDelete{Name: in.User})
 	if errors.Is(err, registry.ErrInvalid) && a.Accounts().Has(in.User, account.RoleAdmin) {
 		err = registry.Invalid("user", in.User, "is an administrator: take "+account.RoleAdmin+" away first")
@@ -22,7 +22,7 @@ func (a *API) deleteUser(c *rest.Call, in *UserRef) (apiv1.Withdrawn, error) {
 	if err != nil {
 		return apiv1.Withdrawn{}, err
 	}
-	others := a.namesakes(c, before, user)
+	others := a.SignIn.Namesakes(c, before, user)
 	if !result.Changed && len(others.Same) > 0 {
 		return apiv1.Withdrawn{}, misnamed(apiv1.CodeConflict, in.User, others.Same)
 	}
@@ -43,9 +43,9 @@ func (a *API) revokeRole(c *rest.Call, in *revocation) (out apiv1.Withdrawn, err
 	if in.User == "" || err != nil && !errors.Is(err, registry.ErrUserNotFound) {
 		return out, err
 	}
-	accounts, user := a.Accounts(), a.storedName(in.User)
+	accounts, user := a.Accounts(), a.SignIn.StoredName(in.User)
 	_, exists := accounts.User(user)
-	others := a.namesakes(c, accounts, user)
+	others := a.SignIn.Namesakes(c, accounts, user)
 	switch {
 	case err != nil && len(others.Same) > 0:
 		return out, misnamed(apiv1.CodeNotFound, in.User, others.Same)
@@ -56,20 +56,6 @@ func (a *API) revokeRole(c *rest.Call, in *revocation) (out apiv1.Withdrawn, err
 	others.Same, others.Similar = slices.DeleteFunc(others.Same, lacks), slices.DeleteFunc(others.Similar, lacks)
 	out.Warning = stillOpen("the role "+in.Role, others)
 	return out, err
-}
-
-func (a *API) storedName(user string) string {
-	if a.SignIn == nil {
-		return user
-	}
-	return a.SignIn.StoredName(user)
-}
-
-func (a *API) namesakes(c *rest.Call, accounts *account.Accounts, user string) signin.Namesakes {
-	if a.SignIn == nil {
-		return signin.Namesakes{}
-	}
-	return a.SignIn.Namesakes(c, accounts, user)
 }
 
 // misnamed is mostly a conflict, because scripts take 404 for a deletion that has already happened.

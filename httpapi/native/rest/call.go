@@ -22,7 +22,7 @@ type Env struct {
 	Writer request.Proposer
 	// Audit records a change that is not a command; nil records nothing.
 	Audit func(ctx context.Context, action, target string, before, after any, err error)
-	// AuditLogin records a login that Prove did not decide; nil records nothing.
+	// AuditLogin records a login that Prove did not decide.
 	AuditLogin func(r *request.Context, user string, err error)
 }
 
@@ -83,9 +83,7 @@ func (c *Call) Audit(action, target string, before, after any, err error) {
 
 // AuditLogin records a login that did not go through Prove; err is its outcome.
 func (c *Call) AuditLogin(user string, err error) {
-	if c.env.AuditLogin != nil {
-		c.env.AuditLogin(c.Request, user, err)
-	}
+	c.env.AuditLogin(c.Request, user, err)
 }
 
 // SetETag tells the revision of the item in the answer.
@@ -93,13 +91,19 @@ func (c *Call) SetETag(revision uint64) {
 	c.Request.Gin.Header("ETag", `"`+strconv.FormatUint(revision, 10)+`"`)
 }
 
+// serviceInput is an input that embeds ServiceRef or InstanceRef, and so names one service.
+type serviceInput interface {
+	ServiceKey() registry.ServiceKey
+	validate() error
+}
+
+// Without these, a changed signature would skip the permission check in silence.
+var _, _ serviceInput = ServiceRef{}, InstanceRef{}
+
 // admit validates the key that an input names and checks the caller's permission for it. It reads
 // the decoded input, so it checks exactly what the handler acts on.
 func (c *Call) admit(input any, writes bool) error {
-	ref, ok := input.(interface {
-		ServiceKey() registry.ServiceKey
-		validate() error
-	})
+	ref, ok := input.(serviceInput)
 	if !ok {
 		return nil
 	}

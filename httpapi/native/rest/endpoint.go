@@ -81,14 +81,9 @@ func JSON[I, O any](op Op, h func(*Call, *I) (O, error)) Endpoint {
 	return e
 }
 
-// Array makes an endpoint that answers a JSON array item by item, for a list that cannot be paged:
-// its memory does not grow with its length.
-func Array[I, O any](op Op, h func(*Call, *I) iter.Seq[O]) Endpoint {
-	return RefusableArray(op, func(c *Call, in *I) (iter.Seq[O], error) { return h(c, in), nil })
-}
-
-// RefusableArray is Array for a handler that may fail before the first item.
-func RefusableArray[I, O any](op Op, h func(*Call, *I) (iter.Seq[O], error)) Endpoint {
+// Array makes an endpoint that answers a JSON array item by item, for a list that cannot be paged: its memory does
+// not grow with its length. The handler may fail before the first item.
+func Array[I, O any](op Op, h func(*Call, *I) (iter.Seq[O], error)) Endpoint {
 	e := Stream(op, func(c *Call, in *I) error {
 		items, err := h(c, in)
 		if err != nil {
@@ -155,7 +150,7 @@ func (e Endpoint) serve(env *Env) func(*request.Context) error {
 		if err != nil {
 			return err
 		}
-		if list, ok := in.(interface{ paidBy(*request.Context) }); ok {
+		if list, ok := in.(pagedInput); ok {
 			list.paidBy(r)
 		}
 		c := &Call{Context: r.Context(), Request: r, env: env}

@@ -21,6 +21,11 @@ type Paging struct {
 	request *request.Context
 }
 
+// pagedInput is an input that embeds Paging.
+type pagedInput interface{ paidBy(*request.Context) }
+
+var _ pagedInput = (*Paging)(nil)
+
 func (p *Paging) paidBy(r *request.Context) { p.request = r }
 
 // scanBytes is the work of looking at one item, as bytes read.

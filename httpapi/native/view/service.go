@@ -4,7 +4,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/notify"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 )
 
@@ -65,14 +64,4 @@ func ClusterSpec(c registry.Cluster) apiv1.ClusterSpec {
 		checker.Port = c.CheckPort
 	}
 	return apiv1.ClusterSpec{Checker: checker, Metadata: Metadata(c.Metadata)}
-}
-
-// Subscriber converts a subscriber.
-func Subscriber(s notify.Subscriber) apiv1.Subscriber {
-	out := apiv1.Subscriber{ServiceKey: ServiceKey(s.Service), Protocol: "udp", Address: s.Addr.String(),
-		Clusters: s.Clusters, Agent: s.Agent, App: s.App, Client: s.Connection, IP: s.ClientIP, State: apiv1.StateUnknown}
-	if s.Connection != "" {
-		out.Protocol = "grpc"
-	}
-	return out
 }

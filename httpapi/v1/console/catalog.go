@@ -22,7 +22,7 @@ type Catalog struct {
 	// Reader reads the state of this node.
 	Reader CatalogReader
 	// LastBeats are when leases were last renewed, in milliseconds since 1970 and 0 where that
-	// cannot be told. It may wait for other nodes. Nil tells nothing.
+	// cannot be told. It may wait for other nodes.
 	LastBeats func(context.Context, []registry.LeaseRef) []int64
 	// ProbeTimes are how long the probes of a service take, by cluster; otherwise as LastBeats.
 	ProbeTimes func(context.Context, registry.ServiceKey) map[string]report.ProbeTimes

@@ -10,7 +10,6 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/report"
 )
 
 // catalogInstances is GET /catalog/instances: a page of one cluster's instances with all
@@ -63,9 +62,6 @@ func (h *Catalog) catalogInstances(r *request.Context) error {
 // no beats, and where it cannot be told.
 func (h *Catalog) lastBeats(ctx context.Context, page []*registry.Instance) []int64 {
 	times := make([]int64, len(page))
-	if h.LastBeats == nil {
-		return times
-	}
 	var refs []registry.LeaseRef
 	var of []int // the instance that each lease keeps
 	for i, in := range page {
@@ -112,10 +108,7 @@ func (h *Catalog) catalogTimes(r *request.Context) error {
 	if service == nil {
 		return request.Illegal("request service doesn't exist")
 	}
-	var measured map[string]report.ProbeTimes
-	if h.ProbeTimes != nil {
-		measured = h.ProbeTimes(r.Context(), key)
-	}
+	measured := h.ProbeTimes(r.Context(), key)
 	times := probeTimes{Clusters: make([]probeTime, 0, len(service.Clusters))}
 	for _, c := range service.Clusters {
 		row := probeTime{Name: c.Name, Best: math.MaxInt64, Normalized: unprobed}

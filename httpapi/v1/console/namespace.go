@@ -17,6 +17,8 @@ const namespacesPath = request.ConsolePrefix + "/namespaces"
 type Namespaces struct {
 	// Reader reads the state of this node.
 	Reader NamespaceReader
+	// ConfigCount is the number of configurations in a namespace that the caller may read.
+	ConfigCount func(r *request.Context, namespace string) int
 	// Writer commits commands.
 	Writer request.Proposer
 }
@@ -80,7 +82,7 @@ type namespaceRow struct {
 
 func (h *Namespaces) rowOf(r *request.Context, n registry.Namespace) namespaceRow {
 	row := namespaceRow{ID: n.ID, Name: n.Name, Quota: form.NamespaceQuota, Type: form.NamespaceType(n),
-		ConfigCount: form.ConfigCount(r, h.Reader, n.ID)}
+		ConfigCount: h.ConfigCount(r, n.ID)}
 	if r.V1Compat2 {
 		if n.ID == "" {
 			n.Description = "Default Namespace"

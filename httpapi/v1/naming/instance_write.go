@@ -25,7 +25,6 @@ type Instances struct {
 	Writer request.Proposer
 	// Beater takes beats.
 	Beater Beater
-	// Pusher is nil on a node that pushes to nobody.
 	Pusher Subscribing
 	// Timeouts warn of timeouts that are no numbers.
 	Timeouts *form.Warnings

@@ -39,7 +39,7 @@ func (h *Instances) answerList(r *request.Context, key registry.ServiceKey) erro
 	if err != nil {
 		return err
 	}
-	if wanted && h.Pusher != nil && h.Pusher.Subscribe(sub, service) {
+	if wanted && h.Pusher.Subscribe(sub, service) {
 		view.CacheMillis = h.Reader.Switches().DefaultPushCacheMillis
 	}
 	reader := consumers.Subscribed(sub)

@@ -23,7 +23,6 @@ type Services struct {
 	Reader Reader
 	// Writer commits commands.
 	Writer request.Proposer
-	// Pusher is nil on a node that pushes to nobody.
 	Pusher SubscriberLister
 	// Lists are the rendered lists of instances.
 	Lists *encode.Cache

@@ -18,11 +18,8 @@ func (h *Services) subscribers(r *request.Context) error {
 	}
 	pageNo, pageSize := request.LenientInteger(r.Optional("pageNo", "1")), request.LenientInteger(r.Optional("pageSize", "1000"))
 	everywhere := strings.EqualFold(r.Optional("aggregation", "true"), "true")
-	var list []notify.Subscriber
-	if h.Pusher != nil {
-		query := notify.SubscriberQuery{Namespace: key.Namespace, Group: key.Group(), Name: key.Name()}
-		list = clients.Rows(h.Pusher.Subscribers(r.Context(), query, everywhere))
-	}
+	query := notify.SubscriberQuery{Namespace: key.Namespace, Group: key.Group(), Name: key.Name()}
+	list := clients.Rows(h.Pusher.Subscribers(r.Context(), query, everywhere))
 	from, to, err := form.PageOf(len(list), pageNo, pageSize)
 	if err != nil {
 		return err

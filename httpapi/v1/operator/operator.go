@@ -26,9 +26,8 @@ type Operator struct {
 	Writer request.Proposer
 	// Cluster tells of this node and its cluster.
 	Cluster Cluster
-	// Pusher is nil on a node that pushes to nobody.
-	Pusher PushCounter
-	// CountClients counts who registers and subscribes; nil leaves these counts out of the metrics.
+	Pusher  PushCounter
+	// CountClients counts who registers and subscribes.
 	CountClients func(context.Context) clients.Counts
 	// CPU is the share of the machine's processors in use, -1 where it cannot be told.
 	CPU func() float64
@@ -88,7 +87,7 @@ func (h *Operator) operatorMetrics(r *request.Context) error {
 	b = encode.AppendInt(append(b, `,"raftNotifyTaskCount":0,"responsibleServiceCount":`...), int64(services))
 	b = encode.AppendInt(append(b, `,"responsibleInstanceCount":`...), int64(instances))
 	// Nacos 2 takes every value but "true" for false; 1.4 ignores the parameter.
-	if !strings.EqualFold(r.Optional("onlyStatus", "true"), "true") && h.CountClients != nil {
+	if !strings.EqualFold(r.Optional("onlyStatus", "true"), "true") {
 		b = appendClientCounts(b, h.CountClients(r.Context()))
 	}
 	b = encode.AppendDouble(append(b, `,"cpu":`...), h.CPU())

@@ -3,7 +3,6 @@ package operator
 import (
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/request"
-	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 // pushState is GET /operator/push/state: how the pushes of all nodes went.
@@ -16,10 +15,7 @@ func (h *Operator) pushState(r *request.Context) error {
 	if err != nil {
 		return err
 	}
-	var c notify.PushCounts
-	if h.Pusher != nil {
-		c = h.Pusher.Counts(r.Context(), reset)
-	}
+	c := h.Pusher.Counts(r.Context(), reset)
 	// A push that was sent before a reset may fail after it.
 	succeed, ratio := c.Total-min(c.Failed, c.Total), 0.0
 	if c.Total > 0 {

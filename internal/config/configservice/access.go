@@ -19,10 +19,12 @@ type Gate struct {
 // Gate makes a gate whose writes go through via. A protocol that lists no listeners needs no roster.
 func (s *Service) Gate(via Proposer, roster Roster) *Gate { return &Gate{s, via, roster} }
 
-// Principal is a proven caller.
+// Principal is an authenticated caller.
 type Principal struct {
 	// Caller is nil for one who needs no login, and may read and write every key.
 	Caller account.Caller
+	// Drafter is the same caller in a protocol that has drafts. A Caller without it has no right to any.
+	Drafter Drafter
 	// Connection, unless nil, is told of each permission that the caller makes use of.
 	Connection Connection
 	// Admin may also erase histories, and see and release the hold.

@@ -12,8 +12,8 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
-// DraftCaller is an account.Caller that can take part in drafts. Any other has no right to one.
-type DraftCaller interface {
+// Drafter is a caller who can take part in drafts.
+type Drafter interface {
 	// Owner is the config.Draft.Owner of the caller's drafts.
 	Owner() string
 	// May is the caller's draft.Rights.
@@ -29,7 +29,7 @@ var ErrNoDraft = errors.New("no such draft")
 var errNotDrafter = errors.New("a draft needs the permission rd or rw")
 
 func (a Access) rights() draft.Rights {
-	if caller, takesPart := a.who.Caller.(DraftCaller); takesPart {
+	if caller := a.who.Drafter; caller != nil {
 		return caller.May
 	}
 	return func(byte, config.Key) bool { return a.who.Caller == nil }
@@ -38,7 +38,7 @@ func (a Access) rights() draft.Rights {
 // Reviewer is the caller in relation to a draft.
 func (a Access) Reviewer(d *config.Draft) draft.Reviewer {
 	r := draft.Reviewer{May: a.rights(), Author: a.rights()}
-	if caller, takesPart := a.who.Caller.(DraftCaller); takesPart {
+	if caller := a.who.Drafter; caller != nil {
 		r.Author, r.IsAuthor = caller.Author(d.Owner)
 	}
 	return r
@@ -81,7 +81,7 @@ func (w Writer) Drafts(k config.Key) bool { return w.access.rights().Drafts(k) }
 // It returns the stored draft once this node has applied it. Errors: those of Write, of draft.Validate and of draft.Room.
 func (w Writer) Draft(ctx context.Context, v View, write config.Write) (_ *config.Draft, result command.Result, err error) {
 	d := config.Draft{Author: write.Author.Clean(), Reason: config.CutReason(write.Reason), Ops: write.Ops}
-	if caller, takesPart := w.access.who.Caller.(DraftCaller); takesPart {
+	if caller := w.access.who.Drafter; caller != nil {
 		d.Owner = caller.Owner()
 	}
 	for i := range d.Ops {

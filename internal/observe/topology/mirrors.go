@@ -6,16 +6,8 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
-// Linked is a state that can have mirrors of other clusters.
-type Linked interface {
-	IsMirror(namespace string) bool
-}
-
 // IsMirror reports whether the instances of a namespace belong to another cluster.
-func (v *View) IsMirror(namespace string) bool {
-	state, linked := v.state.(Linked)
-	return linked && state.IsMirror(namespace)
-}
+func (v *View) IsMirror(namespace string) bool { return v.state.IsMirror(namespace) }
 
 // LocalServices is Services without those of mirrors.
 func (v *View) LocalServices(namespace string) []*registry.Service {

@@ -18,6 +18,7 @@ type State interface {
 	Services(namespace string) []*registry.Service
 	NamespaceIDs() []string
 	Session(id string) (*registry.Session, bool)
+	IsMirror(namespace string) bool
 }
 
 // View is the state as one caller may read it, so that nothing is derived from other services. It serves one request and

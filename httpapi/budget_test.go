@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 )
 
 // stuck is a client that reads nothing until it is let go.
@@ -42,6 +43,25 @@ func postBody(s *Server, body io.Reader, length int64) *httptest.ResponseRecorde
 	return w
 }
 
+// leaveRoom takes all but some bytes of the memory that a client at httptest's address can have. used tells how much its
+// requests hold beyond their free part.
+func leaveRoom(t *testing.T, s *Server, room int64) (used func() int64) {
+	t.Helper()
+	pool := s.opts.Memory
+	taken := pool.Largest() - room
+	if err := pool.Take(inflight.Client{Addr: "192.0.2.1"}, taken); err != nil {
+		t.Fatal(err)
+	}
+	return func() int64 { return pool.Stats().Used - taken }
+}
+
+func wantNoMemory(t *testing.T, w *httptest.ResponseRecorder) {
+	t.Helper()
+	if w.Code != http.StatusServiceUnavailable || !strings.Contains(w.Body.String(), "--request-memory") {
+		t.Errorf("got %d %.200s, want a refusal for lack of memory", w.Code, w.Body)
+	}
+}
+
 // Headers alone must not cost memory: thousands of requests that announced a long body and
 // never sent it made a heap of gigabytes.
 func TestBody_AnnouncedLengthTakesNoMemory(t *testing.T) {
@@ -59,11 +79,12 @@ func TestBody_AnnouncedLengthTakesNoMemory(t *testing.T) {
 
 func TestBody_LongOnesAreBounded(t *testing.T) {
 	t.Parallel()
-	s, _ := newTestServer(t, func(o *Options) { o.MaxBodies = 1 << 20 })
+	s, _ := newTestServer(t, nil)
+	used := leaveRoom(t, s, 1200<<10)
 	long := "x=" + strings.Repeat("a", 200<<10)
 	var slow sync.WaitGroup
 	var ends []*io.PipeWriter
-	for range 2 { // each holds more than a third of all there is
+	for range 2 { // each holds a buffer of 256 KiB
 		r, w := io.Pipe()
 		ends = append(ends, w)
 		slow.Go(func() {
@@ -75,7 +96,7 @@ func TestBody_LongOnesAreBounded(t *testing.T) {
 		}
 	}
 	w := postBody(s, strings.NewReader(long+long), -1)
-	wantAnswer(t, w, http.StatusServiceUnavailable, "caused: too many long request bodies at a time;")
+	wantNoMemory(t, w)
 	if w.Header().Get("Retry-After") == "" {
 		t.Errorf("headers %v", w.Header())
 	}
@@ -85,22 +106,22 @@ func TestBody_LongOnesAreBounded(t *testing.T) {
 	}
 	slow.Wait()
 	wantAnswer(t, postBody(s, strings.NewReader(long), -1), http.StatusOK, "ok")
-	if n := s.bodies.InUse(); n != 0 {
+	if n := used(); n != 0 {
 		t.Errorf("%d bytes are still counted", n)
 	}
 }
 
 // longList is a server with a service whose list is some 200 KiB long, and room for limit
 // bytes of such answers.
-func longList(t *testing.T, limit int64) *Server {
+func longList(t *testing.T, limit int64) (s *Server, used func() int64) {
 	t.Helper()
-	s, _ := newTestServer(t, func(o *Options) { o.MaxAnswers = limit })
+	s, _ = newTestServer(t, nil)
 	metadata := url.QueryEscape(`{"k":"` + strings.Repeat("x", 10<<10) + `"}`)
 	for port := range 20 {
 		w := do(s, http.MethodPost, fmt.Sprintf("%s/instance?serviceName=svc&ip=10.0.0.1&port=%d&metadata=%s", request.NamingPrefix, port, metadata))
 		wantAnswer(t, w, http.StatusOK, "ok")
 	}
-	return s
+	return s, leaveRoom(t, s, limit)
 }
 
 // sendTo has a client that does not read be answered; the function lets it read.
@@ -122,11 +143,11 @@ func sendTo(s *Server, target string) (read func() *stuck) {
 // held one of their own, for a minute, without a bound on all.
 func TestAnswers_LongOnesAreBounded(t *testing.T) {
 	t.Parallel()
-	s := longList(t, 600<<10)
+	s, used := longList(t, 400<<10)
 	own := listPath + "&clusters=DEFAULT,other"
 	first, second := sendTo(s, own), sendTo(s, own)
 	w := do(s, http.MethodGet, own)
-	wantAnswer(t, w, http.StatusServiceUnavailable, "caused: too many long answers at a time;")
+	wantNoMemory(t, w)
 	if w.Header().Get("Retry-After") == "" || w.Header().Get("Content-Length") != "" {
 		t.Errorf("headers %v", w.Header())
 	}
@@ -139,7 +160,7 @@ func TestAnswers_LongOnesAreBounded(t *testing.T) {
 	if w := do(s, http.MethodGet, own); w.Code != http.StatusOK {
 		t.Errorf("afterwards: %d", w.Code)
 	}
-	if n := s.answers.InUse(); n != 0 {
+	if n := used(); n != 0 {
 		t.Errorf("%d bytes are still counted", n)
 	}
 }
@@ -148,28 +169,28 @@ func TestAnswers_LongOnesAreBounded(t *testing.T) {
 // another one while somebody reads it.
 func TestAnswers_SharedListsCountOnce(t *testing.T) {
 	t.Parallel()
-	s := longList(t, 600<<10)
+	s, used := longList(t, 600<<10)
 	var readers []func() *stuck
 	for range 20 {
 		readers = append(readers, sendTo(s, listPath))
 	}
-	one := s.answers.InUse()
-	if one < 200<<10 || one > 300<<10 {
+	one := used()
+	if one+inflight.Free < 200<<10 || one+inflight.Free > 300<<10 {
 		t.Fatalf("%d bytes counted for one list", one)
 	}
 	do(s, http.MethodPost, registerPath)
 	readers = append(readers, sendTo(s, listPath))
 	do(s, http.MethodDelete, registerPath)
-	wantAnswer(t, do(s, http.MethodGet, listPath), http.StatusServiceUnavailable, "caused: too many long answers at a time;")
+	wantNoMemory(t, do(s, http.MethodGet, listPath))
 	for _, read := range readers {
 		if client := read(); client.Code != http.StatusOK {
 			t.Errorf("a client that reads at last: %d", client.Code)
 		}
 	}
-	if n := s.answers.InUse(); n != 0 {
+	if n := used(); n != 0 {
 		t.Errorf("%d bytes are still counted", n)
 	}
-	if w := do(s, http.MethodGet, listPath); w.Code != http.StatusOK || s.answers.InUse() != 0 {
-		t.Errorf("afterwards: %d, %d bytes counted", w.Code, s.answers.InUse())
+	if w := do(s, http.MethodGet, listPath); w.Code != http.StatusOK || used() != 0 {
+		t.Errorf("afterwards: %d, %d bytes counted", w.Code, used())
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/rollcall-io/rollcall/httpapi/budget"
+	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
@@ -83,8 +83,8 @@ func TestLongPoll_EndsJustBeforeItsTimeoutAndHoldsNoBodyMeanwhile(t *testing.T) 
 		done := make(chan struct{})
 		go func() { s.Handler().ServeHTTP(w, longPoll("", 3000)); close(done) }()
 		synctest.Wait()
-		if held := s.bodies.InUse(); held != 0 {
-			t.Errorf("a waiting poll holds %d bytes of the bodies' memory", held)
+		if held := s.opts.Memory.Stats().Used; held != 0 {
+			t.Errorf("a waiting poll holds %d bytes of the requests' memory", held)
 		}
 		beyond := httptest.NewRecorder()
 		s.Handler().ServeHTTP(beyond, longPoll("", 3000))
@@ -146,14 +146,15 @@ func TestConfigLists_NameTheirLimits(t *testing.T) {
 
 // A plain read needs no copy of the content, so SDKs are served when the memory is used up.
 func TestConfigResponses_CountInTheMemoryOfResponses(t *testing.T) {
-	content := strings.Repeat("x", 4*budget.Free)
-	s := configServer(t, 1, content, func(o *Options) { o.MaxAnswers = budget.Free })
+	content := strings.Repeat("x", 4*encode.Short)
+	s := configServer(t, 1, content, nil)
+	used := leaveRoom(t, s, encode.Short)
 	const key = "?dataId=0&group=g&groupName=g"
 	wantAnswer(t, do(s, http.MethodGet, configsPath+key), http.StatusOK, content)
 	for _, target := range []string{configsPath + key + "&show=all", "/nacos/v2/cs/config" + key,
 		configsPath + key + "&search=blur&pageNo=1&pageSize=1", "/nacos/v3/client/cs/config" + key, "/nacos/v1/cs/history" + key + "&nid=1"} {
-		if w := do(s, http.MethodGet, target); w.Code != http.StatusServiceUnavailable || s.answers.InUse() != 0 {
-			t.Errorf("%s: %d, and %d bytes stay counted", target, w.Code, s.answers.InUse())
+		if w := do(s, http.MethodGet, target); w.Code != http.StatusServiceUnavailable || used() != 0 {
+			t.Errorf("%s: %d, and %d bytes stay counted", target, w.Code, used())
 		}
 	}
 }

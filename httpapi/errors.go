@@ -171,7 +171,7 @@ func replyTo(err error) (e *request.Error, known bool) {
 }
 
 // maxErrorText bounds the text of an error, which may repeat the request. Errors are sent whatever
-// the budget of answers says, so even escaped they have to stay below budget.Free.
+// memory is left, so even escaped they have to stay below encode.Short.
 const maxErrorText = 4 << 10
 
 // asNacos2 is an error as the v1 naming routes of Nacos 2 send it. A 503 or 504 keeps its `caused:`,

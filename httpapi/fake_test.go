@@ -18,6 +18,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/httpapi/watch"
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -81,6 +82,7 @@ func newTestServer(t testing.TB, change func(*Options)) (*Server, *fake) {
 	opts.Reader, opts.Writer, opts.Beater, opts.Cluster = f, f, f, f
 	opts.Anonymous = everybody(anonymous.All)
 	opts.Condition = f.condition
+	opts.Memory = inflight.New(768<<20, 0).Requests
 	withoutClients(&opts)
 	withConfigs(&opts, config.NewStore().Freeze())
 	opts.Logger = hclog.NewNullLogger()

@@ -18,7 +18,7 @@ func fullServer(t *testing.T) *Server {
 	if err := memory.Requests.Take(inflight.Client{Addr: "192.0.2.1"}, memory.Requests.Largest()); err != nil {
 		t.Fatal(err)
 	}
-	return configServer(t, 1, strings.Repeat("x", 1<<20), func(o *Options) { o.Memory = memory })
+	return configServer(t, 1, strings.Repeat("x", 1<<20), func(o *Options) { o.Memory = memory.Requests })
 }
 
 func sendForm(s *Server, method, target, form string) *httptest.ResponseRecorder {
@@ -60,7 +60,7 @@ func (brokenWriter) Write([]byte) (int, error) { return 0, errors.New("broken pi
 func TestAbortedResponse_GivesItsMemoryBack(t *testing.T) {
 	t.Parallel()
 	memory := inflight.New(64<<20, 0)
-	s, _ := newTestServer(t, func(o *Options) { o.Memory = memory })
+	s, _ := newTestServer(t, func(o *Options) { o.Memory = memory.Requests })
 	defer func() {
 		if fault, stats := recover(), memory.Requests.Stats(); fault != http.ErrAbortHandler || stats.Granted == 0 || stats.Used != 0 {
 			t.Errorf("after %v: %+v", fault, stats)

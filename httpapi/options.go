@@ -208,17 +208,8 @@ type Options struct {
 	ReadTimeout time.Duration
 	// MaxBody bounds a request's body in bytes.
 	MaxBody int64
-	// Memory is the node's allowance, from which requests reserve what they take. The zero value gives
-	// them the sum of the next three bounds, which apply in any case.
-	Memory inflight.Allowance
-	// MaxBodies bounds the memory that all long bodies hold together, in bytes.
-	MaxBodies int64
-	// MaxAnswers bounds the memory that all long answers hold together while clients take
-	// them, in bytes. One that would be over it is refused.
-	MaxAnswers int64
-	// MaxStreams bounds the memory that long events hold while clients take them, in bytes. A
-	// stream that would be over it ends.
-	MaxStreams int64
+	// Memory is the node's pool, from which requests reserve what their bodies and responses take.
+	Memory *inflight.Pool
 	// MaxHeader bounds a request's header in bytes.
 	MaxHeader int
 	// HeaderTimeout, RequestTimeout, AnswerTimeout and IdleTimeout bound how long a
@@ -242,9 +233,6 @@ func DefaultOptions() Options {
 		Logger:         hclog.NewNullLogger(),
 		ReadTimeout:    3 * time.Second,
 		MaxBody:        1 << 20,
-		MaxBodies:      256 << 20,
-		MaxAnswers:     256 << 20,
-		MaxStreams:     256 << 20,
 		MaxHeader:      64 << 10,
 		HeaderTimeout:  10 * time.Second,
 		RequestTimeout: 30 * time.Second,
@@ -276,22 +264,13 @@ func (o Options) validate() error {
 	need(o.Configs.Service != nil && o.Configs.Roster != nil && o.Configs.LentTo != nil && o.Configs.MaxPolls > 0, "Configs are incomplete")
 	need(o.Logger != nil, "no Logger")
 	need(o.ReadTimeout > 0, "ReadTimeout must be positive")
-	need(o.MaxBody > 0 && o.MaxBodies > 0 && o.MaxAnswers > 0 && o.MaxHeader > 0 && o.MaxStreams > 0,
-		"MaxBody, MaxBodies, MaxAnswers, MaxHeader and MaxStreams must be positive")
+	need(o.Memory != nil, "no Memory")
+	need(o.MaxBody > 0 && o.MaxHeader > 0, "MaxBody and MaxHeader must be positive")
 	need(o.HeaderTimeout > 0 && o.RequestTimeout > 0 && o.AnswerTimeout > 0 && o.IdleTimeout > 0,
 		"HeaderTimeout, RequestTimeout, AnswerTimeout and IdleTimeout must be positive")
 	need(o.Heartbeat > 0, "Heartbeat must be positive")
 	need(o.ListCacheBytes >= 0, "ListCacheBytes must not be negative")
 	return errors.Join(errs...)
-}
-
-// requestMemory is the pool from which requests reserve.
-func (o Options) requestMemory() *inflight.Pool {
-	if o.Memory.Requests != nil {
-		return o.Memory.Requests
-	}
-	const most = 1 << 60
-	return inflight.New(min(o.MaxBodies, most)+min(o.MaxAnswers, most)+min(o.MaxStreams, most), 0).Requests
 }
 
 // listCacheLimit leaves room for about one view of every service. HTTP clients poll all services

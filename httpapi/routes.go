@@ -51,7 +51,7 @@ func FastPaths() []string {
 func (s *Server) v1Routes() []request.Route {
 	o := s.opts
 	instances := &naming.Instances{Reader: o.Reader, Writer: o.Writer, Beater: o.Beater, Pusher: o.Pusher,
-		Timeouts: s.timeouts, Lists: s.lists, Answers: &s.answers, Readers: s.readers()}
+		Timeouts: s.timeouts, Lists: s.lists, Readers: s.readers()}
 	services := &naming.Services{Reader: o.Reader, Writer: o.Writer, Pusher: o.Pusher, Lists: s.lists,
 		CatchUp: s.reads.catchUp, ReadTimeout: o.ReadTimeout}
 	clusters := &naming.Clusters{Reader: o.Reader, Writer: o.Writer, CatchUp: s.reads.catchUp}
@@ -106,7 +106,7 @@ func (s *Server) directory() clients.Directory {
 // watches answer the routes of watches.
 func (s *Server) watches() *watch.Watches {
 	return &watch.Watches{Watcher: s.opts.Watcher, State: s.opts.Reader, ReadTimeout: s.opts.ReadTimeout, Heartbeat: s.opts.Heartbeat,
-		Memory: &s.streams, Authorize: s.auth.recheck, Consumers: s.opts.Consumers, NameCluster: s.reads.nameCluster}
+		Authorize: s.auth.recheck, Consumers: s.opts.Consumers, NameCluster: s.reads.nameCluster}
 }
 
 // newEngine builds the router.

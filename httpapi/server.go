@@ -12,7 +12,6 @@ import (
 	"github.com/gin-gonic/gin"
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/internal/aiapi"
@@ -44,9 +43,6 @@ type Server struct {
 	engine  *gin.Engine
 	metrics *metrics
 	lists   *encode.Cache
-	bodies  budget.Budget // what clients send
-	answers budget.Budget // what they take
-	streams budget.Budget // what they are told by streams
 	once    oncelog.Log
 	cpu     node.CPU
 	env     *request.Env
@@ -83,15 +79,13 @@ func New(opts Options) (*Server, error) {
 	}
 	s := &Server{opts: opts, root: root, log: opts.Logger, metrics: m, lists: encode.NewCache(opts.listCacheLimit, m.lists),
 		reads: &consistency{reader: opts.Reader, readIndex: opts.Cluster.ReadIndex, timeout: opts.ReadTimeout}}
-	s.bodies.Limit, s.answers.Limit, s.streams.Limit = opts.MaxBodies, opts.MaxAnswers, opts.MaxStreams
 	s.timeouts = form.NewWarnings(s.log, &s.once)
 	if opts.HasPeers != nil {
 		s.oneUse = newOneUse(opts.HasPeers)
 	}
 	s.auth = &authorizer{anonymous: opts.Anonymous, names: opts.Names, authority: opts.Auth, proxies: opts.Proxies, metrics: m, log: s.log,
 		audit: opts.Audit, root: root, mistakes: opts.Mistakes}
-	s.env = request.NewEnv(opts.Cluster, opts.Reader.Applied, opts.MaxBody, &s.bodies, &s.answers)
-	s.env.ReserveFrom(opts.requestMemory(), s.auth)
+	s.env = request.NewEnv(opts.Cluster, opts.Reader.Applied, opts.MaxBody, opts.Memory, s.auth)
 	s.pool.New = func() any {
 		r := request.New(s.env)
 		r.V1Compat2, r.Catalog, r.CatchUp = opts.V1Compat2, opts.Reader, s.reads.catchUp

@@ -50,8 +50,7 @@ func (n *Node) newAPI(metrics *prometheus.Registry) (api *httpapi.Server, err er
 	apiOpts.ListCacheBytes, apiOpts.ListCacheMaxBytes = cacheBytes(apiOpts.ListCacheBytes, listCacheParts), largeListCacheBytes()
 	// Long polls leave half of the connections to the registry's clients.
 	apiOpts.Configs = httpapi.ConfigOptions{Service: n.configs, Roster: configRoster{n}, MaxPolls: (n.share.Clients + 1) / 2, LentTo: n.links.LentTo}
-	// The allowance is the only bound of a node.
-	apiOpts.Memory, apiOpts.MaxBodies, apiOpts.MaxAnswers, apiOpts.MaxStreams = n.memory, unbounded, unbounded, unbounded
+	apiOpts.Memory = n.memory.Requests
 	apiOpts.Native = n.nativeEndpoints()
 	return httpapi.New(apiOpts)
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/internal/protocol/listcache"
 	"github.com/rollcall-io/rollcall/internal/registry"
 )
@@ -17,7 +16,7 @@ import (
 // concurrent use.
 type Cache struct {
 	metrics Metrics
-	lists   *listcache.Cache[cacheKey, *budget.Shared]
+	lists   *listcache.Cache[cacheKey, *Shared]
 	// long is held while a long list is reserved and rendered, so that of many requests for it only one reserves.
 	long sync.Mutex
 }
@@ -37,13 +36,13 @@ type cacheKey struct {
 
 // NewCache makes a cache. limit returns its present bound in bytes; see listcache.Cache.
 func NewCache(limit func() int64, m Metrics) *Cache {
-	return &Cache{metrics: m, lists: listcache.New[cacheKey, *budget.Shared](listcache.Options{
+	return &Cache{metrics: m, lists: listcache.New[cacheKey, *Shared](listcache.Options{
 		Limit: limit, Resized: func(delta int64) { m.Bytes.Add(float64(delta)) },
 	})}
 }
 
 // Rendered is the list of a service in a view.
-func (c *Cache) Rendered(s *registry.Service, v View) *budget.Shared {
+func (c *Cache) Rendered(s *registry.Service, v View) *Shared {
 	if list := c.cached(s, v); list != nil {
 		return list
 	}
@@ -51,12 +50,12 @@ func (c *Cache) Rendered(s *registry.Service, v View) *budget.Shared {
 }
 
 // RenderedWithin is Rendered that reserves the memory of rendering a long list.
-func (c *Cache) RenderedWithin(s *registry.Service, v View, payer Payer) (*budget.Shared, error) {
+func (c *Cache) RenderedWithin(s *registry.Service, v View, payer Payer) (*Shared, error) {
 	if list := c.cached(s, v); list != nil {
 		return list, nil
 	}
 	size := ListSize(s)
-	if size > budget.Free {
+	if size > Short {
 		c.long.Lock()
 		defer c.long.Unlock()
 		if list := c.cached(s, v); list != nil {
@@ -72,7 +71,7 @@ func (c *Cache) RenderedWithin(s *registry.Service, v View, payer Payer) (*budge
 // Payer reserves memory for the time of a request.
 type Payer interface{ ReserveNow(bytes int) error }
 
-func (c *Cache) cached(s *registry.Service, v View) *budget.Shared {
+func (c *Cache) cached(s *registry.Service, v View) *Shared {
 	list, found := c.lists.Get(s, cacheKey{view: v})
 	if found {
 		c.metrics.Hits.Inc()
@@ -80,23 +79,23 @@ func (c *Cache) cached(s *registry.Service, v View) *budget.Shared {
 	return list
 }
 
-func (c *Cache) render(s *registry.Service, v View, size int) *budget.Shared {
+func (c *Cache) render(s *registry.Service, v View, size int) *Shared {
 	c.metrics.Misses.Inc()
 	checksum := c.Checksum(s)
 	v.Clusters = strings.Clone(v.Clusters) // the request that it is a part of may be large
-	return c.lists.Fill(s, cacheKey{view: v}, func() (*budget.Shared, int) {
+	return c.lists.Fill(s, cacheKey{view: v}, func() (*Shared, int) {
 		body := AppendList(make([]byte, 0, size), s, v, checksum)
 		if spare := cap(body) - len(body); spare > len(body)/8 {
 			body = bytes.Clone(body)
 		}
-		return &budget.Shared{Bytes: body, Length: []string{strconv.Itoa(len(body))}}, cap(body)
+		return &Shared{Bytes: body, Length: []string{strconv.Itoa(len(body))}}, cap(body)
 	})
 }
 
 // Checksum is the service's checksum, worked out once per published state.
 func (c *Cache) Checksum(s *registry.Service) string {
-	return string(c.lists.Fill(s, cacheKey{checksum: true}, func() (*budget.Shared, int) {
+	return string(c.lists.Fill(s, cacheKey{checksum: true}, func() (*Shared, int) {
 		sum := []byte(Checksum(s))
-		return &budget.Shared{Bytes: sum}, len(sum)
+		return &Shared{Bytes: sum}, len(sum)
 	}).Bytes)
 }

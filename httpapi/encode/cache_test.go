@@ -7,7 +7,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
@@ -33,7 +32,7 @@ func TestListCache_BuiltOncePerChange(t *testing.T) {
 	c := testCache(1 << 20)
 	for round := range 3 {
 		s := cached("svc", round+1, uint64(round+1))
-		bodies := make([]*budget.Shared, 32)
+		bodies := make([]*Shared, 32)
 		var wg sync.WaitGroup
 		for i := range bodies {
 			wg.Go(func() { bodies[i] = c.Rendered(s, View{CacheMillis: 3000}) })

@@ -106,7 +106,7 @@ func (r *Context) readBody(limit int64) (string, error) {
 			return "", r.drained(limit)
 		} else if size > room {
 			larger := roomFor(size, most)
-			if err := r.holdBody(larger); err != nil {
+			if err := r.HoldMore(larger); err != nil {
 				text.Reset()
 				return "", r.Unread(err)
 			}

@@ -14,7 +14,6 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/internal/observe/note"
 	"github.com/rollcall-io/rollcall/internal/registry"
@@ -32,9 +31,8 @@ type Env struct {
 	applied func() uint64
 	// maxBody bounds the body of a request, in bytes.
 	maxBody int64
-	bodies  *budget.Budget // what clients send
-	answers *budget.Budget // what they take
-	pool    *inflight.Pool // the node's, for both
+	// pool is the memory of the node from which requests reserve.
+	pool    *inflight.Pool
 	clients Clients
 	headers answerHeaders
 }
@@ -83,10 +81,9 @@ type Node interface {
 	LagMs() int64
 }
 
-// NewEnv is the environment of a server whose long bodies and answers count in bodies and
-// answers.
-func NewEnv(node Node, applied func() uint64, maxBody int64, bodies, answers *budget.Budget) *Env {
-	e := &Env{node: node, applied: applied, maxBody: maxBody, bodies: bodies, answers: answers}
+// NewEnv makes the environment of a server.
+func NewEnv(node Node, applied func() uint64, maxBody int64, pool *inflight.Pool, clients Clients) *Env {
+	e := &Env{node: node, applied: applied, maxBody: maxBody, pool: pool, clients: clients}
 	e.headers.node = []string{node.NodeID()}
 	return e
 }

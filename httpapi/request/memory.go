@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/internal/jsonsize"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
@@ -28,41 +27,24 @@ const (
 	commasPerElement = 8
 )
 
-var errBodies = registry.ErrOverloaded.Because("too many long request bodies at a time")
-
 // Clients tells whose share of a node's memory a request uses. It is safe for concurrent use.
 type Clients interface {
 	Client(*Context) inflight.Client
 }
-
-// ReserveFrom makes requests reserve their memory from a node's pool too. Call it before the first request.
-func (e *Env) ReserveFrom(pool *inflight.Pool, clients Clients) { e.pool, e.clients = pool, clients }
 
 // memory is what a request has reserved.
 type memory struct {
 	hold inflight.Hold
 	// input is the part of hold that the body and what is made of it take. The rest is for the response.
 	input int64
-	// body is what the body counts for in the server's own bound of bodies.
-	body int64
 	// begun says that the body has been asked for.
 	begun bool
 }
 
-func (r *Context) client() inflight.Client {
-	if r.env.clients == nil {
-		return inflight.Client{}
-	}
-	return r.env.clients.Client(r)
-}
+func (r *Context) client() inflight.Client { return r.env.clients.Client(r) }
 
 // ClientAddress is the client's IP, also behind a trusted proxy.
-func (r *Context) ClientAddress() string {
-	if r.env.clients == nil {
-		return r.PeerHost()
-	}
-	return r.client().Addr
-}
+func (r *Context) ClientAddress() string { return r.client().Addr }
 
 // Exempt lets the request hold some bytes more without being counted, or refused.
 func (r *Context) Exempt(bytes int64) { r.memory.hold.Exempt(bytes) }
@@ -91,17 +73,6 @@ func (r *Context) HoldMore(bytes int64) error {
 		r.memory.input += bytes
 	}
 	return err
-}
-
-// holdBody is HoldMore for a buffer of the body, which replaces any earlier one in the bound of bodies.
-func (r *Context) holdBody(size int64) error {
-	if more := 2*size - budget.Free - r.memory.body; more > 0 { // twice, for the decoded values
-		if !r.env.bodies.Take(more) {
-			return errBodies
-		}
-		r.memory.body += more
-	}
-	return r.HoldMore(size)
 }
 
 // HoldParsed is HoldMore for what handlers make of ordinary parameters: lists, metadata and other JSON.
@@ -134,11 +105,8 @@ func (r *Context) giveInput(bytes int64) {
 // letGo gives back all that the request holds.
 func (r *Context) letGo() {
 	m := &r.memory
-	if m.body > 0 {
-		r.env.bodies.Give(m.body)
-	}
 	m.hold.Release()
-	m.input, m.body, m.begun = 0, 0, false
+	m.input, m.begun = 0, false
 }
 
 // Building runs build, which takes about some bytes for a response or for passing work, and reserves them
@@ -201,17 +169,11 @@ func (r *Context) reads() bool {
 // sending runs send, which writes a response that takes some bytes, and holds just those until the client
 // has taken it. A read that cannot have them is refused, and send is not run.
 func (r *Context) sending(bytes int, send func()) error {
-	m, refusable := &r.memory, bytes > budget.Free && r.reads()
+	m, refusable := &r.memory, bytes > encode.Short && r.reads()
 	if more := m.input + int64(bytes) - m.hold.Bytes(); more <= 0 {
 		m.hold.Give(-more)
 	} else if err := r.ReserveNow(int(more)); err != nil && refusable {
 		return err
-	}
-	if refusable {
-		if !r.env.answers.Take(int64(bytes)) {
-			return budget.ErrAnswers
-		}
-		defer r.env.answers.Give(int64(bytes))
 	}
 	send()
 	return nil
@@ -226,12 +188,12 @@ func (r *Context) ReserveNow(bytes int) error {
 }
 
 // SendShared responds with JSON that many requests send. Its memory counts once, for the first of them.
-func (r *Context) SendShared(body *budget.Shared, answers *budget.Budget) error {
+func (r *Context) SendShared(body *encode.Shared) error {
 	send := func() { r.Send(http.StatusOK, TypeJSON, body.Length, body.Bytes) }
-	if len(body.Bytes) <= budget.Free {
+	if len(body.Bytes) <= encode.Short {
 		send()
 		return nil
 	}
 	r.memory.hold.Give(r.memory.hold.Bytes() - r.memory.input)
-	return refusal(body.SendingFor(answers, r.env.pool.Hold(r.client()), send))
+	return refusal(body.Sending(r.env.pool.Hold(r.client()), send))
 }

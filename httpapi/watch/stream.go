@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/registry/notify"
@@ -28,8 +27,7 @@ var (
 const (
 	// streamChunk is about how much is gathered before it is written.
 	streamChunk = 32 << 10
-	// streamKeep is how much memory a stream keeps between two events, and may hold without
-	// being counted.
+	// streamKeep is how much memory a stream keeps between two events.
 	streamKeep = 8 << 10
 	// rendersAtOnce is how many streams build their texts at a time. When thousands wake for
 	// one event the rest waits its turn: queued for the processors, they would keep Raft's
@@ -39,17 +37,13 @@ const (
 	objectCopies, eventFraming = 2, 40
 )
 
-// errStreamMemory ends a stream whose client is to come back, when all together hold too much.
-var errStreamMemory = errors.New("streams hold too much memory")
-
 // eventStream writes server-sent events. Its texts are built in turn with other streams'
 // and written beside them: a client that does not read holds up nobody.
 type eventStream struct {
-	w      io.Writer
-	rc     *http.ResponseController
-	b      []byte
-	turns  chan struct{}
-	memory *budget.Budget
+	w     io.Writer
+	rc    *http.ResponseController
+	b     []byte
+	turns chan struct{}
 }
 
 // streamWatch tells of everything as it happens, until the client leaves or the node
@@ -59,8 +53,7 @@ func (h *Watches) streamWatch(r *request.Context, stream Stream) error {
 	header["Cache-Control"] = noStore
 	header["X-Accel-Buffering"] = noBuffer // proxies of one kind hold back what they are not told to pass on
 	r.Head(http.StatusOK, typeEvents)
-	out := &eventStream{w: r.Gin.Writer, rc: http.NewResponseController(r.Gin.Writer), turns: h.renders,
-		memory: h.Memory}
+	out := &eventStream{w: r.Gin.Writer, rc: http.NewResponseController(r.Gin.Writer), turns: h.renders}
 	if out.comment("watching", 0) != nil {
 		return nil
 	}
@@ -124,24 +117,16 @@ func (e *eventStream) batch(batch notify.WatchBatch, reserve func(bytes int) err
 		if len(e.b) < streamChunk {
 			return nil
 		}
-		return e.send(len(object))
+		return e.send()
 	})
 	if err != nil || len(e.b) == 0 {
 		return err
 	}
-	return e.send(0)
+	return e.send()
 }
 
-// send is flush for who has the turn: others have it meanwhile. What is held while the
-// client takes the bytes counts, with the object that they were made of.
-func (e *eventStream) send(object int) error {
-	held := int64(cap(e.b) + object)
-	if held > streamKeep {
-		if !e.memory.Take(held) {
-			return errStreamMemory
-		}
-		defer e.memory.Give(held)
-	}
+// send gives up the turn while the client takes the bytes, so that others can build their texts.
+func (e *eventStream) send() error {
 	<-e.turns
 	defer func() { e.turns <- struct{}{} }()
 	return e.flush()

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
@@ -43,10 +42,9 @@ func longBatch() notify.WatchBatch { return batchOf(5, 3*streamChunk) }
 // memory: each held all that it was to be told.
 func TestEventStream_ClientsThatDoNotRead(t *testing.T) {
 	t.Parallel()
-	memory := budget.Budget{Limit: 12 * streamChunk}
 	turns := make(chan struct{}, 1)
 	stream := func(w http.ResponseWriter) *eventStream {
-		return &eventStream{w: w, rc: http.NewResponseController(w), turns: turns, memory: &memory}
+		return &eventStream{w: w, rc: http.NewResponseController(w), turns: turns}
 	}
 	client := newSlowClient()
 	blocked, done := stream(client), make(chan error, 1)
@@ -57,15 +55,22 @@ func TestEventStream_ClientsThatDoNotRead(t *testing.T) {
 	if err := stream(reader).batch(batchOf(12, 1), unlimited); err != nil || !strings.Contains(reader.Body.String(), "id: 12\n") {
 		t.Errorf("a client that reads: %v %s", err, reader.Body)
 	}
-	if err := stream(httptest.NewRecorder()).batch(longBatch(), unlimited); !errors.Is(err, errStreamMemory) {
+	errFull := errors.New("no memory")
+	refuse := func(bytes int) error {
+		if bytes < 3*streamChunk {
+			t.Errorf("a long event reserves only %d bytes", bytes)
+		}
+		return errFull
+	}
+	if err := stream(httptest.NewRecorder()).batch(longBatch(), refuse); !errors.Is(err, errFull) {
 		t.Errorf("one more long event: %v", err)
 	}
 	close(client.letGo)
 	if err := <-done; err != nil || client.Body.Len() < 3*streamChunk {
 		t.Errorf("the client that reads at last: %v, %d bytes", err, client.Body.Len())
 	}
-	if n := memory.InUse(); n != 0 || len(turns) != 0 || blocked.b != nil {
-		t.Errorf("%d bytes counted, %d turns taken, %d bytes kept", n, len(turns), cap(blocked.b))
+	if len(turns) != 0 || blocked.b != nil {
+		t.Errorf("%d turns taken, %d bytes kept", len(turns), cap(blocked.b))
 	}
 	if err := stream(httptest.NewRecorder()).batch(longBatch(), unlimited); err != nil {
 		t.Errorf("afterwards: %v", err)

@@ -12,7 +12,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/internal/readers"
 	"github.com/rollcall-io/rollcall/httpapi/request"
@@ -50,8 +49,6 @@ type Watches struct {
 	ReadTimeout time.Duration
 	// Heartbeat is how often a stream that has nothing to tell sends a comment.
 	Heartbeat time.Duration
-	// Memory bounds what long events hold while clients take them.
-	Memory *budget.Budget
 	// Authorize tells whether a stream's caller may still see what it shows.
 	Authorize func(*request.Context, request.Access) error
 	// Consumers is told which lists the watches get.

@@ -9,7 +9,6 @@ import (
 
 	"golang.org/x/net/http/httpguts"
 
-	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/envelope"
 	"github.com/rollcall-io/rollcall/httpapi/request"
@@ -93,7 +92,7 @@ func (c call) sendText(text string) {
 	c.Gin.Writer.Header()["Content-Length"] = []string{strconv.Itoa(len(text))}
 	c.Head(http.StatusOK, typeText)
 	for text != "" {
-		size := min(len(text), budget.Free)
+		size := min(len(text), encode.Short)
 		c.Out, text = append(c.Buffer(), text[:size]...), text[size:]
 		if _, err := c.Gin.Writer.Write(c.Out); err != nil {
 			return // the client left

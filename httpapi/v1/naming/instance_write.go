@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 
-	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/internal/readers"
@@ -30,8 +29,6 @@ type Instances struct {
 	Timeouts *form.Warnings
 	// Lists are the rendered lists of instances.
 	Lists *encode.Cache
-	// Answers bounds the memory of the lists that clients are taking.
-	Answers *budget.Budget
 	// Readers records who got which list.
 	Readers *readers.Readers
 }

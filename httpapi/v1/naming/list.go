@@ -70,5 +70,5 @@ func (h *Instances) sendList(r *request.Context, key registry.ServiceKey, servic
 	if err != nil {
 		return err
 	}
-	return r.SendShared(body, h.Answers)
+	return r.SendShared(body)
 }

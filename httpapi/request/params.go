@@ -1,6 +1,7 @@
 package request
 
 import (
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -100,49 +101,13 @@ func rawObject(text string) int {
 // Unescape decodes percent escapes and, if plus is set, `+`. Text with a broken
 // escape is returned as it is.
 func Unescape(s string, plus bool) string {
-	escapes := 0
-	change := false
-	for i := 0; i < len(s); i++ {
-		switch {
-		case s[i] == '%':
-			if i+2 >= len(s) || !isHex(s[i+1]) || !isHex(s[i+2]) {
-				return s
-			}
-			escapes++
-			i += 2
-		case s[i] == '+' && plus:
-			change = true
-		}
+	unescape := url.PathUnescape
+	if plus {
+		unescape = url.QueryUnescape
 	}
-	if escapes == 0 && !change {
+	text, err := unescape(s)
+	if err != nil {
 		return s
 	}
-	var b strings.Builder
-	b.Grow(len(s) - 2*escapes)
-	for i := 0; i < len(s); i++ {
-		switch {
-		case s[i] == '%':
-			b.WriteByte(unhex(s[i+1])<<4 | unhex(s[i+2]))
-			i += 2
-		case s[i] == '+' && plus:
-			b.WriteByte(' ')
-		default:
-			b.WriteByte(s[i])
-		}
-	}
-	return b.String()
-}
-
-func isHex(c byte) bool {
-	return c >= '0' && c <= '9' || c >= 'a' && c <= 'f' || c >= 'A' && c <= 'F'
-}
-
-func unhex(c byte) byte {
-	switch {
-	case c >= 'a':
-		return c - 'a' + 10
-	case c >= 'A':
-		return c - 'A' + 10
-	}
-	return c - '0'
+	return text
 }

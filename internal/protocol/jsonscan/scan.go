@@ -3,6 +3,8 @@
 // reads no further than it is asked to, and nesting is bounded. It starts no goroutines.
 package jsonscan
 
+import "strings"
+
 // maxDepth bounds the nesting of a JSON text that a client sends.
 const maxDepth = 64
 
@@ -177,7 +179,7 @@ func stringLen(s string) int {
 			switch s[i] {
 			case '"', '\\', '/', 'b', 'f', 'n', 'r', 't':
 			case 'u':
-				if _, ok := hex4(s[i+1:]); !ok {
+				if !startsWithHex4(s[i+1:]) {
 					return 0
 				}
 				i += 4
@@ -187,6 +189,10 @@ func stringLen(s string) int {
 		}
 	}
 	return 0
+}
+
+func startsWithHex4(s string) bool {
+	return len(s) >= 4 && strings.Trim(s[:4], "0123456789abcdefABCDEF") == ""
 }
 
 // numberLen is the length of the number at the front of s by JSON's grammar.

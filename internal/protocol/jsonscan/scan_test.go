@@ -58,3 +58,12 @@ func TestScanValue_Depth(t *testing.T) {
 		t.Error("a value nested 100,000 times is accepted")
 	}
 }
+
+// A request can name another charset for its texts, so their bytes must reach the caller.
+func TestScalar_KeepsBytesThatAreNotUTF8(t *testing.T) {
+	v, _, _ := ReadValue(`"\"` + "\xd6\xd0" + `\u00e9\ud83d\ude00\ud83d` + "é" + `\n"`)
+	const want = "\"\xd6\xd0é😀\ufffdé\n"
+	if got, _ := v.Scalar(); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

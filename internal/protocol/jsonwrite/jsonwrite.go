@@ -2,47 +2,16 @@
 // encoding/json it does not allocate, and leaves HTML's characters as they are, as Nacos does.
 package jsonwrite
 
-import "unicode/utf8"
-
-const hexDigits = "0123456789abcdef"
+import (
+	"encoding/json/jsontext"
+	"unicode/utf8"
+)
 
 // String appends s as a JSON string. Bytes that are not UTF-8 become the
 // replacement character.
 func String(b []byte, s string) []byte {
-	b = append(b, '"')
-	start := 0
-	for i := 0; i < len(s); {
-		c := s[i]
-		if c >= ' ' && c != '"' && c != '\\' && c < utf8.RuneSelf {
-			i++
-			continue
-		}
-		if c >= utf8.RuneSelf {
-			r, n := utf8.DecodeRuneInString(s[i:])
-			if r == utf8.RuneError && n == 1 {
-				b = append(append(b, s[start:i]...), "\ufffd"...)
-				start = i + 1
-			}
-			i += n
-			continue
-		}
-		b = append(b, s[start:i]...)
-		switch c {
-		case '"', '\\':
-			b = append(b, '\\', c)
-		case '\n':
-			b = append(b, '\\', 'n')
-		case '\r':
-			b = append(b, '\\', 'r')
-		case '\t':
-			b = append(b, '\\', 't')
-		default:
-			b = append(b, '\\', 'u', '0', '0', hexDigits[c>>4], hexDigits[c&15])
-		}
-		i++
-		start = i
-	}
-	return append(append(b, s[start:]...), '"')
+	b, _ = jsontext.AppendQuote(b, s) // an error only says that bytes were replaced
+	return b
 }
 
 // Size is at least the number of bytes that String appends.

@@ -7,8 +7,19 @@ import { springImport } from '../../../internal/console/web/src/pages/config/spr
 import { lastDifferent } from '../../../internal/console/web/src/pages/config/versions.ts';
 import { doubtsAbout } from '../../../internal/console/web/src/pages/instances/doubts.ts';
 import { allIsWell } from '../../../internal/console/web/src/pages/overview/verdict.ts';
-import { hasEnded, sumUp, toneOfConsumer, toneOfConsumers } from '../../../internal/console/web/src/pages/service/progress.ts';
-import { allowFor, collisions, copiesTooMuch, overwriteOf, pinned } from '../../../internal/console/web/src/plan/steps.ts';
+import {
+  hasEnded,
+  sumUp,
+  toneOfConsumer,
+  toneOfConsumers,
+} from '../../../internal/console/web/src/pages/service/progress.ts';
+import {
+  allowFor,
+  collisions,
+  copiesTooMuch,
+  overwriteOf,
+  pinned,
+} from '../../../internal/console/web/src/plan/steps.ts';
 import { isSecretEntry } from '../../../internal/console/web/src/ui/secretEntry.ts';
 
 test('metadata is masked by the rule of the command line', () => {

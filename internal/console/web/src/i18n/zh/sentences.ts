@@ -318,10 +318,7 @@ const patterns: [RegExp, string][] = [
     /^Go and Python clients that do not subscribe: (\d+).*/,
     '$1 个 Go 或 Python 客户端未订阅该服务。若未设置 NotLoadCacheAtStart 或 load_cache_at_start(False)，它们可能仍在使用磁盘缓存中的列表。',
   ],
-  [
-    /^Clients that are reconnecting may be missing[^:]*: /,
-    '可能遗漏正在重连的客户端，因为以下成员断开的连接过多：',
-  ],
+  [/^Clients that are reconnecting may be missing[^:]*: /, '可能遗漏正在重连的客户端，因为以下成员断开的连接过多：'],
   [/^the service or its consumers changed during the last look$/, '服务或其消费者在上次检查期间发生了变化'],
   [
     /^The list is empty for some consumers.*/,

@@ -10,7 +10,6 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native"
 	"github.com/rollcall-io/rollcall/httpapi/native/accounts"
 	"github.com/rollcall-io/rollcall/httpapi/native/backups"
-	"github.com/rollcall-io/rollcall/httpapi/native/diagnose"
 	"github.com/rollcall-io/rollcall/httpapi/native/members"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
@@ -58,7 +57,7 @@ func (n *Node) newAPI(metrics *prometheus.Registry) (api *httpapi.Server, err er
 // nativeEndpoints are all endpoints of /api/v1.
 func (n *Node) nativeEndpoints() []rest.Endpoint {
 	return slices.Concat(
-		diagnose.Endpoints(n.diagnoser()),
+		native.DiagnosisEndpoints(n.diagnoser()),
 		n.registryEndpoints(),
 		n.quotaEndpoints(),
 		members.Endpoints(handover.Members{Membership: n.raft.Membership(), Cluster: n.raft, Own: &n.departure}),

@@ -1,6 +1,4 @@
-// Package diagnose serves the routes behind `rollcall verify`, `doctor` and `debug`. They
-// answer in every state of the node, because they are needed most when it is not ready.
-package diagnose
+package native
 
 import (
 	"context"
@@ -10,8 +8,8 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-// Source asks all members. Its methods block for a few seconds at most.
-type Source interface {
+// Diagnoser asks all members. Its methods block for a few seconds at most.
+type Diagnoser interface {
 	Verify(ctx context.Context) apiv1.Verification
 	Diagnose(ctx context.Context, details bool) apiv1.Diagnostics
 }
@@ -20,8 +18,9 @@ type diagnosticsInput struct {
 	Details bool `query:"details" doc:"Add the settings, metrics and goroutines of each member. From another machine, this always needs a login."`
 }
 
-// Endpoints returns the endpoints.
-func Endpoints(source Source) []rest.Endpoint {
+// DiagnosisEndpoints serve `rollcall verify`, `doctor` and `debug`. They respond in every state of the node, because
+// they are needed most when it is not ready.
+func DiagnosisEndpoints(source Diagnoser) []rest.Endpoint {
 	return rest.Tagged("cluster",
 		rest.JSON(rest.Get("/verification", "verify", "Compare the state of all members at one index", request.RoutineFigures),
 			func(c *rest.Call, _ *struct{}) (apiv1.Verification, error) { return source.Verify(c), nil }),
@@ -33,7 +32,7 @@ func Endpoints(source Source) []rest.Endpoint {
 }
 
 // diagnose keeps the details, and the names of tokens and roles, for those who may administer.
-func diagnose(c *rest.Call, source Source, details bool) (apiv1.Diagnostics, error) {
+func diagnose(c *rest.Call, source Diagnoser, details bool) (apiv1.Diagnostics, error) {
 	refusal := c.Administer()
 	if refusal != nil && details {
 		return apiv1.Diagnostics{}, refusal

@@ -41,7 +41,7 @@ func (s *Server) newAICallers() aiapi.Callers {
 	return aiCallers{s.configCallers(), airegistry.New(s.opts.Configs.Service, s.opts.Writer, s.opts.Reader)}
 }
 
-// runAI is run for the routes that take specifications, and so larger bodies.
+// runAI handles a request to a route that takes specifications, and so larger bodies.
 func (s *Server) runAI(r *request.Context, rt request.Route) error {
 	if err := s.admit(r, rt, aiapi.ReadParams); err != nil {
 		return err

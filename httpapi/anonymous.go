@@ -32,7 +32,7 @@ func (a *authorizer) allowance(r *request.Context) anonymous.Allowance {
 	return allowance
 }
 
-// needsLogin reports whether the sender of a request must prove who it is.
+// needsLogin reports whether the sender of a request must authenticate.
 func needsLogin(r *request.Context, want request.Access) bool {
 	return want.Right != request.RightNone && !r.Anonymous.Covers(want.Administration())
 }
@@ -46,9 +46,9 @@ func advise(r *request.Context, refusal error, administration bool) error {
 	return err
 }
 
-// proveOptional checks credentials that the caller can do without. Many applications have a user and a password that
+// authenticateOptional checks credentials that the caller can do without. Many applications have a user and a password that
 // no account matches, so an unknown user costs no hash, and a known one waits only briefly.
-func (a *authorizer) proveOptional(r *request.Context, c auth.Credentials) (auth.Identity, error) {
+func (a *authorizer) authenticateOptional(r *request.Context, c auth.Credentials) (auth.Identity, error) {
 	if !a.authority.MayHold(c) {
 		return auth.Identity{}, auth.ErrUnknownUser
 	}
@@ -67,7 +67,7 @@ func (a *authorizer) recognize(r *request.Context) {
 	if c.Empty() {
 		return
 	}
-	caller, err := a.proveOptional(r, c)
+	caller, err := a.authenticateOptional(r, c)
 	if err == nil {
 		r.Caller = caller
 	} else if why := outcome(err); auth.Refused(why) && c.Token == "" && a.authority.MayHold(c) { // it may be a guess

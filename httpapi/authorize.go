@@ -23,14 +23,14 @@ import (
 	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
 )
 
-// authority proves callers and says what they may do. It is safe for concurrent use; only
+// authority authenticates callers and says what they may do. It is safe for concurrent use; only
 // Authenticate blocks, for a password that has to wait for its turn.
 type authority interface {
-	// Authenticate proves a caller. The error is a refusal of auth, or says that this node
+	// Authenticate finds out who a caller is. The error is a refusal of auth, or says that this node
 	// cannot tell now.
 	Authenticate(ctx context.Context, c auth.Credentials) (auth.Identity, error)
 	// Authorize, Administer and Present are nil when the caller may act on the resource, is
-	// an administrator, is still who was proven. Errors are refusals.
+	// an administrator, is still who was authenticated. Errors are refusals.
 	Authorize(id auth.Identity, action auth.Action, r auth.Resource) error
 	Administer(id auth.Identity) error
 	Present(id auth.Identity) error
@@ -59,7 +59,7 @@ type authorizer struct {
 
 // authorize refuses a request whose caller may not do what the route asks for. It runs
 // on the node that takes the request, after its parameters were read; other nodes trust
-// what a node forwards, which has proven that it belongs to the cluster. Neither the name
+// what a node forwards, which has shown that it belongs to the cluster. Neither the name
 // of a client nor a header of its own choice is ever trusted.
 func (a *authorizer) authorize(r *request.Context, want request.Access) error {
 	recorded := want.Writes || want.Right == request.RightAdmin // the audit log also names who takes a backup
@@ -96,10 +96,10 @@ func (a *authorizer) recheck(r *request.Context, want request.Access) error {
 	return a.check(r, want)
 }
 
-// check proves the caller and asks for the permission.
+// check authenticates the caller and asks for the permission.
 func (a *authorizer) check(r *request.Context, want request.Access) error {
 	shown := a.credentials(r)
-	caller, err := a.prove(r, shown)
+	caller, err := a.authenticateRequired(r, shown)
 	loggedInBefore := r.Native && shown.Token != "" // the error tells a person to log in again
 	if auth.LacksAccount(err) && !loggedInBefore {
 		return advise(r, err, want.Administration())
@@ -114,14 +114,14 @@ func (a *authorizer) check(r *request.Context, want request.Access) error {
 	return err
 }
 
-// login is prove with a line in the audit log.
+// login authenticates a caller, and records that in the audit log.
 func (a *authorizer) login(r *request.Context, c auth.Credentials) (auth.Identity, error) {
 	c.Login = true
-	prove := a.prove
+	authenticate := a.authenticateRequired
 	if !r.NeedsLogin() {
-		prove = a.proveOptional
+		authenticate = a.authenticateOptional
 	}
-	id, err := prove(r, c)
+	id, err := authenticate(r, c)
 	if why := outcome(err); (why == nil || auth.Refused(why)) && !c.Empty() {
 		if r.NeedsLogin() || a.authority.MayHold(c) { // a fleet with unused credentials must not fill the log
 			a.record(r, audit.ActionLogin, c, id.Name, why)
@@ -158,17 +158,17 @@ func (a *authorizer) recordOutsideLogin(r *request.Context, user string, err err
 }
 
 // record writes an access record.
-func (a *authorizer) record(r *request.Context, action string, c auth.Credentials, proven string, err error) {
+func (a *authorizer) record(r *request.Context, action string, c auth.Credentials, user string, err error) {
 	if a.audit == nil {
 		return
 	}
 	if refusal, is := errors.AsType[*outside.Refusal](err); is {
-		proven = refusal.User
+		user = refusal.User
 	}
 	who := audit.Request{Method: r.Gin.Request.Method, Path: r.Gin.FullPath()}
-	who.Origin.User, who.Origin.Addr = proven, a.clientAddress(r)
+	who.Origin.User, who.Origin.Addr = user, a.clientAddress(r)
 	who.Origin.Agent, _ = r.AgentHeader()
-	a.audit(audit.WithRequest(r.Context(), who), action, cmp.Or(proven, a.authority.Claimed(c)), nil, nil, err)
+	a.audit(audit.WithRequest(r.Context(), who), action, cmp.Or(user, a.authority.Claimed(c)), nil, nil, err)
 }
 
 // clientAddress is the peer of the connection, or the client that a trusted proxy names.
@@ -240,24 +240,23 @@ func (a *authorizer) signature(r *request.Context) account.Signature {
 	return account.Signature{AccessKey: get("ak"), Data: get("data"), MAC: get("signature")}
 }
 
-// prove proves a caller who needs a login.
-func (a *authorizer) prove(r *request.Context, c auth.Credentials) (auth.Identity, error) {
+// authenticateRequired checks the credentials of a caller who needs a login.
+func (a *authorizer) authenticateRequired(r *request.Context, c auth.Credentials) (auth.Identity, error) {
 	if !c.Login && !r.Native {
 		a.mistakes.Hear(a.clientAddress(r), r.Start)
 	}
 	return a.authenticate(r.Context(), r, c)
 }
 
-// authenticate proves a caller and counts a refusal. That tries are slowed is logged once for each
-// place, never with the password.
+// authenticate asks the authority and counts a refusal. That tries are slowed is logged once for each
+// address, never with the password.
 func (a *authorizer) authenticate(ctx context.Context, r *request.Context, c auth.Credentials) (auth.Identity, error) {
 	c.Address = a.clientAddress(r)
 	id, err := a.authority.Authenticate(ctx, c)
 	if err != nil {
 		a.metrics.refused(err)
 	}
-	var slowed *auth.SlowedError
-	if errors.As(err, &slowed) && a.once.First(slowed.Place, r.Start) {
+	if slowed, is := errors.AsType[*auth.SlowedError](err); is && a.once.First(slowed.Place, r.Start) {
 		// Only a known name: an unknown one may be a secret in the wrong field.
 		name := strconv.QuoteToASCII(a.authority.Claimed(c))
 		a.log.Warn("logins are slowed after too many wrong passwords", "user", name,

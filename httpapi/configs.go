@@ -47,7 +47,7 @@ func (s *Server) newConfigAPI() *configapi.API {
 	})
 }
 
-// runConfig is run for the configuration routes, which take larger bodies and check their own parameters.
+// runConfig handles a request to a configuration route, which takes larger bodies and checks its own parameters.
 func (s *Server) runConfig(r *request.Context, rt request.Route) error {
 	err := s.admit(r, rt, configapi.ReadParams)
 	if err == nil && rt.Method != http.MethodPost { // the handlers of documents reserve for themselves

@@ -143,12 +143,11 @@ var errorTable = map[registry.Code]request.Error{
 
 // replyTo turns any error into its answer; known is false for those that are faults of
 // ours and belong in the log.
-func replyTo(err error) (e *request.Error, known bool) {
-	if errors.As(err, &e) {
+func replyTo(err error) (_ *request.Error, known bool) {
+	if e, is := errors.AsType[*request.Error](err); is {
 		return e, true
 	}
-	var re *registry.Error
-	if errors.As(err, &re) {
+	if re, is := errors.AsType[*registry.Error](err); is {
 		row, found := errorTable[re.Code]
 		if !found {
 			return &request.Error{Status: http.StatusInternalServerError, Text: internalText}, false

@@ -60,7 +60,7 @@ func (s *Server) v1Routes() []request.Route {
 		CountClients: s.directory().Count}
 	core := &operator.Core{Cluster: o.Cluster, Logger: s.log}
 	namespaces := &console.Namespaces{Reader: o.Reader, ConfigCount: s.configs.Count, Writer: o.Writer}
-	users := &accounts.Accounts{Reader: o.Reader, Writer: o.Writer, Auth: o.Auth, Prove: s.auth.login,
+	users := &accounts.Accounts{Reader: o.Reader, Writer: o.Writer, Auth: o.Auth, Authenticate: s.auth.login,
 		StrictPasswordChange: o.StrictPasswordChange}
 	routes := slices.Concat(instances.Routes(), services.Routes(), clusters.Routes(), catalog.Routes(),
 		operators.Routes(), core.Routes(), namespaces.Routes(), users.Routes())

@@ -147,7 +147,7 @@ func (w *Recorder) reserve(req Request, c command.Command) {
 	}
 }
 
-// commitEach is commit for a command with several targets, each of which gets a record.
+// commitEach proposes a command with several targets, and writes a record for each.
 func (w *Recorder) commitEach(ctx context.Context, req Request, c command.Command, subjects []subject) (command.Result, error) {
 	records := make([]apiv1.AuditRecord, len(subjects))
 	for i, s := range subjects {

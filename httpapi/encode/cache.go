@@ -49,7 +49,8 @@ func (c *Cache) Rendered(s *registry.Service, v View) *Shared {
 	return c.render(s, v, ListSize(s))
 }
 
-// RenderedWithin is Rendered that reserves the memory of rendering a long list.
+// RenderedWithin returns the list of a service in a view. It fails if the list is long, is not cached, and the payer
+// lacks the memory to render it.
 func (c *Cache) RenderedWithin(s *registry.Service, v View, payer Payer) (*Shared, error) {
 	if list := c.cached(s, v); list != nil {
 		return list, nil

@@ -51,7 +51,7 @@ func (r *Context) Agent() Agent {
 	return a
 }
 
-// AgentHeader is Agent with the header that told it, else the first there is.
+// AgentHeader returns the kind of the client and the header that names it. For an unknown one, that is the first there is.
 func (r *Context) AgentHeader() (header string, a Agent) {
 	h := r.Gin.Request.Header
 	if v := h["User-Agent"]; len(v) > 0 {

@@ -121,7 +121,7 @@ type Context struct {
 	Native bool
 	// Anonymous is what the sender may do without a login.
 	Anonymous anonymous.Allowance
-	// Caller is who proved to send the request. It may be nobody if the request needs no login.
+	// Caller is the authenticated sender of the request. It may be nobody if the request needs no login.
 	Caller auth.Identity
 	// Rights decides what Caller may do; nil if the request needs no login.
 	Rights Rights

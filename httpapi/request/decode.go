@@ -36,7 +36,7 @@ func (r *Context) recode() error {
 	return nil
 }
 
-// HoldRepaired is HoldMore for copies in UTF-8 of the parameters that are not.
+// HoldRepaired reserves, until the request ends, the memory for copies in UTF-8 of the parameters that are not.
 func (r *Context) HoldRepaired() error {
 	bytes := 0
 	for _, p := range r.Params.list {

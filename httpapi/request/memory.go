@@ -75,7 +75,8 @@ func (r *Context) HoldMore(bytes int64) error {
 	return err
 }
 
-// HoldParsed is HoldMore for what handlers make of ordinary parameters: lists, metadata and other JSON.
+// HoldParsed reserves, until the request ends, the memory for what handlers make of ordinary parameters: lists, metadata
+// and other JSON.
 func (r *Context) HoldParsed() error {
 	bytes := 0
 	for _, p := range r.Params.list {
@@ -125,7 +126,7 @@ func (r *Context) Building(bytes int, build func() error) error {
 // fails like HoldMore.
 func (r *Context) Reserve(bytes int) error { return r.reserve(int64(bytes)) }
 
-// ReserveBuffer is Reserve for a response that is built in Buffer, which then has room for it.
+// ReserveBuffer reserves memory for a response that is built in Buffer, which then has room for it.
 func (r *Context) ReserveBuffer(bytes int) error {
 	if bytes <= cap(r.Out) {
 		return nil
@@ -137,10 +138,10 @@ func (r *Context) ReserveBuffer(bytes int) error {
 	return err
 }
 
-// ReserveList is ReserveBuffer for a list of a service's instances. The service may be nil.
+// ReserveList makes room in Buffer for a list of a service's instances. The service may be nil.
 func (r *Context) ReserveList(s *registry.Service) error { return r.ReserveBuffer(encode.ListSize(s)) }
 
-// ReserveJSON is Reserve for a value that encoding/json will write. It never refuses the result of a write.
+// ReserveJSON reserves memory for a value that encoding/json will write. It never refuses the result of a write.
 func (r *Context) ReserveJSON(v any) error {
 	// Looking for escapes reads all texts, which only a request with room for them may do.
 	least := jsonsize.Least(v)
@@ -179,7 +180,7 @@ func (r *Context) sending(bytes int, send func()) error {
 	return nil
 }
 
-// ReserveNow is Reserve without waiting, for a caller that holds the memory already, or a lock.
+// ReserveNow reserves memory or fails at once, for a caller that holds the memory already, or a lock.
 func (r *Context) ReserveNow(bytes int) error {
 	if r.memory.hold.Counts(int64(bytes)) {
 		r.memory.hold.MoveTo(r.client())

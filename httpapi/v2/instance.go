@@ -164,8 +164,7 @@ func (h *Instances) patch(r *request.Context) error {
 	}
 	p := command.Patch{Key: form.AsRegistered(r, key, address).In(key), Merge: true}
 	if err := form.PatchFields(r, &p); err != nil {
-		var e *request.Error
-		if errors.As(err, &e) { // v1's own refusals are 500
+		if e, is := errors.AsType[*request.Error](err); is { // v1's own refusals are 500
 			return envelope.Failure(http.StatusBadRequest, envelope.CodeInvalid, e.Text)
 		}
 		return err

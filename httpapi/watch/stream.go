@@ -82,7 +82,7 @@ func next(ctx context.Context, stream Stream, wait time.Duration) (notify.WatchB
 	return stream.Next(ctx)
 }
 
-// reservedBatch is batch within the request's memory. A refusal ends the stream, and its last comment says why.
+// reservedBatch writes a batch within the request's memory. A refusal ends the stream, and its last comment says why.
 func (e *eventStream) reservedBatch(r *request.Context, batch notify.WatchBatch) error {
 	var refused error
 	err := r.Building(0, func() error {

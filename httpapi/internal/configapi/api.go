@@ -29,7 +29,7 @@ const (
 
 // Callers knows who sends requests. It is safe for concurrent use.
 type Callers interface {
-	// Bind is the configuration service as the proven caller may use it.
+	// Bind is the configuration service as the authenticated caller may use it.
 	Bind(*request.Context) configservice.Access
 	// Address is the client's IP address, as far as proxies are trusted.
 	Address(*request.Context) string

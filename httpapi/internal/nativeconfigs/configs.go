@@ -101,7 +101,7 @@ func about(name string, err error) error {
 	return &e
 }
 
-// explain is rest.Translate with this API's names of fields.
+// explain converts an error for a response, with this API's names of fields.
 func explain(err error) apiv1.Error {
 	e := rest.Translate(err)
 	if v, ok := errors.AsType[*config.Violation](err); ok {

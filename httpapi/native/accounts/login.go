@@ -58,7 +58,7 @@ func (a *API) Endpoints() []rest.Endpoint {
 type credentials struct{ Body apiv1.Credentials }
 
 func (a *API) login(c *rest.Call, in *credentials) (apiv1.Token, error) {
-	id, err := c.Prove(in.Body.User, in.Body.Password)
+	id, err := c.Authenticate(in.Body.User, in.Body.Password)
 	if auth.Refused(err) && !c.Enforced() { // wrong credentials count as none, so there is no token
 		return apiv1.Token{Identity: a.identity(c, auth.Identity{})}, nil
 	}
@@ -110,7 +110,7 @@ func (a *API) changePassword(c *rest.Call, in *passwordChange) (apiv1.PasswordRe
 	if a.Accounts().Person(name) != nil {
 		return apiv1.PasswordResult{}, rest.Errorf(apiv1.CodeConflict, "%s is a company account: change its password where the company keeps it", name)
 	}
-	id, err := c.Prove(name, in.Body.OldPassword)
+	id, err := c.Authenticate(name, in.Body.OldPassword)
 	if auth.Refused(err) || id.APIToken() != "" || err == nil && id.Name != name { // not 401: the caller's token is still good
 		err = &apiv1.Error{Code: apiv1.CodeForbidden, Field: "oldPassword", Message: "the old password is wrong"}
 	}

@@ -17,12 +17,12 @@ const maxReason = 1024
 // Env is what the calls of one server share. All of it is safe for concurrent use.
 type Env struct {
 	Auth *auth.Authority
-	// Prove checks credentials, and slows those who guess.
-	Prove  func(*request.Context, auth.Credentials) (auth.Identity, error)
-	Writer request.Proposer
+	// Authenticate checks credentials, and slows those who guess.
+	Authenticate func(*request.Context, auth.Credentials) (auth.Identity, error)
+	Writer       request.Proposer
 	// Audit records a change that is not a command; nil records nothing.
 	Audit func(ctx context.Context, action, target string, before, after any, err error)
-	// AuditLogin records a login that Prove did not decide.
+	// AuditLogin records a login that Authenticate did not decide.
 	AuditLogin func(r *request.Context, user string, err error)
 }
 
@@ -59,9 +59,9 @@ func (c *Call) May(action auth.Action, r auth.Resource) bool {
 // MayRead reports whether the caller may read a service.
 func (c *Call) MayRead(k registry.ServiceKey) bool { return c.May(auth.Read, auth.Service(k)) }
 
-// Prove checks a password. It may wait for its turn; errors are those of auth.
-func (c *Call) Prove(user, password string) (auth.Identity, error) {
-	return c.env.Prove(c.Request, auth.Credentials{User: user, Password: password})
+// Authenticate checks a password. It may wait for its turn; errors are those of auth.
+func (c *Call) Authenticate(user, password string) (auth.Identity, error) {
+	return c.env.Authenticate(c.Request, auth.Credentials{User: user, Password: password})
 }
 
 // Reason is why the caller makes a change; it may be empty.
@@ -81,7 +81,7 @@ func (c *Call) Audit(action, target string, before, after any, err error) {
 	}
 }
 
-// AuditLogin records a login that did not go through Prove; err is its outcome.
+// AuditLogin records a login that did not go through Authenticate; err is its outcome.
 func (c *Call) AuditLogin(user string, err error) {
 	c.env.AuditLogin(c.Request, user, err)
 }

@@ -22,7 +22,7 @@ func (h *Accounts) provePresentPassword(r *request.Context, user string) error {
 		return &request.Error{Status: http.StatusForbidden, Bare: true,
 			Text: "changing your own password needs the present one: send it as oldPassword"}
 	}
-	id, err := h.Prove(r, auth.Credentials{User: user, Password: password})
+	id, err := h.Authenticate(r, auth.Credentials{User: user, Password: password})
 	if auth.Refused(err) || id.APIToken() != "" || err == nil && id.Name != user {
 		return &request.Error{Status: http.StatusForbidden, Bare: true, Text: "the old password is wrong"}
 	}

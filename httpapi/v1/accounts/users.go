@@ -27,8 +27,8 @@ type Accounts struct {
 	Auth Authority
 	// StrictPasswordChange asks callers who change their own password for the present one.
 	StrictPasswordChange bool
-	// Prove proves a caller, as the request that shows the credentials. It counts refusals.
-	Prove func(r *request.Context, c auth.Credentials) (auth.Identity, error)
+	// Authenticate checks the credentials that a request shows. It counts refusals.
+	Authenticate func(r *request.Context, c auth.Credentials) (auth.Identity, error)
 }
 
 // Authority makes what accounts are kept and proven by. It is safe for concurrent use.
@@ -86,7 +86,7 @@ func (h *Accounts) login(r *request.Context) error {
 	}
 	var token string
 	var admin bool
-	id, err := h.Prove(r, auth.Credentials{User: user, Password: password})
+	id, err := h.Authenticate(r, auth.Credentials{User: user, Password: password})
 	if err == nil {
 		token, admin, err = h.Auth.Issue(id)
 	}

@@ -125,9 +125,9 @@ func (h *Catalog) catalogMatches(r *request.Context) ([]*registry.Service, error
 
 // hasInstance tells whether the service has an instance with the ip, or `ip:port`.
 func hasInstance(service *registry.Service, address string) bool {
-	colon := strings.LastIndex(address, ":")
+	ip, port, _ := strings.CutLast(address, ":")
 	for _, in := range service.Instances() {
-		if ipaddr.Same(in.IP, address) || colon > 0 && ipaddr.Same(in.IP, address[:colon]) && strconv.Itoa(int(in.Port)) == address[colon+1:] {
+		if ipaddr.Same(in.IP, address) || ipaddr.Same(in.IP, ip) && strconv.Itoa(int(in.Port)) == port {
 			return true
 		}
 	}

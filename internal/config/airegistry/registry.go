@@ -34,7 +34,7 @@ type Cluster interface {
 	Override(registry.InstanceKey) *registry.Override
 }
 
-// Registry belongs to the code that proves callers; handlers get an Access. It is safe for concurrent use.
+// Registry belongs to the code that authenticates callers; handlers get an Access. It is safe for concurrent use.
 type Registry struct {
 	store    configservice.Access
 	via      configservice.Proposer
@@ -50,7 +50,7 @@ func New(configs *configservice.Service, via configservice.Proposer, services Se
 	return &Registry{store: configs.Gate(via, nil).For(configservice.Principal{}), via: via, services: services, cluster: cluster, parsed: configs.Parsed()}
 }
 
-// Rights are the permissions of a proven caller, as the accounts are now. The methods do not block.
+// Rights are the permissions of an authenticated caller, as the accounts are now. The methods do not block.
 type Rights interface {
 	// AI asks for the MCP server and the agent of a name.
 	AI(namespace, name string, write bool) (account.Grant, error)

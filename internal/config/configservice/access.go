@@ -8,7 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 )
 
-// Gate binds the service to the callers of one protocol. It belongs to the code that proves callers:
+// Gate binds the service to the callers of one protocol. It belongs to the code that authenticates callers:
 // handlers get an Access, never a Gate or the Service. It is safe for concurrent use.
 type Gate struct {
 	service *Service
@@ -75,7 +75,7 @@ func (a Access) ask(k config.Key, write bool) error {
 	return err
 }
 
-// permit is ask with a *Denied.
+// permit checks the permission for a key. The error is a *Denied.
 func (a Access) permit(k config.Key, write bool) error {
 	if err := a.ask(k, write); err != nil {
 		return &Denied{k, write, err}
@@ -143,7 +143,7 @@ func (e Entry) Read(ctx context.Context, client *config.Client) (*config.Version
 	return e.read(ctx, func(c *config.Config) *config.Version { return c.For(client) })
 }
 
-// ReadNamed is Read for one gray content, or with "" for the formal one, whatever the client.
+// ReadNamed returns one gray content, or for "" the formal one, whatever the client.
 func (e Entry) ReadNamed(ctx context.Context, grayName string) (*config.Version, *config.Config, error) {
 	return e.read(ctx, func(c *config.Config) *config.Version { return c.Content(grayName) })
 }

@@ -64,12 +64,12 @@ func (v View) Drafted(t Target) bool {
 	return slices.ContainsFunc(v.state.Drafts, func(d *config.Draft) bool { return d.Names(t.key) })
 }
 
-// Stale is draft.Stale for one change of a draft that the caller may see.
+// Stale is nil unless the state has moved on under one change of a draft that the caller may see.
 func (v View) Stale(d *config.Draft, change []config.Op) error {
 	return draft.Stale(d, change, v.state)
 }
 
-// Changes is draft.Changes with the revisions that an approval would meet now.
+// Changes groups the operations of a draft into its changes, with the revisions that an approval would meet now.
 func (v View) Changes(d *config.Draft) [][]config.Op {
 	return draft.Changes(&config.Draft{Ops: d.Repinned(d.Ops, v.state)})
 }

@@ -9,7 +9,7 @@ import (
 // IsMirror reports whether the instances of a namespace belong to another cluster.
 func (v *View) IsMirror(namespace string) bool { return v.state.IsMirror(namespace) }
 
-// LocalServices is Services without those of mirrors.
+// LocalServices lists the readable services of a namespace, or of all for "", except those of mirrors.
 func (v *View) LocalServices(namespace string) []*registry.Service {
 	return slices.DeleteFunc(v.Services(namespace), func(s *registry.Service) bool { return v.IsMirror(s.Key.Namespace) })
 }

@@ -49,7 +49,7 @@ func ReadObject(text string, field func(key string, v Value) bool) (rest string,
 	}
 }
 
-// ReadArray is ReadObject for an array.
+// ReadArray calls item for each element of the array at the front of text, and returns what follows.
 func ReadArray(text string, item func(v Value) bool) (rest string, ok bool) {
 	s := SkipSpace(text)
 	if s == "" || s[0] != '[' {

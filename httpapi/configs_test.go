@@ -7,14 +7,13 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
-	"reflect"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"github.com/rollcall-io/rollcall/httpapi/budget"
+	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
@@ -33,6 +32,22 @@ func (f fixedConfigs) Configs() *config.View       { return f.view }
 func (fixedConfigs) CatchUp(context.Context) error { return nil }
 func (fixedConfigs) AwaitCurrent(context.Context)  {}
 
+// withConfigs gives a node configurations that do not change, and no other members.
+func withConfigs(o *Options, view *config.View) {
+	limits := configservice.Limits{Memory: inflight.New(0, 5<<19).Subscriptions}
+	service := configservice.New(configservice.Options{Replica: fixedConfigs{view: view}, Limits: limits})
+	o.Configs = ConfigOptions{Service: service, Roster: localRoster{service}, MaxPolls: 10_000, LentTo: func(string) []string { return nil }}
+}
+
+type localRoster struct{ service *configservice.Service }
+
+func (r localRoster) Listeners(_ context.Context, q configservice.ListenerQuery) ([]configservice.Listening, []string) {
+	return r.service.Listeners(q), nil
+}
+
+func (localRoster) Lost(context.Context) []string      { return nil }
+func (localRoster) RestartedWithin(time.Duration) bool { return false }
+
 // configServer has the configurations 0 to n-1 in the group g, all with one content. Writes do nothing.
 func configServer(t testing.TB, n int, content string, change func(*Options)) *Server {
 	store, versions := config.NewStore(), make([]config.Version, n)
@@ -43,7 +58,7 @@ func configServer(t testing.TB, n int, content string, change func(*Options)) *S
 	}
 	s, _ := newTestServer(t, func(o *Options) {
 		o.Writer = nothing{}
-		o.Configs.Service = configservice.New(configservice.Options{Replica: fixedConfigs{view: store.Freeze()}, Limits: configservice.Limits{Memory: inflight.New(0, 5<<19).Subscriptions}})
+		withConfigs(o, store.Freeze())
 		if change != nil {
 			change(o)
 		}
@@ -68,8 +83,8 @@ func TestLongPoll_EndsJustBeforeItsTimeoutAndHoldsNoBodyMeanwhile(t *testing.T) 
 		done := make(chan struct{})
 		go func() { s.Handler().ServeHTTP(w, longPoll("", 3000)); close(done) }()
 		synctest.Wait()
-		if held := s.bodies.InUse(); held != 0 {
-			t.Errorf("a waiting poll holds %d bytes of the bodies' memory", held)
+		if held := s.opts.Memory.Stats().Used; held != 0 {
+			t.Errorf("a waiting poll holds %d bytes of the requests' memory", held)
 		}
 		beyond := httptest.NewRecorder()
 		s.Handler().ServeHTTP(beyond, longPoll("", 3000))
@@ -131,14 +146,15 @@ func TestConfigLists_NameTheirLimits(t *testing.T) {
 
 // A plain read needs no copy of the content, so SDKs are served when the memory is used up.
 func TestConfigResponses_CountInTheMemoryOfResponses(t *testing.T) {
-	content := strings.Repeat("x", 4*budget.Free)
-	s := configServer(t, 1, content, func(o *Options) { o.MaxAnswers = budget.Free })
+	content := strings.Repeat("x", 4*encode.Short)
+	s := configServer(t, 1, content, nil)
+	used := leaveRoom(t, s, encode.Short)
 	const key = "?dataId=0&group=g&groupName=g"
 	wantAnswer(t, do(s, http.MethodGet, configsPath+key), http.StatusOK, content)
 	for _, target := range []string{configsPath + key + "&show=all", "/nacos/v2/cs/config" + key,
 		configsPath + key + "&search=blur&pageNo=1&pageSize=1", "/nacos/v3/client/cs/config" + key, "/nacos/v1/cs/history" + key + "&nid=1"} {
-		if w := do(s, http.MethodGet, target); w.Code != http.StatusServiceUnavailable || s.answers.InUse() != 0 {
-			t.Errorf("%s: %d, and %d bytes stay counted", target, w.Code, s.answers.InUse())
+		if w := do(s, http.MethodGet, target); w.Code != http.StatusServiceUnavailable || used() != 0 {
+			t.Errorf("%s: %d, and %d bytes stay counted", target, w.Code, used())
 		}
 	}
 }
@@ -151,7 +167,7 @@ func FuzzConfigRoutes(f *testing.F) {
 	f.Add("import=true&exportV2=true", "--e\r\nContent-Disposition: form-data; name=file\r\n\r\nPK\r\n--e--", "multipart/form-data; boundary=e")
 	s := configServer(f, 3, "x", nil)
 	f.Fuzz(func(t *testing.T, query, body, contentType string) {
-		for _, rt := range s.configRoutes() {
+		for _, rt := range s.configs.Routes() {
 			req, w := httptest.NewRequest(rt.Method, rt.Path, strings.NewReader(body)), httptest.NewRecorder()
 			req.URL.RawQuery, req.Header["Content-Type"] = query, []string{contentType}
 			if s.Handler().ServeHTTP(w, req); w.Code == http.StatusInternalServerError {
@@ -174,12 +190,5 @@ func BenchmarkConfig(b *testing.B) {
 				s.Handler().ServeHTTP(w, req)
 			}
 		})
-	}
-}
-
-// Programs that embed a Server may compare them, as released versions allow.
-func TestConfigOptions_AreComparable(t *testing.T) {
-	if !reflect.ValueOf(ConfigOptions{}).Comparable() {
-		t.Error("a field is a function, a slice or a map")
 	}
 }

@@ -20,11 +20,11 @@ import (
 // does for unknown paths and verbs alike. Elsewhere a known path with another verb is
 // 500, with the text of its framework, and an unknown one 404.
 func (s *Server) noRoute(r *request.Context) error {
-	if s.lacksAIRoute(r.Gin.Request.URL.Path) {
+	if lacksAIRoute(r.Gin.Request.URL.Path) {
 		return noAIRoute(r)
 	}
 	path, advice := s.root.Declared(r.Gin.Request.URL.Path), s.wrongContextPath(r)
-	if err := s.noConfigRoute(r, path, advice); err != nil {
+	if err := noConfigRoute(r, path, advice); err != nil {
 		return err
 	}
 	if advice != "" {
@@ -143,12 +143,11 @@ var errorTable = map[registry.Code]request.Error{
 
 // replyTo turns any error into its answer; known is false for those that are faults of
 // ours and belong in the log.
-func replyTo(err error) (e *request.Error, known bool) {
-	if errors.As(err, &e) {
+func replyTo(err error) (_ *request.Error, known bool) {
+	if e, is := errors.AsType[*request.Error](err); is {
 		return e, true
 	}
-	var re *registry.Error
-	if errors.As(err, &re) {
+	if re, is := errors.AsType[*registry.Error](err); is {
 		row, found := errorTable[re.Code]
 		if !found {
 			return &request.Error{Status: http.StatusInternalServerError, Text: internalText}, false
@@ -171,7 +170,7 @@ func replyTo(err error) (e *request.Error, known bool) {
 }
 
 // maxErrorText bounds the text of an error, which may repeat the request. Errors are sent whatever
-// the budget of answers says, so even escaped they have to stay below budget.Free.
+// memory is left, so even escaped they have to stay below encode.Short.
 const maxErrorText = 4 << 10
 
 // asNacos2 is an error as the v1 naming routes of Nacos 2 send it. A 503 or 504 keeps its `caused:`,

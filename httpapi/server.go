@@ -12,7 +12,6 @@ import (
 	"github.com/gin-gonic/gin"
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/internal/aiapi"
@@ -21,10 +20,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/oncelog"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/protocol/contextpath"
-	"github.com/rollcall-io/rollcall/internal/protocol/readyonce"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/report"
-	"github.com/rollcall-io/rollcall/internal/security/auth"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
 )
 
@@ -47,9 +43,6 @@ type Server struct {
 	engine  *gin.Engine
 	metrics *metrics
 	lists   *encode.Cache
-	bodies  budget.Budget // what clients send
-	answers budget.Budget // what they take
-	streams budget.Budget // what they are told by streams
 	once    oncelog.Log
 	cpu     node.CPU
 	env     *request.Env
@@ -59,9 +52,9 @@ type Server struct {
 	timeouts *form.Warnings
 	reads    *consistency
 	auth     *authorizer
-	configs  *configapi.API // nil without a configuration service
-	ai       aiapi.Callers  // nil without configs
-	oneUse   *oneUse        // nil without HasPeers
+	configs  *configapi.API
+	ai       aiapi.Callers
+	oneUse   *oneUse // nil without HasPeers
 	root     contextpath.Path
 	routes   []request.Route
 	paths    map[string]bool // of Nacos' routes, as declared; not changed after New
@@ -80,35 +73,19 @@ func New(opts Options) (*Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("http api options: ContextPath %q: %w", opts.ContextPath, err)
 	}
-	if opts.Status == nil {
-		opts.Status = func() report.NodeStatus {
-			return report.NodeStatus{ID: opts.Cluster.NodeID(), Members: opts.Cluster.Members()}
-		}
-	}
-	if opts.Condition == nil {
-		opts.Condition = readyonce.Condition(opts.Cluster.Ready)
-	}
-	if opts.Connections == nil {
-		opts.Connections = func(context.Context, report.ConnectionQuery) []report.Connection { return nil }
-	}
 	m, err := newMetrics(opts.Metrics)
 	if err != nil {
 		return nil, fmt.Errorf("http api metrics: %w", err)
 	}
-	if opts.Auth == nil {
-		opts.Auth = auth.New(auth.Options{Accounts: opts.Reader.Accounts})
-	}
 	s := &Server{opts: opts, root: root, log: opts.Logger, metrics: m, lists: encode.NewCache(opts.listCacheLimit, m.lists),
 		reads: &consistency{reader: opts.Reader, readIndex: opts.Cluster.ReadIndex, timeout: opts.ReadTimeout}}
-	s.bodies.Limit, s.answers.Limit, s.streams.Limit = opts.MaxBodies, opts.MaxAnswers, opts.MaxStreams
 	s.timeouts = form.NewWarnings(s.log, &s.once)
 	if opts.HasPeers != nil {
 		s.oneUse = newOneUse(opts.HasPeers)
 	}
 	s.auth = &authorizer{anonymous: opts.Anonymous, names: opts.Names, authority: opts.Auth, proxies: opts.Proxies, metrics: m, log: s.log,
 		audit: opts.Audit, root: root, mistakes: opts.Mistakes}
-	s.env = request.NewEnv(opts.Cluster, opts.Reader.Applied, opts.MaxBody, &s.bodies, &s.answers)
-	s.env.ReserveFrom(opts.requestMemory(), s.auth)
+	s.env = request.NewEnv(opts.Cluster, opts.Reader.Applied, opts.MaxBody, opts.Memory, s.auth)
 	s.pool.New = func() any {
 		r := request.New(s.env)
 		r.V1Compat2, r.Catalog, r.CatchUp = opts.V1Compat2, opts.Reader, s.reads.catchUp
@@ -139,9 +116,7 @@ func (s *Server) HTTPServer(base context.Context) *http.Server {
 		ConnContext:       sockets.WithConn,
 		ErrorLog:          s.errorLog(),
 	}
-	if s.configs != nil {
-		server.RegisterOnShutdown(s.configs.EndPolls)
-	}
+	server.RegisterOnShutdown(s.configs.EndPolls)
 	return server
 }
 

@@ -55,23 +55,20 @@ type State interface {
 	Dependents(namespace string) dependents.Outlook
 	Switches() registry.Switches
 	Accounts() *account.Accounts
+	Configs() *config.View
 }
 
 // Recorder is a request.Proposer that records the commands it passes on, so no route can forget to.
-// It is safe for concurrent use.
+// All fields are required. It is safe for concurrent use.
 type Recorder struct {
-	Log      *Log
-	Next     request.Proposer
-	State    State
-	Override func(registry.InstanceKey) *registry.Override
-	// Quotas may be nil: records of quotas then have no values.
-	Quotas func() registry.Quotas
-	// Standing may be nil: records of standing drains then have no values.
-	Standing standing.Source
-	// Fallbacks may be nil likewise.
+	Log       *Log
+	Next      request.Proposer
+	State     State
+	Override  func(registry.InstanceKey) *registry.Override
+	Quotas    func() registry.Quotas
+	Standing  standing.Source
 	Fallbacks fallback.Reader
-	// Links may be nil likewise.
-	Links mirror.Reader
+	Links     mirror.Reader
 }
 
 // Propose commits a command of an HTTP request, and records it if the policy of the context's
@@ -150,7 +147,7 @@ func (w *Recorder) reserve(req Request, c command.Command) {
 	}
 }
 
-// commitEach is commit for a command with several targets, each of which gets a record.
+// commitEach proposes a command with several targets, and writes a record for each.
 func (w *Recorder) commitEach(ctx context.Context, req Request, c command.Command, subjects []subject) (command.Result, error) {
 	records := make([]apiv1.AuditRecord, len(subjects))
 	for i, s := range subjects {

@@ -8,7 +8,6 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/planner"
 )
@@ -27,13 +26,6 @@ func (h fallbacks) endpoints() []rest.Endpoint {
 	)
 }
 
-func (a *API) fallbacks() fallback.Rules {
-	if a.Fallbacks == nil {
-		return fallback.Rules{}
-	}
-	return a.Fallbacks.Fallbacks()
-}
-
 type putFallback struct {
 	apiv1.FallbackQuery
 	Body apiv1.FallbackSpec
@@ -49,9 +41,6 @@ type fallbackWaitQuery struct {
 func (h fallbacks) ruleFrom(c *rest.Call, q apiv1.FallbackQuery, sources []string) (*fallback.Rule, error) {
 	if err := onceEach(c, "namespace", "group"); err != nil {
 		return nil, err
-	}
-	if state, has := h.State.(leveled); !has || h.Fallbacks == nil || state.FeatureLevel() < command.LevelFallbacks {
-		return nil, needsLevel("fallbacks", command.LevelFallbacks)
 	}
 	return fallback.Parse(fallback.Scope(q), sources)
 }
@@ -84,13 +73,13 @@ func (h fallbacks) plan(c *rest.Call, q *apiv1.SourcesQuery) (out apiv1.Fallback
 	if err != nil {
 		return out, err
 	}
-	out.Present, out.Sources = h.fallbacks().Get(rule.Scope).Names(), rule.Names()
+	out.Present, out.Sources = h.Inspector.Fallbacks().Get(rule.Scope).Names(), rule.Names()
 	f, err := h.forecast(c, []planner.Change{planner.Fallback{Rule: rule}})
 	if err != nil {
 		return out, err
 	}
 	for i, lender := range rule.Lenders() {
-		if !h.isMirror(lender.Namespace) && !slices.ContainsFunc(h.State.Services(lender.Namespace), func(s *registry.Service) bool { return lender.Covers(s.Key) && !s.OnlyBorrows() }) {
+		if !h.State.IsMirror(lender.Namespace) && !slices.ContainsFunc(h.State.Services(lender.Namespace), func(s *registry.Service) bool { return lender.Covers(s.Key) && !s.OnlyBorrows() }) {
 			out.Unknown = append(out.Unknown, out.Sources[i])
 		}
 	}

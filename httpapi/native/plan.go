@@ -25,7 +25,7 @@ func (h plans) endpoints() []rest.Endpoint {
 }
 
 func (a *API) planState(c *rest.Call) planner.State {
-	return planner.State{Catalog: a.State, Override: a.Inspector.Override, Drains: a.standingDrains(), Fallbacks: a.fallbacks(), Reserve: c.Request.Reserve}
+	return planner.State{Catalog: a.State, Override: a.Inspector.Override, Drains: a.Inspector.StandingDrains(), Fallbacks: a.Inspector.Fallbacks(), Reserve: c.Request.Reserve}
 }
 
 // forecast is for the routes of one change, whose callers may take a response without services as harmless.
@@ -67,9 +67,7 @@ func (h plans) plan(c *rest.Call, in *postPlan) (out apiv1.DrainPlan, err error)
 		r.room = maxShares
 	}
 	r.selects = namedBy(changes)
-	out, err = r.build()
-	out.OneLimit = !h.separatesDrains()
-	return out, err
+	return r.build()
 }
 
 // namedBy returns the test of whether one of some changes replaces the override of an instance, even by the same.

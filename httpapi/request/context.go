@@ -14,11 +14,11 @@ import (
 
 	"github.com/gin-gonic/gin"
 
-	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/internal/observe/note"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 	"github.com/rollcall-io/rollcall/internal/security/auth"
 )
@@ -31,9 +31,8 @@ type Env struct {
 	applied func() uint64
 	// maxBody bounds the body of a request, in bytes.
 	maxBody int64
-	bodies  *budget.Budget // what clients send
-	answers *budget.Budget // what they take
-	pool    *inflight.Pool // the node's, for both
+	// pool is the memory of the node from which requests reserve.
+	pool    *inflight.Pool
 	clients Clients
 	headers answerHeaders
 }
@@ -46,6 +45,8 @@ type Catalog interface {
 	Services(namespace string) []*registry.Service
 	// NamespaceIDs are all known namespaces.
 	NamespaceIDs() []string
+	// Events are those of the timeline that a query selects, the newest first.
+	Events(timeline.Query) []*timeline.Event
 }
 
 // Rights checks permissions. It is safe for concurrent use.
@@ -80,10 +81,9 @@ type Node interface {
 	LagMs() int64
 }
 
-// NewEnv is the environment of a server whose long bodies and answers count in bodies and
-// answers.
-func NewEnv(node Node, applied func() uint64, maxBody int64, bodies, answers *budget.Budget) *Env {
-	e := &Env{node: node, applied: applied, maxBody: maxBody, bodies: bodies, answers: answers}
+// NewEnv makes the environment of a server.
+func NewEnv(node Node, applied func() uint64, maxBody int64, pool *inflight.Pool, clients Clients) *Env {
+	e := &Env{node: node, applied: applied, maxBody: maxBody, pool: pool, clients: clients}
 	e.headers.node = []string{node.NodeID()}
 	return e
 }
@@ -121,7 +121,7 @@ type Context struct {
 	Native bool
 	// Anonymous is what the sender may do without a login.
 	Anonymous anonymous.Allowance
-	// Caller is who proved to send the request. It may be nobody if the request needs no login.
+	// Caller is the authenticated sender of the request. It may be nobody if the request needs no login.
 	Caller auth.Identity
 	// Rights decides what Caller may do; nil if the request needs no login.
 	Rights Rights

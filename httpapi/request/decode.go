@@ -10,7 +10,7 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 	"golang.org/x/text/transform"
 
-	"github.com/rollcall-io/rollcall/httpapi/jsonscan"
+	"github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
 	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
@@ -36,7 +36,7 @@ func (r *Context) recode() error {
 	return nil
 }
 
-// HoldRepaired is HoldMore for copies in UTF-8 of the parameters that are not.
+// HoldRepaired reserves, until the request ends, the memory for copies in UTF-8 of the parameters that are not.
 func (r *Context) HoldRepaired() error {
 	bytes := 0
 	for _, p := range r.Params.list {

@@ -27,7 +27,7 @@ type handlers struct {
 	suspects   Suspects
 }
 
-// Endpoints returns the routes. lent reports whether a linked cluster may mirror a namespace. suspects may be nil.
+// Endpoints returns the routes. lent reports whether a linked cluster may mirror a namespace.
 func Endpoints(b Binder, namespaces Namespaces, lent func(namespace string) bool, suspects Suspects) []rest.Endpoint {
 	h := handlers{namespaces, lent, suspects}
 	plan := rest.Post("/configs/plan", "planConfigChanges", "Show what changes would do and whom they would reach, without making them", request.Shared)
@@ -101,7 +101,7 @@ func about(name string, err error) error {
 	return &e
 }
 
-// explain is rest.Translate with this API's names of fields.
+// explain converts an error for a response, with this API's names of fields.
 func explain(err error) apiv1.Error {
 	e := rest.Translate(err)
 	if v, ok := errors.AsType[*config.Violation](err); ok {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 
-	"github.com/rollcall-io/rollcall/httpapi/budget"
 	"github.com/rollcall-io/rollcall/httpapi/encode"
 	"github.com/rollcall-io/rollcall/httpapi/form"
 	"github.com/rollcall-io/rollcall/httpapi/internal/readers"
@@ -25,14 +24,11 @@ type Instances struct {
 	Writer request.Proposer
 	// Beater takes beats.
 	Beater Beater
-	// Pusher is nil on a node that pushes to nobody.
 	Pusher Subscribing
 	// Timeouts warn of timeouts that are no numbers.
 	Timeouts *form.Warnings
 	// Lists are the rendered lists of instances.
 	Lists *encode.Cache
-	// Answers bounds the memory of the lists that clients are taking.
-	Answers *budget.Budget
 	// Readers records who got which list.
 	Readers *readers.Readers
 }

@@ -27,16 +27,14 @@ type Services interface {
 	Service(registry.ServiceKey) *registry.Service
 }
 
-// Cluster is what the Services of a real node also have. Without it, only the instances that are present count as
-// drained, and no name is refused for an older member.
+// Cluster is what the Services of a real node also have. Without it, only the instances that are present count as drained.
 type Cluster interface {
 	standing.Source
 	// Override is nil if the key has none.
 	Override(registry.InstanceKey) *registry.Override
-	FeatureLevel() uint32
 }
 
-// Registry belongs to the code that proves callers; handlers get an Access. It is safe for concurrent use.
+// Registry belongs to the code that authenticates callers; handlers get an Access. It is safe for concurrent use.
 type Registry struct {
 	store    configservice.Access
 	via      configservice.Proposer
@@ -52,7 +50,7 @@ func New(configs *configservice.Service, via configservice.Proposer, services Se
 	return &Registry{store: configs.Gate(via, nil).For(configservice.Principal{}), via: via, services: services, cluster: cluster, parsed: configs.Parsed()}
 }
 
-// Rights are the permissions of a proven caller, as the accounts are now. The methods do not block.
+// Rights are the permissions of an authenticated caller, as the accounts are now. The methods do not block.
 type Rights interface {
 	// AI asks for the MCP server and the agent of a name.
 	AI(namespace, name string, write bool) (account.Grant, error)

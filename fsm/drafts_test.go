@@ -36,7 +36,7 @@ func reviewers(action string) account.Permission {
 func richDrafts(t testing.TB) *node {
 	n := richKeys(t)
 	n.time -= second
-	n.Apply(n.entry(command.PermissionAhead{Permission: reviewers("rda")}, outbox.Subscribe{Name: "reviews", Filter: outbox.Filter{Kinds: outbox.KindsAt(command.LevelDrafts)}},
+	n.Apply(n.entry(command.PermissionAhead{Permission: reviewers("rda")}, outbox.Subscribe{Name: "reviews", Filter: outbox.Filter{Kinds: outbox.AllKinds | 1<<outbox.ConfigDrafted}},
 		draftOf("ann", putConfig("approved", "1")), draftOf("ann", putConfig("drafted", "1"), deleteConfig("absent"))))
 	n.time -= second
 	n.ok(approvalOf(n.Configs().Drafts[0]))

@@ -10,10 +10,10 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/raftnode/identity"
-	"github.com/rollcall-io/rollcall/server/internal/gather"
 )
 
 // newConfigs builds the configuration service, which HTTP and gRPC share.

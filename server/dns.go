@@ -13,7 +13,7 @@ func (n *Node) startDNS() error {
 	}
 	host, _, _ := net.SplitHostPort(n.opts.clientAddress())
 	face, err := dnsapi.Listen(dnsapi.Options{
-		Settings: n.opts.DNS, State: n.state, Ready: n.raft.Ready, Condition: n.raft.Condition,
+		Settings: n.opts.DNS, State: n.state, Condition: n.raft.Condition,
 		AwaitCurrent: n.catchUp.Await, Metrics: n.metrics, Host: host,
 	})
 	if err != nil {

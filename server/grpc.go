@@ -64,7 +64,8 @@ func (n *Node) newGRPC(metrics prometheus.Registerer) (err error) {
 	if n.opts.PushAtOnce {
 		o.Conn.Load = neverBusy{}
 	}
-	o.Logger = n.hints.Logger("gRPC", n.log.Named("grpc"))
+	o.Logger = n.log.Named("grpc")
+	o.ProxyHints = n.hints.Log("gRPC", o.Logger)
 	o.Metrics = metrics
 	n.grpc, err = grpcapi.New(o)
 	return err

@@ -9,9 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/fastpath"
 	"github.com/rollcall-io/rollcall/internal/console"
 	"github.com/rollcall-io/rollcall/internal/limits/connlimit"
-	"github.com/rollcall-io/rollcall/internal/protocol/proxyhint"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
-	"github.com/rollcall-io/rollcall/server/internal/hangup"
 	"github.com/rollcall-io/rollcall/server/internal/quickio"
 )
 
@@ -34,11 +32,11 @@ func (n *Node) listenHTTP() error {
 	}
 	n.listener = connlimit.New(listener, connlimit.Options{Max: n.share.Clients, Probes: n.api.Handler(),
 		ProbePaths: probePaths, Metrics: n.metrics})
-	n.listener = proxyhint.New(n.hints.Logger("HTTP", n.log.Named("http"))).Listener(n.listener)
+	n.listener = n.hints.Log("HTTP", n.log.Named("http")).Listener(n.listener)
 	general := n.api.HTTPServer(n.base)
 	general.Handler = console.Mount(general.Handler, n.api.ContextPath())
 	general.Handler = n.closeWhileLeaving(general.Handler)
-	hangup.Install(general, n.leaderless)
+	hangUpWithoutLeader(general, n.leaderless)
 	var fastPaths []string
 	if n.opts.HTTPFastPath {
 		fastPaths = n.api.FastPaths()

@@ -28,8 +28,6 @@ const (
 	logCacheBytes = 32 << 20
 	// minListCacheBytes holds the largest list that is sent over gRPC by default.
 	minListCacheBytes = 16 << 20
-	// unbounded turns a bound off.
-	unbounded = math.MaxInt64
 )
 
 // cacheBytes is the usual bound of a cache, or less on a node with little memory.
@@ -66,7 +64,7 @@ func (n *Node) quotaEndpoints() []rest.Endpoint {
 		b := n.budgets.Refresh(ctx)
 		return b.Bytes, b.Node
 	}
-	return native.Quotas{State: n.state.Meter(), Level: n.state.FeatureLevel, Budget: budget}.Endpoints()
+	return native.Quotas{State: n.state.Meter(), Budget: budget}.Endpoints()
 }
 
 // describeMemory is what doctor is told of this node's memory.

@@ -5,9 +5,9 @@ import (
 	"net/netip"
 
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/security/auth"
-	"github.com/rollcall-io/rollcall/server/internal/gather"
 )
 
 func (n *Node) mistakesTopic() gather.Topic[mistakes.Question, mistakes.Report] {

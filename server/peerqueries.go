@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/rollcall-io/rollcall/internal/limits/quotaedit"
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 	"github.com/rollcall-io/rollcall/raftnode"
@@ -11,7 +12,6 @@ import (
 	"github.com/rollcall-io/rollcall/server/internal/budgets"
 	"github.com/rollcall-io/rollcall/server/internal/checks"
 	"github.com/rollcall-io/rollcall/server/internal/diagnostics"
-	"github.com/rollcall-io/rollcall/server/internal/gather"
 	"github.com/rollcall-io/rollcall/server/internal/handover"
 	"github.com/rollcall-io/rollcall/server/internal/lastbeats"
 	"github.com/rollcall-io/rollcall/server/internal/linker"

@@ -3,8 +3,8 @@ package server
 import (
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 	"github.com/rollcall-io/rollcall/internal/registry/report"
-	"github.com/rollcall-io/rollcall/server/internal/gather"
 )
 
 // status puts together what the parts know of this node.

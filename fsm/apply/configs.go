@@ -26,7 +26,7 @@ func configWrite(t *txn.Tx, w config.Write) command.Result {
 		drafter = draft.AuthorOf(approved)
 	}
 	last := max(t.State.Globals.ConfigRevision, t.Index-1)
-	plan, highest, err := t.State.Configs.PlanAt(t.State.Globals.Level, w, t.Now, last)
+	plan, highest, err := t.State.Configs.Plan(t.State.Globals.Level, w, t.Now, last)
 	if err != nil {
 		return t.Refuse(err)
 	}

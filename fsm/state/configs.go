@@ -86,7 +86,7 @@ func (s *State) configDemand(w config.Write) (d usage.Demand) {
 	if w.MostWeight() == 0 {
 		return d
 	}
-	plan, _, _ := s.Configs.PlanAt(s.Globals.Level, w, s.Globals.LastTime, s.Globals.ConfigRevision) // what Apply refuses adds nothing
+	plan, _, _ := s.Configs.Plan(s.Globals.Level, w, s.Globals.LastTime, s.Globals.ConfigRevision) // what Apply refuses adds nothing
 	d = usage.ConfigDemand(w, plan, s.Globals.Level)
 	if approved := s.Configs.Drafts.Get(w.Draft); approved != nil {
 		d.Frees = draft.Weight(approved)

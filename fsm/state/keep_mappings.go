@@ -59,7 +59,7 @@ func (s *State) republish(k config.Key, like *config.Version, content string) {
 	op := config.Op{Action: config.Put, Key: k, Gray: like.Gray, Value: like.Value}
 	op.Content = content
 	w := config.Write{Author: like.Author, Ops: []config.Op{op}}
-	plan, highest, err := s.Configs.PlanAt(s.Globals.Level, w, s.Globals.LastTime, max(s.Globals.ConfigRevision, s.Index-1))
+	plan, highest, err := s.Configs.Plan(s.Globals.Level, w, s.Globals.LastTime, max(s.Globals.ConfigRevision, s.Index-1))
 	if err != nil {
 		return // only a joined list can be invalid, by its size; the present one then stays
 	}

@@ -27,8 +27,6 @@ type QuotaState interface {
 // Quotas serves the quotas of namespaces and the state budget. All fields are required.
 type Quotas struct {
 	State QuotaState
-	// Level is not read.
-	Level func() uint32
 	// Budget is the smallest budget of all members, 0 for none, and whose it is. It bounds its wait.
 	Budget func(context.Context) (bytes int64, node string)
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/internal/observe/note"
+	"github.com/rollcall-io/rollcall/internal/protocol/anycluster"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/registry/timeline"
@@ -39,8 +40,7 @@ type Env struct {
 
 // Catalog tells what exists. It is safe for concurrent use and does not block.
 type Catalog interface {
-	// Service is the service of a key, nil when there is none.
-	Service(registry.ServiceKey) *registry.Service
+	anycluster.State
 	// Services are the services of a namespace.
 	Services(namespace string) []*registry.Service
 	// NamespaceIDs are all known namespaces.

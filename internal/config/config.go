@@ -1,6 +1,6 @@
 // Package config is the domain of configurations: texts under a key, with attributes, gray contents
 // and a history. It holds every rule about them, and the protocols only translate. It is pure, like
-// registry. Whatever Store.PlanAt, Store.Excess, Store.Purges and Store.Expired depend on is a rule of Apply, limits
+// registry. Whatever Store.Plan, Store.Excess, Store.Purges and Store.Expired depend on is a rule of Apply, limits
 // and weights included, so changing it needs a new feature level.
 package config
 

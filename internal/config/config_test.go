@@ -27,7 +27,7 @@ func newWorld() *world { return &world{Store: NewStore(), level: command.LevelHi
 
 func (w *world) try(ops ...Op) error {
 	w.now++
-	plan, last, err := w.PlanAt(w.level, Write{Ops: ops}, w.now, w.last)
+	plan, last, err := w.Plan(w.level, Write{Ops: ops}, w.now, w.last)
 	if err != nil {
 		return err
 	}

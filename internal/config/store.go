@@ -54,14 +54,9 @@ type Replacement struct {
 	Before, After *Config
 }
 
-// Plan works out what a write would do at a time, without doing it. New revisions lie above
-// lastRevision, and the highest is returned. Errors: *Violation and registry.ErrGuardFailed.
-func (s *Store) Plan(w Write, nowMs int64, lastRevision uint64) ([]Replacement, uint64, error) {
-	return s.PlanAt(command.LevelHistory, w, nowMs, lastRevision)
-}
-
-// PlanAt is Plan by the rules of a feature level.
-func (s *Store) PlanAt(level uint32, w Write, nowMs int64, lastRevision uint64) ([]Replacement, uint64, error) {
+// Plan works out what a write would do at a time and by the rules of a feature level, without doing it. New revisions
+// lie above lastRevision, and the highest is returned. Errors: *Violation and registry.ErrGuardFailed.
+func (s *Store) Plan(level uint32, w Write, nowMs int64, lastRevision uint64) ([]Replacement, uint64, error) {
 	if err := w.Validate(); err != nil {
 		return nil, 0, err
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/notify"
+	"github.com/rollcall-io/rollcall/internal/registry/roster"
 	"github.com/rollcall-io/rollcall/internal/testkit/freeport"
 	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
@@ -59,7 +60,8 @@ func sample() Options {
 	s.put("public", "g", "ten", hosts(10)...)
 	s.put("public", "g", "large", hosts(500)...)
 	s.put("private", "g", "vault", hosts(1)...)
-	return Options{Settings: DefaultSettings(), State: s, Ready: func() error { return nil }}
+	return Options{Settings: DefaultSettings(), State: s, AwaitCurrent: func(context.Context) {},
+		Condition: func() roster.Condition { return roster.Serving }}
 }
 
 // start serves until the test ends and returns the address.
@@ -155,7 +157,7 @@ func TestNames_FollowTheChangeFeed(t *testing.T) {
 
 func TestNotReady_DeniesNoName(t *testing.T) {
 	o := sample()
-	o.Ready = func() error { return registry.ErrNotReady }
+	o.Condition = func() roster.Condition { return roster.Starting }
 	expect(t, newServer(o), "A nothing.g.public.rollcall.", "SERVFAIL")
 }
 

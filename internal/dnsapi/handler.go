@@ -50,9 +50,7 @@ func (s *Server) reply(ctx context.Context, query *dns.Msg, network string) *dns
 	case ours && !s.ready(): // not NXDOMAIN, which would be cached
 		fail(reply, dns.ExtendedErrorCodeNotReady, "this node is not ready: ask another")
 	case ours:
-		if s.opts.AwaitCurrent != nil {
-			s.opts.AwaitCurrent(ctx)
-		}
+		s.opts.AwaitCurrent(ctx)
 		s.zone.answer(reply, q, name)
 		s.followAlias(ctx, reply, query, network)
 	case reply.RecursionAvailable && query.RecursionDesired:

@@ -99,11 +99,9 @@ type Options struct {
 	State State
 	// Host is this node's name or address for the NS record. It counts if Addr names no IP address.
 	Host string
-	// Ready returns an error until the node has caught up with its cluster.
-	Ready func() error
-	// Condition decides whether clients are served. If it is nil they are once Ready has passed.
+	// Condition decides whether clients are served.
 	Condition func() roster.Condition
-	// AwaitCurrent, unless nil, is called before each read. It may hold the read back for a moment
+	// AwaitCurrent is called before each read. It may hold the read back for a moment
 	// while this node catches up.
 	AwaitCurrent func(context.Context)
 	Metrics      prometheus.Registerer

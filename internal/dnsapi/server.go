@@ -17,7 +17,6 @@ import (
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sync/semaphore"
 
-	"github.com/rollcall-io/rollcall/internal/protocol/readyonce"
 	"github.com/rollcall-io/rollcall/internal/registry/notify"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
 )
@@ -59,9 +58,6 @@ func Listen(o Options) (s *Server, err error) {
 }
 
 func newServer(o Options) *Server {
-	if o.Condition == nil {
-		o.Condition = readyonce.Condition(o.Ready)
-	}
 	o.UDPSize = cmp.Or(o.UDPSize, defaultUDPSize)
 	return &Server{
 		opts: o,

@@ -108,7 +108,7 @@ func withAI(handler func(aiCall) (*payload.Payload, error)) func(*call) (*payloa
 func (c *call) reserve(bytes int) error { return c.wire.Memory.Wait(c.ctx, int64(bytes)) }
 
 // rightsOfCaller authenticates the caller. The rights are nil if the call needs no login. namespace is needed only for a signature.
-func (c *call) rightsOfCaller(namespace func() string) (rights airegistry.Rights, name string, _ error) {
+func (c *call) rightsOfCaller(namespace func() string) (rights account.Caller, name string, _ error) {
 	if c.access == nil {
 		return nil, "", nil
 	}
@@ -120,14 +120,10 @@ func (c *call) rightsOfCaller(namespace func() string) (rights airegistry.Rights
 	if err != nil {
 		return nil, "", denied{err}
 	}
-	rights, judges := who.(airegistry.Rights)
-	if !judges {
-		return nil, "", denied{errors.New("this node has no permissions for MCP servers and agents")}
-	}
 	if memory := c.conn.Memory(); !memory.Identified() {
 		memory.Identify(who.Name())
 	}
-	return rights, who.Name(), nil
+	return who, who.Name(), nil
 }
 
 // authenticateAI is authenticate for these requests, all of whose large ones write.

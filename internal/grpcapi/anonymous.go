@@ -40,7 +40,7 @@ func (s *Server) accessFor(ctx context.Context, c *conn.Conn) Access {
 	}
 	if state := c.State(); !state.Anonymous.Load() {
 		state.Anonymous.Store(true)
-		c.Proven(from)
+		c.Authorized(from)
 	}
 	return nil
 }

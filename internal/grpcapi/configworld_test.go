@@ -69,7 +69,7 @@ func (w *configWorld) CatchUp(context.Context) error {
 		return registry.ErrNoLeader
 	}
 	for _, write := range w.behind {
-		plan, revision, err := w.store.Plan(write, time.Now().UnixMilli(), w.revision)
+		plan, revision, err := w.store.Plan(command.MinServingLevel, write, time.Now().UnixMilli(), w.revision)
 		if err != nil {
 			return err
 		}

@@ -201,7 +201,7 @@ func (c *call) judged(grant account.Grant, err error) error {
 	if err != nil {
 		return denied{err}
 	}
-	c.conn.Proven(grant)
+	c.conn.Authorized(grant)
 	c.identify()
 	return nil
 }

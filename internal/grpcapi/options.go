@@ -9,12 +9,14 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/rollcall-io/rollcall/internal/config/airegistry"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/fuzzy"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
+	"github.com/rollcall-io/rollcall/internal/protocol/proxyhint"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/registry/roster"
@@ -27,6 +29,7 @@ type State interface {
 	publish.State
 	conn.State
 	fuzzy.State
+	airegistry.Services
 	// SessionNodes are the starts of nodes that hold sessions.
 	SessionNodes() []registry.SessionNode
 }
@@ -110,8 +113,10 @@ type Options struct {
 	// MaxListBytes bounds a message that carries a list; 0 means DefaultMaxListBytes.
 	MaxListBytes int
 
-	Logger  hclog.Logger
-	Metrics prometheus.Registerer
+	// ProxyHints hears of proxies that are set up wrongly.
+	ProxyHints *proxyhint.Log
+	Logger     hclog.Logger
+	Metrics    prometheus.Registerer
 
 	// Conn, Publish and Fuzzy hold the parts' times and limits; their collaborators are
 	// filled in by New.
@@ -130,8 +135,8 @@ func DefaultOptions() Options {
 	o := Options{
 		Addr: ":9848", Listen: net.Listen, MaxConnections: 20_000, AcceptRate: 2_000, SetupWait: time.Second,
 		DrainRate: 200, FenceSpread: 3 * time.Second, ListCacheBytes: 64 << 20,
-		Logger: hclog.NewNullLogger(),
-		Conn:   conn.DefaultOptions(), Publish: publish.DefaultOptions(), Fuzzy: fuzzy.DefaultOptions(),
+		Logger: hclog.NewNullLogger(), ProxyHints: new(proxyhint.Recent).Log("gRPC", hclog.NewNullLogger()),
+		Conn: conn.DefaultOptions(), Publish: publish.DefaultOptions(), Fuzzy: fuzzy.DefaultOptions(),
 	}
 	o.TolerateClientPause(DefaultClientPause)
 	return o

@@ -61,7 +61,7 @@ func New(o Options) (*Server, error) {
 	if err := o.validate(); err != nil {
 		return nil, fmt.Errorf("gRPC options: %w", err)
 	}
-	if err := wire.Check(transport.NewServer(transport.ServerOptions{Logger: o.Logger})); err != nil {
+	if err := wire.Check(transport.NewServer(transport.ServerOptions{Hints: o.ProxyHints})); err != nil {
 		return nil, err
 	}
 	if o.Memory == (inflight.Allowance{}) {
@@ -86,7 +86,7 @@ func New(o Options) (*Server, error) {
 	s.backlog = backlog.New(s.conns)
 	s.grpc = transport.NewServer(transport.ServerOptions{
 		Certs: certs, Strict: o.Strict, Conns: s.conns, PingTimeout: o.PingTimeout, MaxMessage: s.maxMessage(),
-		Logger: o.Logger, Arrivals: s.backlog,
+		Hints: o.ProxyHints, Arrivals: s.backlog,
 	})
 	wire.Register(s.grpc, port{s}, wire.Limits{Message: s.maxMessage(), Unzipped: transport.MaxUnzipped})
 	return s, nil

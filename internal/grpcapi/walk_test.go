@@ -41,6 +41,8 @@ func (a accounts) Config(_, _, _ string, _ bool) (account.Grant, error) {
 	return lasting{}, a.WritesAny(account.Proof{Token: a.token}, true)
 }
 
+func (accounts) SomeConfig(_, _, _ string) (account.Grant, error) { return lasting{}, nil }
+
 func (a accounts) AI(_, _ string, _ bool) (account.Grant, error) { return a.Config("", "", "", true) }
 
 func (a accounts) SomeAI(string, bool) error { return a.WritesAny(account.Proof{Token: a.token}, true) }

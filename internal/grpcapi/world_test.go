@@ -22,8 +22,10 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/registry/notify"
 	"github.com/rollcall-io/rollcall/internal/registry/roster"
+	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 	"github.com/rollcall-io/rollcall/internal/security/anonymous"
 	"github.com/rollcall-io/rollcall/internal/testkit/wait"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -137,12 +139,15 @@ func (w *world) Applied() uint64 {
 // LastTime follows the clock, as the time of a log that is written all the while.
 func (*world) LastTime() int64 { return time.Now().UnixMilli() }
 
-// The world has no members, accounts, other nodes or rival claims.
-func (*world) Members() roster.Roster                 { return nil }
-func (*world) Accounts() *account.Accounts            { return nil }
-func (*world) SessionNodes() []registry.SessionNode   { return nil }
-func (*world) WaitingClaims(registry.InstanceKey) int { return 0 }
-func (*world) HidesOldClaims(string) bool             { return false }
+// The world has no members, accounts, timeline, drains, other nodes or rival claims.
+func (*world) Events(timeline.Query) []*timeline.Event          { return nil }
+func (*world) Override(registry.InstanceKey) *registry.Override { return nil }
+func (*world) StandingDrains() standing.Rules                   { return nil }
+func (*world) Members() roster.Roster                           { return nil }
+func (*world) Accounts() *account.Accounts                      { return nil }
+func (*world) SessionNodes() []registry.SessionNode             { return nil }
+func (*world) WaitingClaims(registry.InstanceKey) int           { return 0 }
+func (*world) HidesOldClaims(string) bool                       { return false }
 
 func (*world) Returning(*registry.SessionInfo, registry.ServiceKey, []registry.Spec) []registry.Spec {
 	return nil

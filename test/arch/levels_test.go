@@ -24,7 +24,9 @@ var levelPlaces = map[string]string{
 	"internal/config/write.go":           "a rule of Apply",
 	"internal/limits/usage/configs.go":   "a rule of Apply",
 	"internal/webhook/outbox/command.go": "a rule of Apply",
-	"internal/webhook/outbox/event.go":   "a rule of Apply",
+
+	"internal/backup/archive/manifest.go":         "asks for a backup's level",
+	"internal/backup/internal/standby/standby.go": "asks for a backup's level",
 
 	"fsm/state/builder.go":         "checks a snapshot against its level",
 	"fsm/state/builder_session.go": "checks a snapshot against its level",

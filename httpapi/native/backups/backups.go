@@ -87,7 +87,7 @@ func (h handlers) manifest(c *rest.Call, _ *struct{}) (m apiv1.BackupManifest, e
 type restoreInput struct {
 	AllowForeign bool `query:"allowForeign" doc:"Replace the services of this cluster by those of another."`
 	KeepAccounts bool `query:"keepAccounts" doc:"Keep the users, permissions, tokens and revocations of this cluster. Default: true for its own backup, unless exact is set."`
-	Exact        bool `query:"exact" doc:"Also replace the ephemeral instances and Dubbo's mappings, as every restore does below feature level 9."`
+	Exact        bool `query:"exact" doc:"Also replace the ephemeral instances and Dubbo's mappings."`
 	IgnoreMemory bool `query:"ignoreMemory" doc:"Restore although the backup does not fit the memory of every member."`
 }
 

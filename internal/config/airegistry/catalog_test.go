@@ -7,7 +7,9 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 )
 
 // replica applies each write at once.
@@ -20,8 +22,13 @@ func (r *replica) Configs() *config.View       { return r.store.Freeze() }
 func (*replica) CatchUp(context.Context) error { return nil }
 func (*replica) AwaitCurrent(context.Context)  {}
 
+// The replica has no instances, and drains none.
+func (*replica) Service(registry.ServiceKey) *registry.Service    { return nil }
+func (*replica) Override(registry.InstanceKey) *registry.Override { return nil }
+func (*replica) StandingDrains() standing.Rules                   { return nil }
+
 func (r *replica) Propose(_ context.Context, c command.Command) (command.Result, error) {
-	plan, revision, err := r.store.Plan(c.(config.Write), 1, r.revision)
+	plan, revision, err := r.store.Plan(command.MinServingLevel, c.(config.Write), 1, r.revision)
 	for _, step := range plan {
 		r.store.Replace(step)
 	}
@@ -32,7 +39,7 @@ func (r *replica) Propose(_ context.Context, c command.Command) (command.Result,
 func TestCatalogs_LeaveWithTheServersOfTheirNamespace(t *testing.T) {
 	const id, content = "00000000-0000-4000-8000-000000000001", `{"name":"imported","versionDetails":[{"version":"1"}]}`
 	state := &replica{store: config.NewStore()}
-	r := New(configservice.New(configservice.Options{Replica: state}), state, nil)
+	r := New(configservice.New(configservice.Options{Replica: state}), state, state)
 	change := func(namespace, content string) {
 		err := Access{registry: r, namespace: namespace}.change(t.Context(), func(_ context.Context, s snapshot) ([]config.Op, error) {
 			return []config.Op{s.op(s.indexKey(servers, id), content, "", "")}, nil
@@ -61,7 +68,7 @@ func TestCatalogs_LeaveWithTheServersOfTheirNamespace(t *testing.T) {
 
 func TestCatalog_FollowsAnyNumberOfWrites(t *testing.T) {
 	state := &replica{store: config.NewStore()}
-	r := New(configservice.New(configservice.Options{Replica: state}), state, nil)
+	r := New(configservice.New(configservice.Options{Replica: state}), state, state)
 	a, _ := r.For(Caller{Reserve: func(int) error { return nil }}, "")
 	put := func(key config.Key, name any) {
 		content := fmt.Sprintf(`{"name":"%v","versionDetails":[{"version":"1"}]}`, name)

@@ -66,20 +66,20 @@ func outOfTraffic(service *registry.Service, serving []registry.Selected) map[st
 func (r *Registry) drainsAbsent(key registry.ServiceKey, address, registrationType string) bool {
 	host, digits, _ := net.SplitHostPort(address)
 	port, err := strconv.ParseUint(digits, 10, 16)
-	if r.cluster == nil || err != nil {
+	if err != nil {
 		return false
 	}
 	var in registry.Instance
 	for _, ip := range []string{"[" + host + "]", host} {
 		in.Address = registry.Address{Cluster: registry.DefaultCluster, IP: ip, Port: uint16(port)}
-		if r.cluster.Override(in.Address.In(key)).Drained() {
+		if r.services.Override(in.Address.In(key)).Drained() {
 			return true
 		}
 	}
 	// "All" or "outside our network" would also take an external agent that never registers.
 	needsInstance := func(term string) bool { return !strings.HasPrefix(term, "network=") }
 	byAddress := func(rule *standing.Rule) bool { return !slices.ContainsFunc(rule.Terms, needsInstance) }
-	return registrationType == byService && slices.ContainsFunc(r.cluster.StandingDrains().Holding(key, &in), byAddress)
+	return registrationType == byService && slices.ContainsFunc(r.services.StandingDrains().Holding(key, &in), byAddress)
 }
 
 // hostPort has one spelling for each address. It resolves no names.

@@ -25,10 +25,6 @@ const changeTimeout = 15 * time.Second
 type Services interface {
 	// Service is nil if there is none.
 	Service(registry.ServiceKey) *registry.Service
-}
-
-// Cluster is what the Services of a real node also have. Without it, only the instances that are present count as drained.
-type Cluster interface {
 	standing.Source
 	// Override is nil if the key has none.
 	Override(registry.InstanceKey) *registry.Override
@@ -39,31 +35,19 @@ type Registry struct {
 	store    configservice.Access
 	via      configservice.Proposer
 	services Services
-	cluster  Cluster // may be nil
 	parsed   *parsecache.Cache
 	catalogs catalogs
 }
 
 // New makes a registry whose writes go through via.
 func New(configs *configservice.Service, via configservice.Proposer, services Services) *Registry {
-	cluster, _ := services.(Cluster)
-	return &Registry{store: configs.Gate(via, nil).For(configservice.Principal{}), via: via, services: services, cluster: cluster, parsed: configs.Parsed()}
-}
-
-// Rights are the permissions of an authenticated caller, as the accounts are now. The methods do not block.
-type Rights interface {
-	// AI asks for the MCP server and the agent of a name.
-	AI(namespace, name string, write bool) (account.Grant, error)
-	// SomeAI asks for any one name in a namespace, or for "*" in any.
-	SomeAI(namespace string, write bool) error
-	// Referenced asks for a service that an MCP server refers to.
-	Referenced(key registry.ServiceKey, write bool) (account.Grant, error)
+	return &Registry{store: configs.Gate(via, nil).For(configservice.Principal{}), via: via, services: services, parsed: configs.Parsed()}
 }
 
 // Caller is who makes one request.
 type Caller struct {
 	// Rights is nil for a caller who needs no login.
-	Rights Rights
+	Rights account.Caller
 	// Connection, unless nil, is told of each permission that the caller makes use of.
 	Connection configservice.Connection
 	// Author goes into the history.
@@ -120,7 +104,7 @@ func (a Access) judged(grant account.Grant, err error) error {
 		return &configservice.Denied{Cause: err}
 	}
 	if grant != nil && a.who.Connection != nil {
-		a.who.Connection.Proven(grant)
+		a.who.Connection.Authorized(grant)
 	}
 	return nil
 }

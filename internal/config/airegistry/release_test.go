@@ -15,7 +15,7 @@ import (
 func releaser(t testing.TB, names int) func() {
 	state := &replica{store: config.NewStore()}
 	configs := configservice.New(configservice.Options{Replica: state})
-	nodes, n := []*Registry{New(configs, state, nil), New(configs, state, nil)}, 0
+	nodes, n := []*Registry{New(configs, state, state), New(configs, state, state)}, 0
 	release := func() {
 		n++
 		id := ""

@@ -34,7 +34,7 @@ type Principal struct {
 }
 
 // Connection ends when a permission that it was told of is revoked.
-type Connection interface{ Proven(account.Grant) }
+type Connection interface{ Authorized(account.Grant) }
 
 // For is the service as one caller may use it.
 func (g *Gate) For(who Principal) Access { return Access{g, who} }
@@ -70,7 +70,7 @@ func (a Access) ask(k config.Key, write bool) error {
 	}
 	grant, err := a.who.Caller.Config(k.Namespace, k.Group, k.DataID, write)
 	if err == nil && a.who.Connection != nil {
-		a.who.Connection.Proven(grant)
+		a.who.Connection.Authorized(grant)
 	}
 	return err
 }
@@ -97,24 +97,18 @@ func (a Access) Protection() Protection { return a.gate.service.Protection() }
 // Readable reports whether the caller may read a key.
 func (a Access) Readable(k config.Key) bool { return a.ask(k, false) == nil }
 
-// patternCaller is an account.Caller that can also judge a pattern, as those of package auth do.
-type patternCaller interface {
-	SomeConfig(namespace, group, dataID string) (account.Grant, error)
-}
-
 // Reaches refuses a pattern of which the caller may read no key, whichever exist. In group and dataID `*`
 // stands for any text. It never replaces Readable. The error is a *Denied.
 func (a Access) Reaches(namespace, group, dataID string) error {
-	caller, judges := a.who.Caller.(patternCaller)
-	if !judges {
+	if a.who.Caller == nil {
 		return nil
 	}
-	grant, err := caller.SomeConfig(namespace, group, dataID)
+	grant, err := a.who.Caller.SomeConfig(namespace, group, dataID)
 	if err != nil {
 		return &Denied{Cause: err}
 	}
 	if a.who.Connection != nil {
-		a.who.Connection.Proven(grant)
+		a.who.Connection.Authorized(grant)
 	}
 	return nil
 }

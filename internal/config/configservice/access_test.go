@@ -15,7 +15,12 @@ import (
 var errNoRight = errors.New("no right")
 
 // rights may read and write the dataIds that it lists.
-type rights struct{ read, write []string }
+type rights struct {
+	account.Caller
+	read, write []string
+}
+
+func (*rights) SomeConfig(_, _, _ string) (account.Grant, error) { return nil, nil }
 
 func (*rights) Name() string { return "user" }
 

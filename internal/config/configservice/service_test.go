@@ -84,7 +84,7 @@ func (f *follower) cut(off bool) {
 func (f *follower) commit(ops ...config.Op) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	plan, revision, err := f.leader.Plan(config.Write{Ops: ops}, 1, f.revision)
+	plan, revision, err := f.leader.Plan(command.MinServingLevel, config.Write{Ops: ops}, 1, f.revision)
 	if err != nil {
 		return err
 	}

@@ -98,8 +98,8 @@ func (c *Conn) PasswordCaller() account.Caller {
 // SetPasswordCaller sets what PasswordCaller returns.
 func (c *Conn) SetPasswordCaller(who account.Caller) { c.password.Store(&who) }
 
-// Proven notes that the client has shown an account. The connection ends when the grant is revoked.
-func (c *Conn) Proven(grant account.Grant) {
+// Authorized notes that the client has shown an account. The connection ends when the grant is revoked.
+func (c *Conn) Authorized(grant account.Grant) {
 	if !c.grants.add(grant) {
 		c.CloseSoon(Revoked) // Close calls out, and the caller may hold a lock
 	}

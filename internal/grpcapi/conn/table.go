@@ -46,8 +46,6 @@ type Table struct {
 	watched map[*Conn]struct{}
 }
 
-var _ stats.Handler = (*Table)(nil)
-
 // New makes an empty Table.
 func New(o Options) *Table {
 	t := &Table{opts: o, conns: make(map[*Conn]struct{}), byID: make(map[string]*Conn), versions: make(map[string]int), watched: make(map[*Conn]struct{})}

@@ -17,6 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 )
 
 const commitTime = 10 * time.Millisecond
@@ -36,12 +37,17 @@ type slowLog struct {
 	commands []string // the services of each
 }
 
+// withEvents makes an FSM a State.
+type withEvents struct{ *fsm.FSM }
+
+func (s withEvents) Events(q timeline.Query) []*timeline.Event { return s.Inspector().Events(q) }
+
 func withSlowLog(t *testing.T, test func(*testing.T, *slowLog)) {
 	synctest.Test(t, func(t *testing.T) {
 		l, o := &slowLog{FSM: fsm.New(fsm.Options{}), t: t}, DefaultOptions()
 		defer l.FSM.Close()
 		l.apply(command.FeatureLevel{Level: fsm.Level})
-		o.State, o.Writer, o.Node, o.Epoch = l.FSM, l, "n1", 1
+		o.State, o.Writer, o.Node, o.Epoch = withEvents{l.FSM}, l, "n1", 1
 		o.IndexAt = func(context.Context, time.Time) uint64 { return l.Applied() }
 		l.Manager = New(o)
 		l.Open("c1", "127.0.0.1", "", "")

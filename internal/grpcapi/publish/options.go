@@ -8,14 +8,14 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
+	"github.com/rollcall-io/rollcall/internal/protocol/anycluster"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // State is the applied state of this node.
 type State interface {
-	// Service is the service of a key, nil when there is none; it is immutable.
-	Service(registry.ServiceKey) *registry.Service
+	anycluster.State
 	// Session is the record of a connection that publishes, and whether there is one.
 	Session(id string) (*registry.Session, bool)
 	// SessionsOf are the sessions of one start of a node; at most limit, all when it is 0.

@@ -20,7 +20,7 @@ func TestHandshake_HintsAtTheProxyProtocol(t *testing.T) {
 		"plain": {}, "with TLS": {certs: new(tlsconf.Certificates)}, "TLS only": {certs: new(tlsconf.Certificates), strict: true},
 	} {
 		var log bytes.Buffer
-		s.hints = proxyhint.New(hclog.New(&hclog.LoggerOptions{Output: &log}))
+		s.hints = new(proxyhint.Recent).Log("gRPC", hclog.New(&hclog.LoggerOptions{Output: &log}))
 		sent := &replayed{from: strings.NewReader("PROXY TCP4 127.0.0.1 127.0.0.1 1 2\r\n")}
 		if conn, _, err := s.ServerHandshake(&Socket{Conn: sent}); err == nil {
 			io.ReadFull(conn, make([]byte, prefaceSize))
@@ -44,7 +44,7 @@ func TestStream_HintsAtAProxyThatAddsHeaders(t *testing.T) {
 	for header, want := range map[string]bool{"x-forwarded-for": true, "user-agent": false} {
 		var log bytes.Buffer
 		ctx := peer.NewContext(t.Context(), &peer.Peer{Addr: &net.TCPAddr{}})
-		hintAtCallProxy(ctx, metadata.Pairs(header, "x"), proxyhint.New(hclog.New(&hclog.LoggerOptions{Output: &log})))
+		hintAtCallProxy(ctx, metadata.Pairs(header, "x"), new(proxyhint.Recent).Log("gRPC", hclog.New(&hclog.LoggerOptions{Output: &log})))
 		if strings.Contains(log.String(), "mode tcp") != want {
 			t.Errorf("%s: log %q", header, &log)
 		}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/hashicorp/go-hclog"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/tap"
@@ -48,8 +47,8 @@ type ServerOptions struct {
 	PingTimeout time.Duration
 	// MaxMessage replaces the constant of that name unless it is 0.
 	MaxMessage int
-	// Logger gets hints about proxies that are set up wrongly. It may be nil.
-	Logger hclog.Logger
+	// Hints hears of proxies that are set up wrongly.
+	Hints *proxyhint.Log
 	// Arrivals may be nil. Arrive gives each call its context before its handler starts, in the order in
 	// which its connection sent the calls. It must not block.
 	Arrivals interface {
@@ -58,10 +57,10 @@ type ServerOptions struct {
 }
 
 // tap sees each call before its handler starts.
-func (o ServerOptions) tap(hints *proxyhint.Log) tap.ServerInHandle {
+func (o ServerOptions) tap() tap.ServerInHandle {
 	return func(ctx context.Context, info *tap.Info) (context.Context, error) {
 		if info.FullMethodName != payload.MethodRequest { // a client opens one stream
-			hintAtCallProxy(ctx, info.Header, hints)
+			hintAtCallProxy(ctx, info.Header, o.Hints)
 		}
 		if ctx = withHeaderBytes(withConnValues(ctx), info.Header); o.Arrivals != nil {
 			ctx = o.Arrivals.Arrive(ctx)
@@ -73,12 +72,11 @@ func (o ServerOptions) tap(hints *proxyhint.Log) tap.ServerInHandle {
 // NewServer makes a gRPC server with the settings of the protocol. Connections have no age limit, because the end of one
 // ends what its client publishes.
 func NewServer(o ServerOptions) *grpc.Server {
-	hints := proxyhint.New(o.Logger)
 	return grpc.NewServer(
-		grpc.Creds(sniffing{o.Certs, o.Strict, hints, o.Conns}),
+		grpc.Creds(sniffing{o.Certs, o.Strict, o.Hints, o.Conns}),
 		grpc.ForceServerCodecV2(payload.Codec{}),
 		boundUnzipped(),
-		grpc.InTapHandle(o.tap(hints)),
+		grpc.InTapHandle(o.tap()),
 		grpc.MaxRecvMsgSize(cmp.Or(o.MaxMessage, MaxMessage)),
 		grpc.MaxConcurrentStreams(maxStreams),
 		grpc.MaxHeaderListSize(maxHeaders),

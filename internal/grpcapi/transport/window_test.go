@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/hashicorp/go-hclog"
+
 	"github.com/rollcall-io/rollcall/internal/protocol/proxyhint"
 )
 
@@ -49,7 +51,7 @@ func (s *script) Read(b []byte) (int, error) {
 func TestMetered_EndsAConnectionThatExceedsItsWindow(t *testing.T) {
 	for frames, want := range map[int]error{4: nil, 5: errWindow} {
 		client := &script{sent: append(make([]byte, prefaceSize), slices.Repeat(frame(0, 1, make([]byte, 16<<10)), frames)...)}
-		m := newMetered(client, &Socket{dropped: new(atomic.Uint64)}, proxyhint.New(nil).GRPCOpening())
+		m := newMetered(client, &Socket{dropped: new(atomic.Uint64)}, new(proxyhint.Recent).Log("gRPC", hclog.NewNullLogger()).GRPCOpening())
 		if _, err := m.Write(frame(8, 0, []byte{0, 0, 0, 1})); err != nil {
 			t.Fatal(err)
 		}

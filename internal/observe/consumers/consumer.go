@@ -214,8 +214,6 @@ type Census struct {
 	Incomplete []string
 	// Lost are the members that have been silent for so long that their consumers have gone elsewhere.
 	Lost []string
-	// Outdated says that a member runs a release which cannot report its consumers.
-	Outdated bool
 }
 
 // Progress is how far a change of a service has come.

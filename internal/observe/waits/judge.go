@@ -150,7 +150,7 @@ func (j *Judge) absent(c *consumers.Consumer, back consumers.Return, absences *c
 		return SingleRead
 	case absences.Deregistered(c) && !j.State.Provides(&c.Identity):
 		return Exited
-	case j.Request.Ignore.silent && c.Silent(now), c.Stopped:
+	case j.Request.Ignore.silent && c.Silent(now):
 		return Silent
 	}
 	return ""

@@ -18,10 +18,7 @@ const retryTime = time.Minute
 // State is this node's state.
 type State interface {
 	Service(registry.ServiceKey) *registry.Service
-}
-
-// Timeline is what a State may offer besides. With it, a repeated deregistration does not go on to another cluster.
-type Timeline interface {
+	// Events keep a repeated deregistration from going on to another cluster.
 	Events(timeline.Query) []*timeline.Event
 }
 
@@ -64,16 +61,12 @@ func mayRemove(c command.Deregister, in *registry.Instance) bool {
 // stoodBeside reports whether the named key had an instance of its own while the other was registered. The request
 // then means that one: it is a repeat, or comes after an eviction. An SDK's retry may also come after a successor's registration.
 func stoodBeside(state State, c command.Deregister, other *registry.Instance) bool {
-	past, ok := state.(Timeline)
-	if !ok {
-		return false
-	}
 	named := c.Key
 	since := other.Since
 	if c.ByClient {
 		since -= retryTime.Milliseconds()
 	}
-	events := past.Events(timeline.Query{
+	events := state.Events(timeline.Query{
 		Namespace: named.Service.Namespace, Grouped: named.Service.Grouped, IP: named.IP, Port: named.Port, Since: since,
 	})
 	for _, e := range events { // the newest first

@@ -39,25 +39,13 @@ const interval = time.Minute
 // Log writes the hints of one port. It is safe for concurrent use.
 type Log struct {
 	log    hclog.Logger
+	recent *Recent
+	port   string
 	limits [len(texts)]rate.Sometimes
-}
-
-// New returns a Log that writes to log, or nowhere if that is nil.
-func New(log hclog.Logger) *Log {
-	if log == nil {
-		log = hclog.NewNullLogger()
-	}
-	l := &Log{log: log}
-	for i := range l.limits {
-		l.limits[i].Interval = interval
-	}
-	return l
 }
 
 // Warn logs a hint about a connection from peer, unless the same hint was logged within a minute.
 func (l *Log) Warn(h Hint, peer net.Addr) {
-	if r, remembers := l.log.(remembering); remembers {
-		r.recent.add(r.port, h, peer)
-	}
+	l.recent.add(l.port, h, peer)
 	l.limits[h].Do(func() { l.log.Warn(texts[h], "peer", peer.String(), "see", "docs/proxies.md") })
 }

@@ -14,7 +14,7 @@ import (
 
 func newLog() (*Log, *bytes.Buffer) {
 	var out bytes.Buffer
-	return New(hclog.New(&hclog.LoggerOptions{Output: &out})), &out
+	return new(Recent).Log("HTTP", hclog.New(&hclog.LoggerOptions{Output: &out})), &out
 }
 
 func TestOpening_HintsOnceHoweverTheBytesAreSplit(t *testing.T) {

@@ -27,15 +27,14 @@ type sighting struct {
 	at         time.Time
 }
 
-// remembering is the logger of a port. It carries the memory, because that is all that the gRPC server's options take.
-type remembering struct {
-	hclog.Logger
-	recent *Recent
-	port   string
+// Log returns the Log of a port, whose hints r remembers.
+func (r *Recent) Log(port string, log hclog.Logger) *Log {
+	l := &Log{log: log, recent: r, port: port}
+	for i := range l.limits {
+		l.limits[i].Interval = interval
+	}
+	return l
 }
-
-// Logger wraps that of a port. A Log that is made from the result also tells r of its hints.
-func (r *Recent) Logger(port string, log hclog.Logger) hclog.Logger { return remembering{log, r, port} }
 
 func (r *Recent) add(port string, h Hint, peer net.Addr) {
 	r.mu.Lock()

@@ -1,5 +1,7 @@
 package account
 
+import "github.com/rollcall-io/rollcall/internal/registry"
+
 // Signature is what a Nacos client with an access key sends as `ak`, `data` and `signature`.
 type Signature struct {
 	AccessKey string
@@ -39,6 +41,14 @@ type Caller interface {
 	Name() string
 	// Config asks to read or write one configuration, as the accounts are now.
 	Config(namespace, group, dataID string, write bool) (Grant, error)
+	// SomeConfig asks to read any one of the configurations that match, where `*` stands for any text.
+	SomeConfig(namespace, group, dataID string) (Grant, error)
+	// AI asks for the MCP server and the agent of a name.
+	AI(namespace, name string, write bool) (Grant, error)
+	// SomeAI asks for any one such name in a namespace, or for "*" in any.
+	SomeAI(namespace string, write bool) error
+	// Referenced asks for a service that an MCP server refers to.
+	Referenced(key registry.ServiceKey, write bool) (Grant, error)
 }
 
 // ConfigSignature is the signature of a request about configurations, zero if it has none. header

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // Kind is what happened. The numbers are stored.
@@ -59,17 +58,6 @@ const draftKinds Kinds = 1<<ConfigDrafted | 1<<ConfigDiscarded
 
 // NamedKinds are those that a filter can have.
 const NamedKinds = AllKinds | draftKinds
-
-// KindsAt are the NamedKinds that a feature level knows.
-func KindsAt(level uint32) Kinds {
-	switch {
-	case level >= command.LevelDiscards:
-		return NamedKinds
-	case level >= command.LevelDrafts:
-		return AllKinds | 1<<ConfigDrafted
-	}
-	return AllKinds
-}
 
 // KindsNamed is the kind of a name such as service.down, or all kinds of a family such as service. It is
 // empty for any other word.

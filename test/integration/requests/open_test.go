@@ -135,7 +135,8 @@ func TestProbe_CannotAdministerTheNodeThatSendsIt(t *testing.T) {
 	m := cluster.StartCalm(t, 1, nil).Leader()
 	address := strings.TrimPrefix(m.HTTP, "http://")
 	check := func(path string) probe.Outcome {
-		return probe.NewHTTP().Check(t.Context(), address, registry.Checker{Path: path})
+		outcome, _ := probe.NewHTTP().Check(t.Context(), address, registry.Checker{Path: path})
+		return outcome
 	}
 	if check("/livez") != probe.Up || check("/api/v1/users") != probe.Refused {
 		t.Error("a probe should reach the node, and be refused its accounts")

@@ -13,8 +13,11 @@ import (
 	"google.golang.org/grpc/mem"
 	"google.golang.org/grpc/status"
 
+	"github.com/hashicorp/go-hclog"
+
 	"github.com/rollcall-io/rollcall/internal/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/transport"
+	"github.com/rollcall-io/rollcall/internal/protocol/proxyhint"
 )
 
 func TestBuiltFor_IsTheVersionInGoMod(t *testing.T) {
@@ -31,7 +34,7 @@ func TestBuiltFor_IsTheVersionInGoMod(t *testing.T) {
 func TestCheck_PassesWithoutWaitingOrLeavingAGoroutine(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
-		if err := Check(transport.NewServer(transport.ServerOptions{})); err != nil || time.Since(start) > 0 {
+		if err := Check(transport.NewServer(transport.ServerOptions{Hints: new(proxyhint.Recent).Log("gRPC", hclog.NewNullLogger())})); err != nil || time.Since(start) > 0 {
 			t.Errorf("after %s: %v", time.Since(start), err)
 		}
 	})

@@ -1,13 +1,9 @@
-// Package gather puts a question to all members and collects their answers, both as JSON.
-// Packages other than server use internal/protocol/gather, which does the work.
 package gather
 
 import (
 	"context"
 	"slices"
 	"time"
-
-	"github.com/rollcall-io/rollcall/internal/protocol/gather"
 )
 
 // askTimeout bounds the wait for other members.
@@ -31,7 +27,7 @@ func (t Topic[Q, A]) All(ctx context.Context, q Q) []A {
 // From returns the same answers, and those of the expected members that gave no readable one.
 func (t Topic[Q, A]) From(ctx context.Context, q Q, expected []string) (answers []A, unanswered []string) {
 	answers, unanswered = []A{t.Local(q)}, slices.Clone(expected)
-	for id, answer := range gather.Others[A](ctx, t.Ask, t.Name, q, askTimeout) {
+	for id, answer := range Others[A](ctx, t.Ask, t.Name, q, askTimeout) {
 		answers = append(answers, answer)
 		unanswered = slices.DeleteFunc(unanswered, func(other string) bool { return other == id })
 	}
@@ -40,5 +36,5 @@ func (t Topic[Q, A]) From(ctx context.Context, q Q, expected []string) (answers 
 
 // Answer answers another member's question. It fails for one that cannot be read.
 func (t Topic[Q, A]) Answer(_ context.Context, question []byte) ([]byte, error) {
-	return gather.Answer(question, "question about "+t.Name, t.Local)
+	return Answer(question, "question about "+t.Name, t.Local)
 }

@@ -33,8 +33,6 @@ require (
 	github.com/go-ldap/ldap/v3 v3.4.15
 	// Probes of MySQL hosts, which log in over the real protocol.
 	github.com/go-sql-driver/mysql v1.11.0
-	// Reads a settings file as earlier releases did, so that a node keeps its directory and id. gin links it already.
-	github.com/goccy/go-yaml v1.19.2
 	// Ids of namespaces and MCP servers.
 	github.com/google/uuid v1.6.0
 	// Logging, shared with Raft.
@@ -103,7 +101,7 @@ require (
 	golang.org/x/sys v0.51.0
 	// Password prompts without echo.
 	golang.org/x/term v0.49.0
-	// Charsets that a request may name, the width of table cells, and the spellings of a user's name.
+	// UTF-16 files, charsets that a request may name, the width of table cells, and the spellings of a user's name.
 	golang.org/x/text v0.45.0
 	// Rate limits, such as that of import and compare.
 	golang.org/x/time v0.16.0
@@ -145,6 +143,7 @@ require (
 	github.com/go-playground/universal-translator v0.18.2 // indirect
 	github.com/go-playground/validator/v10 v10.30.6 // indirect
 	github.com/goccy/go-json v0.12.0 // indirect
+	github.com/goccy/go-yaml v1.19.2 // indirect
 	github.com/grpc-ecosystem/grpc-gateway/v2 v2.34.0 // indirect
 	github.com/hashicorp/go-immutable-radix v1.3.0 // indirect
 	github.com/hashicorp/go-metrics v0.5.4 // indirect

@@ -74,7 +74,7 @@ func localAddress(o server.Options, bound string) string {
 func settingWarnings(flags *pflag.FlagSet, o server.Options) (warnings []string) {
 	flags.VisitAll(func(f *pflag.Flag) {
 		path := f.Value.String()
-		if meant, _ := input.ExpandPath(path); cli.IsPath(f) && f.Name != "data-dir" && meant != path {
+		if meant, _ := input.ExpandPath(path); cli.IsPath(f) && meant != path {
 			warnings = append(warnings, fmt.Sprintf("--%s: %q exists under exactly this name, so it is not trimmed or expanded", f.Name, path))
 		}
 	})

@@ -26,9 +26,6 @@ func checkSettings(ctx context.Context, stdout, stderr io.Writer, flags *pflag.F
 			if isSetting(f) {
 				t.Row(f.Name, shownValue(f), sourceOf(f))
 			}
-			if f.Annotations[ignoredKey] != nil {
-				warnings = append(warnings, fmt.Sprintf("%s: %s takes effect; earlier releases ignored it", sourceOf(f), f.Name))
-			}
 		})
 	})
 	if _, err := io.WriteString(stdout, table); err != nil {

@@ -67,9 +67,9 @@ func TestCheck_ReadsWhatPeopleType(t *testing.T) {
 	for name, c := range map[string]checkCase{
 		"sources": {file: "log-level: warn\nlog-format: text", env: env{"ROLLCALL_LOG_FORMAT": "json\r"}, args: []string{"--auth=on"},
 			says: []string{"log-level warn rc.yaml: line 1", "log-format json ROLLCALL_LOG_FORMAT", "auth true flag", "log-store wal default"}},
-		"empty document":  {file: "---\n# note\n---\nauth: true\n", says: []string{"auth true", "auth takes effect; earlier releases ignored it"}},
+		"empty document":  {file: "---\n# note\n---\nauth: true\n", says: []string{"auth true"}},
 		"second document": {file: "log-level: warn\n---\nauth: true\n", code: 2, says: []string{"rc.yaml: line 3: holds more than one"}},
-		"numbers as text": {file: "node-id: 010\ndata-dir: 2026.10\nbackup-keep: 010", says: []string{"node-id 010", "data-dir 2026.10", "backup-keep 10"}},
+		"numbers as text": {file: "node-id: '010'\ndata-dir: '2026.10'\nbackup-keep: 010", says: []string{"node-id 010", "data-dir 2026.10", "backup-keep 10"}},
 		"mark and words":  {file: "\ufeffauth: yes\r\nauth-token-ttl: 7d\r\nconfig-service: off", says: []string{"auth true", "auth-token-ttl 168h", "config-service false"}},
 		"GBK":             {file: "auth: true\ndata-dir: \xca\xfd\xbe\xdd", code: 2, says: []string{"line 2", "UTF-8"}},
 		"home":            {file: "data-dir: ~/rc\nbackup-dir: ${HOME}/b", says: []string{"data-dir home/rc", "backup-dir home/b"}},
@@ -95,19 +95,32 @@ func TestCheck_ReadsWhatPeopleType(t *testing.T) {
 	}
 }
 
-func TestCheck_NodeKeepsTheDirectoryAndIDThatItRanWith(t *testing.T) {
+func TestCheck_ANameThatYAMLReadsAsANumberNeedsQuotes(t *testing.T) {
+	for _, key := range []string{"data-dir", "node-id"} {
+		for _, name := range []string{"2026.10", "1.5", "010", "0x10", "0o17", "0b11", "1e3", "1_000", "+5", "-0", ".5", "5.", ".inf", "True"} {
+			checkCase{file: key + ": " + name, code: 2, says: []string{"line 1: " + key, name, "in quotes"}}.run(t)
+		}
+		for _, name := range []string{"0", "2026", "10.0.0.1", "2026-10-01", "1a", "e3", `"2026.10"`, "'010'"} {
+			checkCase{file: key + ": " + name, says: []string{key + " " + strings.Trim(name, `"'`) + " "}}.run(t)
+		}
+		checkCase{file: key + ": 010", args: []string{"--" + key, "010"}, says: []string{key + " 010 flag"}}.run(t)
+	}
+	checkCase{file: `{"data-dir": 2026.10}`, code: 2, says: []string{"in quotes"}}.run(t)
+}
+
+func TestCheck_NoNodeStartsEmptyBesideItsData(t *testing.T) {
 	type m = map[string]string
+	const afterEmpty = "---\n#\n---\ndata-dir: d"
 	for name, c := range map[string]checkCase{
-		"numbers":      {file: "node-id: 010\ndata-dir: 2026.10", nodes: m{"2026.1": "8"}, says: []string{"data-dir 2026.1 ", "node-id 8 ", `move the directory`}},
-		"tilde":        {file: "data-dir: ~/rc", nodes: m{"~/rc": "n"}, says: []string{"data-dir ~/rc ", `to use "home/rc"`}},
-		"variable":     {file: "data-dir: ${NO_SUCH_VARIABLE}/rc", nodes: m{"${NO_SUCH_VARIABLE}/rc": "n"}, says: []string{"data-dir ${NO_SUCH_VARIABLE}/rc "}},
-		"line end":     {env: m{"ROLLCALL_DATA_DIR": "data\r"}, nodes: m{"data\r": "n"}, says: []string{`stays in "data\r"`}},
-		"ignored file": {file: "---\n#\n---\nnode-id: n1\ndata-dir: d", nodes: m{"rollcall-data": "node-1f"}, says: []string{"data-dir ./rollcall-data ", "node-id node-1f "}},
-		"moved":        {file: "node-id: 010\ndata-dir: 2026.10", nodes: m{"2026.10": "8"}, says: []string{"data-dir 2026.10 ", "node-id 8 "}},
-		"made anew":    {file: "node-id: 010\ndata-dir: d", nodes: m{"d": "010", "rollcall-data": "n"}, says: []string{"data-dir d ", "node-id 010 "}},
-		"quoted":       {file: `data-dir: "2026.10"`, nodes: m{"2026.1": "n"}, says: []string{"data-dir 2026.10 "}},
-		"no node":      {file: "data-dir: ~/rc", nodes: m{"~/rc/other": "n"}, says: []string{"data-dir home/rc ", `"~/rc", which earlier`}},
-		"both":         {file: "data-dir: 2026.10", nodes: m{"2026.1": "a", "2026.10": "b"}, code: 2, says: []string{`both "2026.10" and "2026.1"`}},
+		"tilde":             {file: "data-dir: ~/rc", nodes: m{"~/rc": "n"}, says: []string{"data-dir ~/rc ", "exactly this name"}},
+		"variable":          {file: "data-dir: ${NO_SUCH_VARIABLE}/rc", nodes: m{"${NO_SUCH_VARIABLE}/rc": "n"}, says: []string{"data-dir ${NO_SUCH_VARIABLE}/rc "}},
+		"line end":          {env: m{"ROLLCALL_DATA_DIR": "data\r"}, nodes: m{"data\r": "n"}, says: []string{`"data\r" exists`}},
+		"node in the home":  {file: "data-dir: ~/rc", nodes: m{"~/rc/other": "a", "home/rc": "b"}, code: 2, says: []string{`the node is in "home/rc"`}},
+		"empty document":    {file: afterEmpty, nodes: m{"rollcall-data": "n"}, code: 2, says: []string{"line 4", "the node is in the default"}},
+		"moved":             {file: afterEmpty, nodes: m{"d": "n"}, says: []string{"data-dir d "}},
+		"overruled":         {file: afterEmpty, args: []string{"--data-dir", "e"}, nodes: m{"rollcall-data": "n"}, says: []string{"data-dir e "}},
+		"a second node":     {file: "---\ndata-dir: d", nodes: m{"rollcall-data": "n"}, says: []string{"data-dir d "}},
+		"the id of another": {file: "node-id: '010'\ndata-dir: d", nodes: m{"d": "8"}, code: 1, says: []string{"belongs to node 8"}},
 	} {
 		t.Run(name, func(t *testing.T) { c.run(t) })
 	}

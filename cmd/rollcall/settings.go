@@ -89,6 +89,9 @@ func fillIn(flags *pflag.FlagSet, configFile string) (err error) {
 			}
 			f.Changed = true
 			annotate(f, sourceKey, file.place(s))
+		case isAmbiguousName(s):
+			bad = append(bad, fmt.Errorf("%s: %s: YAML does not read %.80s as text, so it can mean another name: "+
+				"look up the one that the node has been using, and put it in quotes", file.place(s), s.key, s.text))
 		default:
 			set(f, s.text, file.place(s), file.place(s)+": "+s.key+": ")
 		}
@@ -96,8 +99,7 @@ func fillIn(flags *pflag.FlagSet, configFile string) (err error) {
 	if len(bad) > 0 {
 		return errors.Join(bad...)
 	}
-	noteEarlierReading(flags, file)
-	return trimWords(flags)
+	return errors.Join(checkDataDir(flags.Lookup("data-dir"), file), trimWords(flags))
 }
 
 // trimWords cleans the settings that are addresses, ids and keywords; none is free text.

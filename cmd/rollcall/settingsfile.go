@@ -15,7 +15,7 @@ const maxSettings, maxList = 256 << 10, 64 << 10
 // settingsFile is the content of --config. The zero value stands for none.
 type settingsFile struct {
 	path     string
-	raw      []byte
+	text     []byte
 	settings []setting
 }
 
@@ -40,21 +40,25 @@ func readSettings(path string) (file settingsFile, err error) {
 	if file.path = path; path == "" {
 		return file, nil
 	}
-	if file.raw, err = input.ReadFile(path, maxSettings); err != nil {
+	raw, err := input.ReadFile(path, maxSettings)
+	if err != nil {
 		return file, fmt.Errorf("--config: %w", err)
 	}
-	if file.settings, err = parseSettings(file.raw); err != nil {
+	if file.text, err = input.Text(raw); err == nil {
+		file.settings, err = parseSettings(file.text)
+	}
+	if err != nil {
 		return file, fmt.Errorf("--config %s: %w", path, err)
 	}
 	return file, nil
 }
 
-func parseSettings(raw []byte) (settings []setting, err error) {
+func parseSettings(text []byte) (settings []setting, err error) {
 	// A failed template or a full disk leaves such a file, and the defaults would drop its protections.
-	if text, err := input.Text(raw); err == nil && input.Trim(string(text)) == "" {
+	if input.Trim(string(text)) == "" {
 		return nil, errors.New("is empty; for no settings, write {} or a comment into it")
 	}
-	document, err := yamldoc.Parse(raw)
+	document, err := yamldoc.Parse(text)
 	if err != nil {
 		return nil, err
 	}

@@ -27,12 +27,11 @@ func (s *start) run(cmd *cobra.Command, _ []string) error {
 		caught = catchHangups()
 	}
 	flags, stderr := cmd.Flags(), cmd.ErrOrStderr()
-	warnings, err := s.readSettings(flags)
-	if err != nil {
+	if err := s.readSettings(flags); err != nil {
 		return cli.Usagef("%w", err)
 	}
 	image, refusal := followNacosImage(flags, &s.opts, s.dev)
-	warnings = slices.Concat(warnings, image.Warnings, settingWarnings(flags, s.opts), signInWarnings(s.opts))
+	warnings := slices.Concat(image.Warnings, settingWarnings(flags, s.opts), signInWarnings(s.opts))
 	for _, name := range strayEnv(flags, os.Environ()) {
 		cmd.PrintErrf("rollcall: environment variable %s is no setting and does nothing (rollcall serve --help lists the flags)\n", name)
 	}
@@ -72,19 +71,16 @@ func (s *start) run(cmd *cobra.Command, _ []string) error {
 }
 
 // readSettings completes and validates s.opts.
-func (s *start) readSettings(flags *pflag.FlagSet) (warnings []string, err error) {
+func (s *start) readSettings(flags *pflag.FlagSet) error {
 	if err := errors.Join(fillIn(flags, s.configFile), refuseStrayProtection(flags, os.Environ())); err != nil {
-		return nil, err
+		return err
 	}
 	if s.dev {
 		if err := confineToDev(flags, &s.opts); err != nil {
-			return nil, err
+			return err
 		}
 	} else if flags.Changed("seed") {
-		return nil, errors.New("--seed needs --dev; a node that keeps its data takes files by rollcall configs import or configs apply")
+		return errors.New("--seed needs --dev; a node that keeps its data takes files by rollcall configs import or configs apply")
 	}
-	if err := errors.Join(readBackupRecipients(flags, &s.opts), s.opts.Validate()); err != nil || s.dev {
-		return nil, err
-	}
-	return keepEarlierNode(flags, &s.opts)
+	return errors.Join(readBackupRecipients(flags, &s.opts), s.opts.Validate())
 }

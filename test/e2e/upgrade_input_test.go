@@ -85,7 +85,7 @@ func (w workplace) serve(program string) (stop func()) {
 	return stop
 }
 
-// wellRead holds forms that the earlier version reads correctly and that YAML parsers disagree on.
+// wellRead holds forms that YAML parsers disagree on.
 const wellRead = `%YAML 1.2
 ---
 apiVersion: rollcall/v1
@@ -97,13 +97,13 @@ services:
   clusters: [{name: c, checker: {type: HTTP, path: /health?full=1, port: 0x50}}]
 - {service: db, clusters: [{name: DEFAULT, checker: {type: NONE}}]}
 instances:
-- &db {service: db, ip: ::1, port: 8_080, weight: 2.50, metadata: {zone:eu, since: 2030-01-02, git: 12e4, a: no, b: -, c: }}
+- &db {service: db, ip: ::1, port: 8_080, weight: 2.50, metadata: {zone: eu, since: 2030-01-02, git: 12e4, a: no, b: "-", c: }}
 - <<: *db
   ip: 2001:db8::1
   app: >-
     two
     lines
-- {service: db, ip: 2001:db8::, port: 80.0, enabled: False}
+- {service: db, ip: "2001:db8::", port: 80.0, enabled: False}
 overrides:
 - {service: db, ip: ::1, port: 8080, weight: 0, until: 2200-01-01T02:00:00.5+02:00}
 `
@@ -111,7 +111,7 @@ overrides:
 func TestUpgrade_InputKeepsItsMeaning(t *testing.T) {
 	t.Parallel()
 	for name, settings := range map[string]string{
-		"numbers":        "node-id: 010\ndata-dir: 2026.10\n",
+		"numbers":        "node-id: 10\ndata-dir: '2026.10'\n",
 		"tilde":          "data-dir: ~/rc\n",
 		"empty document": "---\n# note\n---\nnode-id: n1\ndata-dir: data\n",
 	} {

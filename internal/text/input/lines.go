@@ -5,8 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
+
+	"golang.org/x/text/transform"
 )
 
 // maxLine bounds a line, in bytes.
@@ -18,40 +19,40 @@ var ErrLine = errors.New("the answer")
 // Lines reads answers to prompts, in UTF-8 or in UTF-16 with a mark. It never reads beyond the
 // end of a line. The zero value is ready for use.
 type Lines struct {
-	utf16Mark []byte
-	marked    bool
+	// raw is all that has been read, because only its start has the mark.
+	raw []byte
+	// returned is how many bytes of its text the earlier calls have returned.
+	returned int
 }
 
 // Next returns the next line of in without its end; at the end of input it is empty.
 func (l *Lines) Next(in io.Reader) (string, error) {
-	line := slices.Clone(l.utf16Mark)
-	for b := make([]byte, 1); !l.complete(line); line = append(line, b[0]) {
-		if len(line) >= maxLine {
-			return "", fmt.Errorf("%w is longer than %d bytes", ErrLine, maxLine)
-		}
-		if _, err := io.ReadFull(in, b); errors.Is(err, io.EOF) {
-			break
-		} else if err != nil {
-			return "", err
-		}
+	if err := l.readLine(in); err != nil {
+		return "", err
 	}
-	l.marked = bytes.HasPrefix(line, []byte(Mark))
-	text, err := Text(line)
+	text, err := Text(l.raw)
 	if err != nil {
-		return "", fmt.Errorf("%w is not UTF-8 text", ErrLine)
+		return "", fmt.Errorf("%w: %w", ErrLine, err)
 	}
-	return strings.TrimSuffix(string(text), "\n"), nil
+	line := text[min(l.returned, len(text)):]
+	l.returned = len(text)
+	return strings.TrimSuffix(string(line), "\n"), nil
 }
 
-// Marked reports whether the last line began with a UTF-8 byte order mark.
-func (l *Lines) Marked() bool { return l.marked }
-
-func (l *Lines) complete(line []byte) bool {
-	for mark, end := range map[string]string{"\xff\xfe": "\n\x00", "\xfe\xff": "\x00\n"} {
-		if bytes.HasPrefix(line, []byte(mark)) {
-			l.utf16Mark = []byte(mark)
-			return len(line)%2 == 0 && bytes.HasSuffix(line, []byte(end))
+// readLine decodes anew after each byte. A streaming decoder waits for three bytes, and the answer y has two.
+func (l *Lines) readLine(in io.Reader) error {
+	next := make([]byte, 1)
+	for range maxLine {
+		if _, err := io.ReadFull(in, next); errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		l.raw = append(l.raw, next[0])
+		text, _, err := transform.Bytes(Decoder(), l.raw) // fails in the middle of a character
+		if err == nil && bytes.HasSuffix(text, []byte("\n")) {
+			return nil
 		}
 	}
-	return bytes.HasSuffix(line, []byte("\n"))
+	return fmt.Errorf("%w is longer than %d bytes", ErrLine, maxLine)
 }

@@ -35,8 +35,8 @@ func fileOf(t *testing.T, content string) string {
 func TestKeyPair_ReadsWhatEditorsSave(t *testing.T) {
 	cert, key := newPair(t)
 	issuer, _ := newPair(t)
-	chains := append(saved(cert+issuer), Mark+cert+Mark+issuer, strings.TrimSpace(cert)+issuer,
-		"subject=M\xfcller\n"+cert+issuer, "  "+strings.ReplaceAll(cert+issuer, "\n", " \n  "))
+	chains := append(saved(cert+issuer), Mark+cert+Mark+issuer, strings.ReplaceAll(cert+issuer, "\n", "\r"),
+		"subject=Müller\n"+cert+"# -----BEGIN CERTIFICATE-----\n"+issuer, strings.ReplaceAll(cert+issuer, "\n", " \n"))
 	for i, chain := range chains {
 		keys := saved(key)
 		if pair, err := KeyPair(fileOf(t, chain), fileOf(t, keys[i%len(keys)])); err != nil || len(pair.Certificate) != 2 {
@@ -50,11 +50,16 @@ func TestKeyPair_NamesTheCause(t *testing.T) {
 	issuer, otherKey := newPair(t)
 	der, _ := pem.Decode([]byte(cert))
 	for _, c := range []struct{ cert, key, says string }{
-		{cert, "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n", "the key is encrypted"},
-		{cert, "-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\n\nAAAA\n-----END RSA PRIVATE KEY-----\n", "the key is encrypted"},
+		{cert, "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n", "no passphrase"},
+		{cert, "-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\n\nAAAA\n-----END RSA PRIVATE KEY-----\n", "no passphrase"},
 		{"\x30\x10\x02\x01\x03\x30\x0b\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x07\x01", key, "PKCS #12"},
-		{string(der.Bytes), key, "is DER"},
-		{issuer + cert, key, "wrong order: certificate 2"},
+		{string(der.Bytes), key, "DER"},
+		{"\xfe\xed\xfe\xed\x00\x00\x00\x02", key, "Java key store"},
+		{"subject=M\xfcller\n" + cert, key, "line 1: is not UTF-8"},
+		{strings.TrimSpace(cert) + issuer, key, "damaged PEM block"},
+		{cert + "  " + strings.ReplaceAll(issuer, "\n", "\n  "), key, "damaged PEM block"},
+		{cert + issuer[:100], key, "damaged PEM block"},
+		{issuer + cert, key, "must come first"},
 		{cert, otherKey, "does not match"},
 		{"", key, "holds no PEM"},
 	} {

@@ -5,35 +5,46 @@ package input
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"strings"
 	"unicode"
-	"unicode/utf16"
 	"unicode/utf8"
 
 	"github.com/dustin/go-humanize"
+	encoding "golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // Mark is the byte order mark.
 const Mark = "\ufeff"
 
-// Text returns raw as UTF-8 with LF line ends and without byte order marks at the start of
-// lines, where joining files leaves them. It reads UTF-8 and UTF-16 and refuses other encodings.
-// The result may share memory with raw.
-func Text(raw []byte) ([]byte, error) {
-	if bytes.HasPrefix(raw, []byte("\xff\xfe\x00\x00")) || bytes.HasPrefix(raw, []byte("\x00\x00\xfe\xff")) {
-		return nil, errors.New("is UTF-32: save it as UTF-8")
+// ErrDamaged says that text with the byte order mark of UTF-16 cannot be decoded.
+var ErrDamaged = errors.New("is damaged UTF-16, or holds the replacement character U+FFFD: save it as UTF-8")
+
+// Decoder converts UTF-16 that has a byte order mark to UTF-8, and passes other bytes on. It drops the mark.
+func Decoder() transform.Transformer { return lossless{encoding.BOMOverride(transform.Nop)} }
+
+// lossless fails with ErrDamaged where x/text has put U+FFFD, which would change a password or a configuration unnoticed.
+type lossless struct{ transform.Transformer }
+
+func (l lossless) Transform(dst, src []byte, atEOF bool) (written, read int, err error) {
+	written, read, err = l.Transformer.Transform(dst, src, atEOF)
+	converted := !bytes.HasSuffix(src[:read], dst[:written])
+	if converted && bytes.Contains(dst[:written], []byte("\ufffd")) {
+		return 0, 0, ErrDamaged
 	}
-	text := raw
-	if order := utf16Order(raw); order != nil {
-		var err error
-		if text, err = fromUTF16(raw, order); err != nil {
-			return nil, err
-		}
+	return written, read, err
+}
+
+// Text returns raw as UTF-8 with LF line ends and without byte order marks at the start of
+// lines, where joining files leaves them. It reads UTF-8, and UTF-16 with a mark.
+func Text(raw []byte) ([]byte, error) {
+	text, _, err := transform.Bytes(Decoder(), raw)
+	if err != nil {
+		return nil, err
 	}
 	for _, r := range [][2]string{{"\r\r\n", "\n"}, {"\r\n", "\n"}, {"\r", "\n"}, {"\n" + Mark, "\n"}} {
 		if bytes.Contains(text, []byte(r[0])) {
@@ -43,44 +54,13 @@ func Text(raw []byte) ([]byte, error) {
 	text = bytes.TrimLeft(text, Mark)
 	number := 0
 	for line := range bytes.Lines(text) {
-		if number++; !utf8.Valid(line) || bytes.IndexByte(line, 0) >= 0 {
+		number++
+		if bytes.IndexByte(line, 0) >= 0 {
+			return nil, fmt.Errorf("line %d: has NUL bytes, like UTF-32 or UTF-16 without a byte order mark: save it as UTF-8", number)
+		}
+		if !utf8.Valid(line) {
 			return nil, fmt.Errorf("line %d: is not UTF-8 text: save it as UTF-8", number)
 		}
-	}
-	return text, nil
-}
-
-// utf16Order recognizes UTF-16 by its mark or by a first character from ASCII. It is nil for other text.
-func utf16Order(raw []byte) binary.ByteOrder {
-	switch {
-	case len(raw) < 2:
-		return nil
-	case raw[0] == 0xff && raw[1] == 0xfe, raw[0] != 0 && raw[0] < utf8.RuneSelf && raw[1] == 0:
-		return binary.LittleEndian
-	case raw[0] == 0xfe && raw[1] == 0xff, raw[0] == 0 && raw[1] != 0 && raw[1] < utf8.RuneSelf:
-		return binary.BigEndian
-	}
-	return nil
-}
-
-// fromUTF16 refuses damaged text, which the decoders of x/text would replace with U+FFFD.
-func fromUTF16(raw []byte, order binary.ByteOrder) ([]byte, error) {
-	damaged := errors.New("is damaged UTF-16: save it as UTF-8")
-	if len(raw)%2 != 0 {
-		return nil, damaged
-	}
-	text := make([]byte, 0, len(raw)/2)
-	for ; len(raw) > 0; raw = raw[2:] {
-		r := rune(order.Uint16(raw))
-		if utf16.IsSurrogate(r) {
-			if raw = raw[2:]; len(raw) == 0 {
-				return nil, damaged
-			}
-			if r = utf16.DecodeRune(r, rune(order.Uint16(raw))); r == unicode.ReplacementChar {
-				return nil, damaged
-			}
-		}
-		text = utf8.AppendRune(text, r)
 	}
 	return text, nil
 }

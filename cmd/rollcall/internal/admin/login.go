@@ -18,7 +18,6 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
-	"github.com/rollcall-io/rollcall/internal/text/input"
 )
 
 const defaultContext = "default"
@@ -91,7 +90,7 @@ func (w loginWay) usesBrowser(ctx context.Context, c *api.Client, who apiv1.Cred
 		return false
 	}
 	var offered apiv1.SignIn
-	return c.Do(ctx, api.Request{Path: api.Path("sign-in"), Local: true}, &offered) == nil && offered.OIDC // older nodes lack the route
+	return c.Do(ctx, api.Request{Path: api.Path("sign-in"), Local: true}, &offered) == nil && offered.OIDC
 }
 
 // newContext has the addresses and certificates of the command line, and no login.
@@ -134,7 +133,7 @@ func login(ctx context.Context, s *cli.Session, way loginWay) (apiv1.Token, erro
 	if who, err = completeCredentials(s, who); err != nil {
 		return none, err
 	}
-	token, err := requestToken(ctx, s, anonymous, who)
+	token, err := requestToken(ctx, anonymous, who)
 	switch {
 	case err != nil, token.Token != "":
 		return token, err
@@ -158,16 +157,9 @@ func completeCredentials(s *cli.Session, who apiv1.Credentials) (_ apiv1.Credent
 }
 
 // requestToken gets neither a token nor an error for a wrong password where no login is needed.
-func requestToken(ctx context.Context, s *cli.Session, c *api.Client, who apiv1.Credentials) (t apiv1.Token, err error) {
+func requestToken(ctx context.Context, c *api.Client, who apiv1.Credentials) (t apiv1.Token, err error) {
 	post := api.Request{Method: http.MethodPost, Path: api.Path("login"), Body: who, Repeatable: true}
 	err = c.Do(ctx, post, &t)
-	ignored := err == nil && t.Token == ""
-	wrong := ignored || api.Status(err) == http.StatusUnauthorized
-	if wrong && s.AnswerWasMarked() {
-		// Earlier releases made the mark a part of a password that was set from this file.
-		post.Body = apiv1.Credentials{User: who.User, Password: input.Mark + who.Password}
-		err = c.Do(ctx, post, &t)
-	}
 	if api.Status(err) == http.StatusUnauthorized {
 		err = cli.Exitf(cli.ExitDenied, "log in as %q: %w", who.User, err)
 	}

@@ -22,8 +22,12 @@ var addressLists = []string{"addresses", "networks", "ip:port", "host:port"}
 // for strings and lists also the `name` of the value in its usage. Calling it again does nothing.
 func AcceptForms(flags *pflag.FlagSet) {
 	flags.VisitAll(func(f *pflag.Flag) {
+		switch f.Value.(type) {
+		case *formValue, formList:
+			return
+		}
 		clean := cleanerOf(f)
-		if _, done := f.Value.(typedValue); done || clean == nil {
+		if clean == nil {
 			return
 		}
 		value := &formValue{Value: f.Value, clean: clean}
@@ -52,14 +56,6 @@ func IsPath(f *pflag.Flag) bool {
 	name, _ := pflag.UnquoteUsage(f)
 	last := f.Name[strings.LastIndex(f.Name, "-")+1:]
 	return f.Value.Type() == "string" && (name == "file" || name == "directory" || last == "file" || last == "dir")
-}
-
-// Typed returns the text that a flag was last set to, before AcceptForms cleaned it.
-func Typed(f *pflag.Flag) string {
-	if v, ok := f.Value.(typedValue); ok {
-		return v.typed()
-	}
-	return f.Value.String()
 }
 
 // cleanerOf returns what turns typed text into the spelling that pflag reads, or nil.
@@ -132,23 +128,17 @@ func asCSV(items []string) (string, error) {
 	return strings.TrimSuffix(b.String(), "\n"), err
 }
 
-type typedValue interface{ typed() string }
-
 // formValue is a flag's value that cleans what it is set to.
 type formValue struct {
 	pflag.Value
 	clean func(string) (string, error)
-	text  string
 }
-
-func (v *formValue) typed() string { return v.text }
 
 func (v *formValue) Set(text string) error {
 	cleaned, err := v.clean(text)
 	if err != nil {
 		return err
 	}
-	v.text = text
 	err = v.Value.Set(cleaned)
 	if err != nil && strings.Contains(v.Type(), "int") { // clean has found a whole number
 		return errors.New("is negative or too large")

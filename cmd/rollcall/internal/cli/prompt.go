@@ -78,9 +78,6 @@ func (s *Session) Ask(prompt string) (string, error) {
 	return string(line), err
 }
 
-// AnswerWasMarked reports whether the last answer began with a byte order mark, which Ask removes.
-func (s *Session) AnswerWasMarked() bool { return s.answers.Marked() }
-
 // AskSecret is Ask without echo.
 func (s *Session) AskSecret(prompt string) (string, error) {
 	in, ok := s.Cmd.InOrStdin().(*os.File)

@@ -139,8 +139,8 @@ func TestParse_LineEndsMarksQuotesAndKeyOrderNeverChangeTheResult(t *testing.T) 
 		for _, text := range []string{printed(t, want, output.YAML), printed(t, want, output.JSON), respell(t, tree, "")} {
 			text = strings.ReplaceAll(text, "\n", rapid.SampledFrom([]string{"\n", "\r\n", "\r"}).Draw(t, "line end"))
 			raw := []byte(rapid.SampledFrom([]string{"", "\ufeff"}).Draw(t, "mark") + text)
-			if rapid.Bool().Draw(t, "UTF-16") {
-				raw, _ = binary.Append(nil, binary.LittleEndian, utf16.Encode([]rune(string(raw))))
+			if rapid.Bool().Draw(t, "UTF-16") && !strings.Contains(text, "\ufffd") { // in UTF-16, that stands for damage
+				raw, _ = binary.Append(nil, binary.LittleEndian, utf16.Encode([]rune("\ufeff"+text)))
 			}
 			got, err := parse(raw)
 			if got.lines = nil; err != nil || !reflect.DeepEqual(got, want) {

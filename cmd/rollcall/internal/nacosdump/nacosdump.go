@@ -57,8 +57,8 @@ type Skipped struct {
 	Reason string
 }
 
-// Read reads a dump in UTF-8 or UTF-16, plain or compressed with gzip. Keys that are not wanted get
-// operations without a content, so that they can be counted. A dump may have no configuration.
+// Read reads a dump in UTF-8, or in UTF-16 with a byte order mark, plain or compressed with gzip. Keys that are not
+// wanted get operations without a content, so that they can be counted. A dump may have no configuration.
 func Read(from io.Reader, wanted func(config.Key) bool, limits Limits) (*Dump, error) {
 	rows := newCollector(wanted, limits)
 	seen, err := parse(from, limits, tables, rows)

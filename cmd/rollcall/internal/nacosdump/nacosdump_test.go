@@ -177,8 +177,9 @@ func TestRead_Refuses(t *testing.T) {
 		"INSERT INTO config_info VALUES (" + strings.Repeat("1,", 100) + "1);":    "more than 64 values",
 		"INSERT INTO config_info (name) VALUES ('secret');":                       "lacks Nacos' column data_id",
 		"USE a;" + good + "USE b;" + good:                                         `two databases or schemas, "a" and "b"`,
-		inUTF16(binary.LittleEndian, good) + "\x00\xd8a\x00":                      "UTF-16 is damaged",
-		inUTF16(binary.LittleEndian, good) + "a":                                  "cut off",
+		inUTF16(binary.LittleEndian, "\ufeff"+good) + "\x00\xd8a\x00":             "damaged UTF-16",
+		inUTF16(binary.LittleEndian, "\ufeff"+good) + "a":                         "damaged UTF-16",
+		inUTF16(binary.LittleEndian, good):                                        "without a byte order mark",
 		compressed(good)[:len(compressed(good))-3]:                                "cut off",
 	} {
 		if _, err := Read(strings.NewReader(sql), everything, DefaultLimits); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "secret") {
@@ -259,7 +260,7 @@ func TestRead_TakesEveryTableOfADumpHoweverItWasSaved(t *testing.T) {
 	sql := dumpOfMariaDB(t)
 	windows := "\ufeff" + strings.ReplaceAll(sql, "\n", "\r\n")
 	for _, saved := range []string{sql, windows, strings.ReplaceAll(sql, "\n", "\r"), windows + windows, sql + "\x1a", compressed(sql),
-		inUTF16(binary.LittleEndian, windows), inUTF16(binary.BigEndian, sql), compressed(inUTF16(binary.BigEndian, windows))} {
+		inUTF16(binary.LittleEndian, windows), inUTF16(binary.BigEndian, "\ufeff"+sql), compressed(inUTF16(binary.BigEndian, windows))} {
 		got, err := Read(iotest.OneByteReader(strings.NewReader(saved)), everything, DefaultLimits)
 		same(t, []any{got, err}, []any{want, nil})
 	}
@@ -277,7 +278,7 @@ func TestRead_ADumpThatIsCutAnywhereIsAnError(t *testing.T) {
 func FuzzReadDump(f *testing.F) {
 	f.Add(dumpOfMariaDB(f))
 	f.Add("DELIMITER $$\n" + into + "(x'61', _binary 0x47, 'x' \"y\"), (now(), NULL, 1)$$ UPDATE config_info SET a = 1$$")
-	f.Add(inUTF16(binary.LittleEndian, into+"('a', 'G', '😀');"))
+	f.Add(inUTF16(binary.LittleEndian, "\ufeff"+into+"('a', 'G', '😀');"))
 	f.Add(compressed(into + "('a', 'G', 'x');"))
 	limits := Limits{Text: 1 << 20, Rows: 16, Bytes: 4096}
 	f.Fuzz(func(t *testing.T, sql string) {

@@ -3,11 +3,13 @@
 package yamldoc
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
+	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"go.yaml.in/yaml/v4"
 
@@ -21,6 +23,16 @@ const (
 	aliasAllowance = 1_000_000
 	// valueBytes is the length of text that counts as one more value.
 	valueBytes = 64
+	// maxAlmostJSON is the size up to which broken JSON is tried as YAML, which allows comments, a last comma and
+	// words without quotes. The YAML parser can take 600 times the size of the text to find an error.
+	maxAlmostJSON = 64 << 10
+)
+
+var (
+	// jsonStart does not match the usual flow style of YAML, such as {a: b}.
+	jsonStart = regexp.MustCompile(`^[\s\[{]*[\[{]\s*["\d]`)
+	// versionLine matches a directive that the parser refuses, although it reads such documents.
+	versionLine = regexp.MustCompile(`\A((?:[ \t]*(?:#.*)?\n)*)%YAML 1\.2\b`)
 )
 
 // Parse reads the one document of raw that has content; without any it returns null.
@@ -29,23 +41,38 @@ func Parse(raw []byte) (Value, error) {
 	if err != nil {
 		return Value{}, err
 	}
-	if json.Valid(text) {
-		return parseJSON(text)
+	if !jsonStart.Match(text) {
+		return parseYAML(string(text))
 	}
-	source, m := mask(string(text))
-	if root, ok := parsePieces(source, m, pieceBytes); ok {
+	root, notJSON := parseJSON(text)
+	if notJSON != nil && len(text) <= maxAlmostJSON {
+		if root, err := parseYAML(string(text)); err == nil {
+			return root, nil
+		}
+	}
+	return root, notJSON
+}
+
+func parseYAML(source string) (Value, error) {
+	// The parser takes these for line ends, as YAML 1.1 does, and would change a value or end a comment there.
+	if at := strings.IndexAny(source, "\u0085\u2028\u2029"); at >= 0 {
+		r, _ := utf8.DecodeRuneInString(source[at:])
+		line := 1 + strings.Count(source[:at], "\n")
+		return Value{}, fmt.Errorf("line %d: has the invisible line separator %U: remove it, or write \\u%04x in double quotes", line, r, r)
+	}
+	if strings.Contains(source, "%YAML 1.2") {
+		source = versionLine.ReplaceAllString(source, "$1%YAML 1.1")
+	}
+	source = hidePairs(source)
+	if root, ok := parsePieces(source, pieceBytes); ok {
 		return root, nil
 	}
-	return newBuilder(source, m).document(source)
+	return newBuilder(source).document(source)
 }
 
 // builder turns the parser's nodes into Values, which take a quarter of the memory.
 type builder struct {
-	masks   masks
 	anchors map[*yaml.Node]anchor
-	// source is the text in work; lines has it split, once that is needed.
-	source string
-	lines  [][]rune
 	// lineOffset is added to the parser's lines.
 	lineOffset int
 	// values and deepest describe what has been built, with aliases expanded.
@@ -59,12 +86,11 @@ type anchor struct {
 	values, height int
 }
 
-func newBuilder(source string, m masks) *builder {
-	return &builder{masks: m, repeatable: aliasAllowance + len(source)}
+func newBuilder(source string) *builder {
+	return &builder{repeatable: aliasAllowance + len(source)}
 }
 
 func (b *builder) document(source string) (root Value, err error) {
-	b.source, b.lines = source, nil
 	for documents := yaml.NewDecoder(strings.NewReader(source)); ; {
 		var document yaml.Node
 		if err := documents.Decode(&document); errors.Is(err, io.EOF) {
@@ -96,17 +122,17 @@ func (b *builder) value(n *yaml.Node, depth int) (Value, error) {
 	}
 	before, outer := b.values, b.deepest
 	b.values, b.deepest = before+1+len(n.Value)/valueBytes, depth
-	v := Value{kind: kindOf(n), line: int32(n.Line + b.lineOffset), text: b.masks.restore(n), plain: n.Style == 0}
+	v := Value{kind: kindOf(n), line: int32(n.Line + b.lineOffset), text: textOf(n), plain: n.Style == 0}
 	v.content = make([]Value, len(n.Content))
 	for i, child := range n.Content {
 		var err error
 		if v.content[i], err = b.value(child, depth+1); err != nil {
 			return v, err
 		}
-		if v.kind == mapping && n.Style&yaml.FlowStyle != 0 && i%2 == 1 {
-			if err := b.splitPair(n.Content[i-1], &v.content[i-1], &v.content[i]); err != nil {
-				return v, err
-			}
+	}
+	if v.kind == mapping && n.Style&yaml.FlowStyle != 0 {
+		if err := refuseJoinedPairs(v); err != nil {
+			return v, err
 		}
 	}
 	if n.Anchor != "" {
@@ -114,6 +140,19 @@ func (b *builder) value(n *yaml.Node, depth int) (Value, error) {
 	}
 	b.deepest = max(b.deepest, outer)
 	return v, nil
+}
+
+// refuseJoinedPairs finds {zone:eu}, which YAML reads as one key without a value. The error leaves out what follows the
+// colon, since that may be a secret.
+func refuseJoinedPairs(braces Value) error {
+	for pair := range slices.Chunk(braces.content, 2) {
+		key, value := pair[0], pair[1]
+		name, _, hasColon := strings.Cut(key.text, ":")
+		if hasColon && key.plain && value.Null() && value.text == "" {
+			return fmt.Errorf("line %d: put a space after the colon of %.80q, or put the whole key in quotes", key.Line(), name)
+		}
+	}
+	return nil
 }
 
 func (b *builder) alias(n *yaml.Node, depth int) (Value, error) {

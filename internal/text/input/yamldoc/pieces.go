@@ -60,8 +60,8 @@ func keyOf(line string) string {
 }
 
 // parsePieces reports false if the text has to be parsed as a whole.
-func parsePieces(source string, m masks, size int) (Value, bool) {
-	pieces, b := cut(source, size), newBuilder(source, m)
+func parsePieces(source string, size int) (Value, bool) {
+	pieces, b := cut(source, size), newBuilder(source)
 	if len(pieces) == 1 {
 		return Value{}, false
 	}

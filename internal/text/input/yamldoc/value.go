@@ -39,6 +39,9 @@ func (v Value) Line() int { return max(int(v.line), 1) }
 // Null reports whether v is absent, null or ~.
 func (v Value) Null() bool { return v.kind == null }
 
+// Unquoted reports whether v is a single value without quotes or a tag.
+func (v Value) Unquoted() bool { return v.kind == single && v.plain }
+
 // Text returns a single value as it is spelled; null is empty.
 func (v Value) Text() (string, error) {
 	switch v.kind {

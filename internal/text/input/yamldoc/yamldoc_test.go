@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"reflect"
+	"runtime"
 	"strings"
 	"testing"
 )
@@ -11,17 +12,18 @@ import (
 func TestDecode_TextKeepsItsSpelling(t *testing.T) {
 	type m = map[string]string
 	for text, want := range map[string]m{
-		"---\n# header\n---\na: 010\n---\n# end\n":    {"a": "010"},
-		"{1.10: a, v: !!str 1.10, w: 1e3, x: True}":   {"1.10": "a", "v": "1.10", "w": "1e3", "x": "True"},
-		"a: \"x\r\n  y\"\r\nb: |\r\n  x\r\n  y\r\n":   {"a": "x y", "b": "x\ny\n"},
-		`{a:"b c", b: %d}`:                            {"a": "b c", "b": "%d"},
-		"a: own\n<<: [{a: 1, b: 1}, {b: 2, c: 2}]":    {"a": "own", "b": "1", "c": "2"},
-		"{a: ::1, b: 2001:db8::, c: /h?x=1, d: -}":    {"a": "::1", "b": "2001:db8::", "c": "/h?x=1", "d": "-"},
-		"{zone:eu, a:b: , c:d: null, port:80}":        {"zone": "eu", "a:b": "", "c:d": "", "port": "80"},
-		"{zone:eu , a:b:, x:y\n}":                     {"zone": "eu", "a:b": "", "x": "y"},
-		`{"a":"\ud83d\ude00\/","b":'\ud83d\ude00'}`:   {"a": "😀/", "b": `\ud83d\ude00`},
-		"%YAML 1.2\n---\na: x\u0085y\u2028z\nb: c -,": {"a": "x\u0085y\u2028z", "b": "c -,"},
-		"a: &x.y 2030-01-02\nb: *x.y\nc:":             {"a": "2030-01-02", "b": "2030-01-02", "c": ""},
+		"---\n# header\n---\na: 010\n---\n# end\n":                   {"a": "010"},
+		"{1.10: a, v: !!str 1.10, w: 1e3, x: True}":                  {"1.10": "a", "v": "1.10", "w": "1e3", "x": "True"},
+		"a: \"x\r\n  y\"\r\nb: |\r\n  x\r\n  y\r\n":                  {"a": "x y", "b": "x\ny\n"},
+		"a: own\n<<: [{a: 1, b: 1}, {b: 2, c: 2}]":                   {"a": "own", "b": "1", "c": "2"},
+		"{a: ::1, b: '2001:db8::', c: /h?x=1}":                       {"a": "::1", "b": "2001:db8::", "c": "/h?x=1"},
+		"{'a:b': , c:d: null, e:f: g}":                               {"a:b": "", "c:d": "", "e:f": "g"},
+		"{\"a\": b, \"c\": 1,} # almost JSON":                        {"a": "b", "c": "1"},
+		"{\"a\": \"\\ud83d\\ude00\u2028\", \"b\": 1e3, \"c\": null}": {"a": "😀\u2028", "b": "1e3", "c": ""},
+		`a: "\\ud83d\\ude00 \ufdd0"`:                                 {"a": `\ud83d\ude00 ` + "\ufdd0"},
+		`{"a":"\ud83d\ude00\/","b":'\ud83d\ude00'}`:                  {"a": "😀/", "b": `\ud83d\ude00`},
+		"%YAML 1.2\n---\na: \"x\\u2028z\"\nb: c -,":                  {"a": "x\u2028z", "b": "c -,"},
+		"a: &x.y 2030-01-02\nb: *x.y\nc:":                            {"a": "2030-01-02", "b": "2030-01-02", "c": ""},
 	} {
 		var got m
 		v, err := Parse([]byte(text))
@@ -47,12 +49,24 @@ func TestParse_RefusalsNameTheLine(t *testing.T) {
 		"a: " + strings.Repeat("[", 50_000) + strings.Repeat("]", 50_000):                    "line 1: is nested more than",
 		strings.Repeat("- ", 50_000):                                                         "line 1: is nested more than",
 		"a: &a " + strings.Repeat("x", 1<<16) + "\nb: [" + strings.Repeat("*a,", 2000) + "]": "line 2: aliases repeat",
-		"a: 1\nb: c: d":      "line 2: ",
-		"a:\n\tb: 1":         "tab",
-		"a:\u00a01\nb: 2":    "no-break",
-		"```yaml\na: 1\n```": "Markdown",
-		`{a:"b,c"}`:          "put a space after the colon",
-		"a: 1\na: 2":         `line 2: key "a" is already set on line 1`,
+		"a: 1\nb: c: d":              "line 2: ",
+		"a:\n\tb: 1":                 "tab",
+		"a:\u00a01\nb: 2":            "no-break",
+		"```yaml\na: 1\n```":         "Markdown",
+		"a: 1\nb: {zone:eu}":         `line 2: put a space after the colon of "zone"`,
+		"{a: 1, port:80 }":           "put a space after the colon",
+		"{a: 2001:db8::}":            "line 1: ",
+		"{a: 2001:db8::, b: c}":      "line 1: ",
+		"a: %b":                      "line 1: ",
+		"a: 1\nb: 'x\u0085y'":        `line 2: has the invisible line separator U+0085`,
+		"# a\u2028b: 1":              `write \u2028 in double quotes`,
+		"{\n\"a\": \"b\"\n\"c\": 1}": "line 3: is not valid JSON",
+		"{\n\"a\": [1,\n2\n":         "line 3: the JSON is cut off",
+		"{\"a\": 1}\n{\"b\": 1}":     "line 2: has more text",
+		`{"a": "\ud83d x"}`:          "line 1: is not valid JSON",
+		"{\"a\": 1,\n\"a\": 2}":      `line 2: key "a" is already set on line 1`,
+		`{a:"b,c"}`:                  "put a space after the colon",
+		"a: 1\na: 2":                 `line 2: key "a" is already set on line 1`,
 	} {
 		v, err := Parse([]byte(text))
 		if err == nil {
@@ -60,6 +74,30 @@ func TestParse_RefusalsNameTheLine(t *testing.T) {
 		}
 		if err == nil || !strings.Contains(err.Error(), says) || len(err.Error()) > 200 {
 			t.Errorf("%.40q: %.300v, want %q", text, err, says)
+		}
+	}
+}
+
+func TestParse_BrokenJSONCostsLittleMoreThanValidJSON(t *testing.T) {
+	allocated := func(text string) (uint64, error) {
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		_, err := Parse([]byte(text))
+		runtime.ReadMemStats(&after)
+		return after.TotalAlloc - before.TotalAlloc, err
+	}
+	for _, item := range []string{"0,", "{\"ip\": \"10.0.0.1\", \"port\": 80},\n"} {
+		start := `{"instances": [` + strings.Repeat(item, 50_000)
+		valid, err := allocated(start + "{}]}")
+		if err != nil {
+			t.Fatal(err)
+		}
+		line := fmt.Sprintf("line %d: ", 1+strings.Count(start, "\n"))
+		for _, end := range []string{"{}", "{} {}]}", "{}]}}"} {
+			broken, err := allocated(start + end)
+			if err == nil || !strings.HasPrefix(err.Error(), line) || broken > valid*3/2 {
+				t.Errorf("%q: %d bytes against %d, %v", end, broken, valid, err)
+			}
 		}
 	}
 }
@@ -75,8 +113,8 @@ func TestParsePieces_GivesTheWholeOrGivesUp(t *testing.T) {
 		"a:\n  - 1\n  - 2\n b: 1\n  - 3\n":  false,
 		"|\na:\n- 1\n- 2\n":                 false,
 	} {
-		whole, _ := newBuilder(text, masks{}).document(text)
-		if got, ok := parsePieces(text, masks{}, 1); ok != cuts || ok && !reflect.DeepEqual(got, whole) {
+		whole, _ := newBuilder(text).document(text)
+		if got, ok := parsePieces(text, 1); ok != cuts || ok && !reflect.DeepEqual(got, whole) {
 			t.Errorf("%q: %v\n got %v\nwant %v", text, ok, got, whole)
 		}
 	}

@@ -1,0 +1,51 @@
+package main
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/rollcall-io/rollcall/internal/text/input"
+	"github.com/rollcall-io/rollcall/raftnode/identity"
+)
+
+// A node that is given another directory starts empty. So a setting that can mean two directories is refused.
+
+var (
+	// notText matches what YAML reads as a number, or as a boolean with another spelling.
+	notText      = regexp.MustCompile(`^(True|TRUE|False|FALSE|[-+]?(?i:0[box][\da-f_]+|(\d[\d_]*\.?|\.\d)[\d_]*(e[-+]?\d+)?|\.inf|\.nan))$`)
+	plainInteger = regexp.MustCompile(`^(0|-?[1-9]\d*)$`)
+	// emptyDocument matches a file whose first YAML document has only comments.
+	emptyDocument = regexp.MustCompile(`\A(\s|#.*\n)*---(\s|#.*\n)*(---|\.\.\.)`)
+)
+
+// isAmbiguousName is true for a directory such as 2026.10, which is 2026.1 as a number, and for an id such as 010, which is 8.
+func isAmbiguousName(s setting) bool {
+	isName := s.key == "data-dir" || s.key == "node-id"
+	return isName && s.value.Unquoted() && notText.MatchString(s.text) && !plainInteger.MatchString(s.text)
+}
+
+// checkDataDir refuses a directory without a node if another reading of the setting names one with a node.
+func checkDataDir(f *pflag.Flag, file settingsFile) error {
+	dir := f.Value.String()
+	if holdsNode(dir) {
+		return nil
+	}
+	if expanded, _ := input.ExpandPath(dir); expanded != "" && holdsNode(expanded) {
+		return fmt.Errorf("--data-dir: %q exists under exactly this name, but the node is in %q: write that path", dir, expanded)
+	}
+	fromFile := strings.HasPrefix(sourceOf(f), file.path+": ")
+	if fromFile && emptyDocument.Match(file.text) && holdsNode(f.DefValue) {
+		return fmt.Errorf("%s: data-dir follows an empty YAML document, and the node is in the default %q, not in %q: "+
+			"name the directory that you mean, and remove the first ---", sourceOf(f), f.DefValue, dir)
+	}
+	return nil
+}
+
+// holdsNode also counts a directory whose identity is damaged.
+func holdsNode(dir string) bool {
+	_, found, err := identity.Load(dir)
+	return found || err != nil
+}

@@ -130,7 +130,7 @@ func newQuotaConfigs() *cobra.Command {
 	})
 }
 
-func size(bytes int64) string { return output.Bytes(uint64(max(bytes, 0))) }
+func size(bytes int64) string { return humanize.IBytes(uint64(max(bytes, 0))) }
 
 // usedOf shows a usage, and its limit if there is one.
 func usedOf(used, limit int64, format func(int64) string) string {

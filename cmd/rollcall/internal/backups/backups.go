@@ -8,6 +8,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
@@ -49,7 +50,7 @@ func (d described) summary() string {
 	if d.Configs > 0 {
 		held += ", " + output.Count(d.Configs, "configuration")
 	}
-	size := output.Bytes(uint64(d.Bytes))
+	size := humanize.IBytes(uint64(d.Bytes))
 	if d.Encrypted {
 		size += " encrypted"
 	}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/dustin/go-humanize"
+
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 )
@@ -28,7 +30,7 @@ func (b *bar) Write(p []byte) (int, error) {
 	b.done += int64(len(p))
 	if percent := int(min(100, 100*b.done/b.total)); percent != b.shown {
 		b.shown = percent
-		fmt.Fprint(b.to, "\r", output.Bar(b.label, percent, output.Bytes(uint64(b.total))))
+		fmt.Fprint(b.to, "\r", output.Bar(b.label, percent, humanize.IBytes(uint64(b.total))))
 		if percent == 100 {
 			fmt.Fprintln(b.to)
 		}

@@ -12,8 +12,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dustin/go-humanize"
+
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configzip"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -160,7 +161,7 @@ func (s session) addFile(ctx context.Context, root *os.Root, inner string, f *fo
 		return err
 	}
 	if f.bytes += len(raw); f.bytes > maxFolder {
-		return cli.Usagef("%s holds more than %s: apply it by group, with -g", root.Name(), output.Bytes(maxFolder))
+		return cli.Usagef("%s holds more than %s: apply it by group, with -g", root.Name(), humanize.IBytes(maxFolder))
 	}
 	content, err := s.content(shown, raw)
 	if err == nil {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
@@ -59,7 +60,7 @@ func summaryRow(c apiv1.ConfigSummary) []any {
 	}
 	formal := []any{"", "", "", "", ""}
 	if v := c.Formal; v != nil {
-		formal = []any{v.Type, output.Bytes(uint64(v.Bytes)), v.Revision, output.Age(v.Time), author(v.Author)}
+		formal = []any{v.Type, humanize.IBytes(uint64(v.Bytes)), v.Revision, output.Age(v.Time), author(v.Author)}
 	} else if v := c.Deletion; v != nil {
 		formal = []any{"", "", v.Revision, output.Age(v.Time), author(v.Author)}
 	}
@@ -111,7 +112,7 @@ func newHistory() *cobra.Command {
 			Row: func(v apiv1.ConfigVersion) []any {
 				size := ""
 				if !v.Deleted {
-					size = output.Bytes(uint64(v.Bytes))
+					size = humanize.IBytes(uint64(v.Bytes))
 				}
 				return []any{v.Revision, v.Time, describe(v), size, author(v.Author), v.Reason}
 			},

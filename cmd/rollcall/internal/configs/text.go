@@ -8,6 +8,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/dustin/go-humanize"
+
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/config"
@@ -33,7 +35,7 @@ func readAll(ctx context.Context, in io.Reader, path string, limit int) ([]byte,
 	raw, err := cli.Interruptible(ctx, func() ([]byte, error) { return input.ReadAll(in, limit) })
 	switch {
 	case errors.Is(err, input.ErrTooLarge):
-		return nil, cli.Usagef("%s is larger than the limit of %s", fileName(path), output.Bytes(uint64(limit)))
+		return nil, cli.Usagef("%s is larger than the limit of %s", fileName(path), humanize.IBytes(uint64(limit)))
 	case err != nil && ctx.Err() == nil:
 		return nil, cli.Usagef("%s: %w", fileName(path), err)
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
@@ -109,7 +110,7 @@ func (s session) trimSelection(ctx context.Context, args []string) (selection ur
 		return nil, "", errors.New("this version of the server cannot trim: upgrade it")
 	}
 	return api.Query("keepBytes", fmt.Sprint(b.HistoryShareBytes)), fmt.Sprintf("the whole cluster, whose history takes %s and has a share of %s",
-		output.Bytes(uint64(b.Configs.History)), output.Bytes(uint64(b.HistoryShareBytes))), nil
+		humanize.IBytes(uint64(b.Configs.History)), humanize.IBytes(uint64(b.HistoryShareBytes))), nil
 }
 
 func (s session) deletedHolders(ctx context.Context, namespace string) ([]apiv1.ConfigHolder, error) {
@@ -136,7 +137,7 @@ func (s session) trim(ctx context.Context, items []apiv1.ConfigTrimItem) error {
 func (o trimOutcome) render(t *output.Text, where string) {
 	t.Row("NAMESPACE", "NAME", "REMOVE", "KEEP", "FREES")
 	for _, item := range o.Items {
-		t.Row(item.Namespace, name(item.ConfigKey), item.Versions, item.Left, output.Bytes(uint64(item.FreedBytes)))
+		t.Row(item.Namespace, name(item.ConfigKey), item.Versions, item.Left, humanize.IBytes(uint64(item.FreedBytes)))
 	}
 	t.Line("Plan for %s: remove %s.", where, o.total())
 	o.renderDeleted(t)
@@ -152,12 +153,12 @@ func (o trimOutcome) renderDeleted(t *output.Text) {
 		bytes += h.History - h.Spare
 	}
 	t.Line("A trim keeps the last contents of %d deleted configurations (%s); rollcall configs delete --purge erases them. The largest (-o json lists all):",
-		len(o.Deleted), output.Bytes(uint64(bytes)))
+		len(o.Deleted), humanize.IBytes(uint64(bytes)))
 	for _, h := range o.Deleted[:min(len(o.Deleted), named)] {
 		t.Line("  %s in namespace %s", name(h.ConfigKey), h.Namespace)
 	}
 }
 
 func (o trimOutcome) total() string {
-	return fmt.Sprintf("%d versions (%s) from the history of %d configurations", o.Versions, output.Bytes(uint64(o.FreedBytes)), len(o.Items))
+	return fmt.Sprintf("%d versions (%s) from the history of %d configurations", o.Versions, humanize.IBytes(uint64(o.FreedBytes)), len(o.Items))
 }

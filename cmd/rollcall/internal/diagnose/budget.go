@@ -3,7 +3,8 @@ package diagnose
 import (
 	"fmt"
 
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/dustin/go-humanize"
+
 	"github.com/rollcall-io/rollcall/internal/limits/memlimit"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
@@ -40,14 +41,14 @@ func checkBudget(node string, m *apiv1.NodeMemory) finding {
 	if capacity := (memlimit.Limit{Bytes: m.LimitBytes}).StateCapacity(m.BudgetBytes); capacity > 0 && m.StateBytes > capacity {
 		f.Result, f.Advice = failed, "restart this node with more memory, or remove what is not needed: rollcall quotas shows who uses the most"
 		f.Detail = fmt.Sprintf("the state of %s does not fit: the memory limit of %s has room for %s",
-			output.Bytes(uint64(m.StateBytes)), output.Bytes(uint64(m.LimitBytes)), output.Bytes(uint64(capacity)))
+			humanize.IBytes(uint64(m.StateBytes)), humanize.IBytes(uint64(m.LimitBytes)), humanize.IBytes(uint64(capacity)))
 		return f
 	}
 	if m.BudgetBytes == 0 {
 		return f
 	}
 	percent := m.StateBytes * 100 / m.BudgetBytes
-	f.Detail = fmt.Sprintf("%d%% of %s in use", percent, output.Bytes(uint64(m.BudgetBytes)))
+	f.Detail = fmt.Sprintf("%d%% of %s in use", percent, humanize.IBytes(uint64(m.BudgetBytes)))
 	if percent >= warnPercent {
 		f.Result = warned
 		f.Advice = "from 85% on large clients are refused: find them with rollcall quotas, or raise the memory limit or --state-budget"

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize"
+
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
@@ -152,8 +154,8 @@ func checkFsync(n apiv1.NodeDiagnostics) finding {
 }
 
 func checkDisk(n apiv1.NodeDiagnostics) finding {
-	f := finding{Check: "disk", Node: n.ID, Result: passed, Detail: output.Bytes(n.FreeDisk) + " free"}
-	advice := "free space in --data-dir: below " + output.Bytes(fullDisk) + " a node refuses writes"
+	f := finding{Check: "disk", Node: n.ID, Result: passed, Detail: humanize.IBytes(n.FreeDisk) + " free"}
+	advice := "free space in --data-dir: below " + humanize.IBytes(fullDisk) + " a node refuses writes"
 	switch {
 	case n.FreeDisk == 0:
 		f.Result, f.Detail, f.Advice = warned, "full, or not measured on this system", advice

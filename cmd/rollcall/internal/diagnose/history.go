@@ -4,7 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/dustin/go-humanize"
+
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
@@ -30,7 +31,7 @@ func checkHistory(nodes []apiv1.NodeDiagnostics) []finding {
 		contentsAndHistory(m.ConfigUsage), m.LargestNamespace, contentsAndHistory(m.LargestUsage), strings.Join(keys, ", "))}
 	// Repeats and deletions can take the history a little past its share.
 	if share := m.HistoryShareBytes; share != 0 && m.History > share+share/10 {
-		f.Result, f.Detail = warned, "the history is over its share of "+output.Bytes(uint64(share))+": "+f.Detail
+		f.Result, f.Detail = warned, "the history is over its share of "+humanize.IBytes(uint64(share))+": "+f.Detail
 		f.Advice = "rollcall configs trim removes the oldest versions, after showing a plan; or raise the memory limit or --state-budget"
 		if m.Spare < (m.History-share)/2 {
 			f.Advice = "most of it is previous and deleted contents, which rollcall configs trim keeps: see rollcall quotas configs, " +
@@ -41,5 +42,5 @@ func checkHistory(nodes []apiv1.NodeDiagnostics) []finding {
 }
 
 func contentsAndHistory(u apiv1.ConfigUsage) string {
-	return fmt.Sprintf("contents %s, history %s", output.Bytes(uint64(u.Contents)), output.Bytes(uint64(u.History)))
+	return fmt.Sprintf("contents %s, history %s", humanize.IBytes(uint64(u.Contents)), humanize.IBytes(uint64(u.History)))
 }

@@ -5,7 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
+	"github.com/dustin/go-humanize"
+
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
@@ -16,7 +17,7 @@ const recentRefusal = 15 * time.Minute
 func checkPool(node string, p apiv1.MemoryPool) finding {
 	percent := p.UsedBytes * 100 / max(p.LimitBytes, 1)
 	f := finding{Check: p.Name + " memory", Node: node, Result: passed,
-		Detail: fmt.Sprintf("%d%% of %s in use", percent, output.Bytes(uint64(p.LimitBytes)))}
+		Detail: fmt.Sprintf("%d%% of %s in use", percent, humanize.IBytes(uint64(p.LimitBytes)))}
 	ago := time.Duration(p.LastRefusedAgo)
 	if p.Refused > 0 {
 		client := strings.TrimPrefix(p.LastRefusedClient.User+" at "+p.LastRefusedClient.Address, " at ")

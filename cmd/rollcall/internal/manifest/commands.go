@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
@@ -189,7 +190,7 @@ func load(ctx context.Context, s *cli.Session, file, scope string) (m manifest, 
 	defer in.Close()
 	text, err := cli.Interruptible(ctx, func() ([]byte, error) { return input.ReadAll(in, maxFile) })
 	if errors.Is(err, input.ErrTooLarge) {
-		return m, fmt.Errorf("is larger than %s: split it by namespace", output.Bytes(maxFile))
+		return m, fmt.Errorf("is larger than %s: split it by namespace", humanize.IBytes(maxFile))
 	} else if err != nil {
 		return m, err
 	}

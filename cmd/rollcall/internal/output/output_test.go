@@ -8,7 +8,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v4"
 )
 
 var awkward = []string{
@@ -61,7 +61,7 @@ func TestText_AlignsEachTableByItself(t *testing.T) {
 		t.Row("orders", true, 50*time.Hour, map[string]string{"b": "2", "a": "1"})
 		t.Row("", false, 61500*time.Millisecond, time.Time{})
 		t.Line("")
-		t.Row(90*time.Minute, -time.Second, Bytes(3<<19), Count(1, "node"))
+		t.Row(90*time.Minute, -time.Second, "1.5 MiB", Count(1, "node"))
 	})
 	want := `NAME    UP   AGE   METADATA
 orders  yes  2d2h  a=1,b=2

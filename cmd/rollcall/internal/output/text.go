@@ -89,18 +89,6 @@ func shortDuration(d time.Duration) string {
 	}
 }
 
-// Bytes formats a size in binary units, such as "1.5 MiB".
-func Bytes(n uint64) string {
-	if n < 1024 {
-		return fmt.Sprintf("%d B", n)
-	}
-	size, unit := float64(n)/1024, 0
-	for ; size >= 1024; unit++ {
-		size /= 1024
-	}
-	return fmt.Sprintf("%.1f %ciB", size, "KMGTPE"[unit])
-}
-
 // Bar formats one line of a progress bar; percent is from 0 to 100.
 func Bar(label string, percent int, total string) string {
 	return fmt.Sprintf("%s [%-25s] %3d%% of %s", label, strings.Repeat("=", percent/4), percent, total)

@@ -27,8 +27,8 @@ const unbounded = 5 * time.Minute
 // client's Deregister, or until ctx ends. It needs the permission to read or to change the service, and rollcall's
 // HTTP port. It cannot see DNS caches, or a cache behind a consumer's SDK.
 //
-// Errors: *InvalidError; ErrBehind, together with the context's error; a *ServerError that is Refused, as from Nacos or
-// from rollcall 1.0.0; ErrUnavailable if no server responded before ctx ended; ErrClosed.
+// Errors: *InvalidError; ErrBehind, together with the context's error; a *ServerError that is Refused, as from Nacos;
+// ErrUnavailable if no server responded before ctx ended; ErrClosed.
 func (c *Client) AwaitConsumers(ctx context.Context, name ServiceName) error {
 	name, err := naming.NormalName(name)
 	if err != nil {
@@ -49,7 +49,7 @@ type WaitResult struct {
 
 // AwaitRemoval blocks until no consumer can call some instances any more, after their deregistration or drain, or until
 // ctx ends. They may belong to several services. Each of ignore leaves consumers out: "silent", "app=NAME", "agent=NAME"
-// or "network=CIDR". Against rollcall 1.1.0 it waits as AwaitConsumers does, and notes that.
+// or "network=CIDR".
 //
 // Its needs and errors are those of AwaitConsumers. ErrBehind comes without waiting for ctx if an instance is served again,
 // or if it was the last one of a consumer whose SDK ignores an empty list. The other instances are awaited even then.
@@ -88,10 +88,6 @@ func (c *Client) await(ctx context.Context, w nacosapi.Wait) (last nacosapi.Roll
 	}
 	for responded := false; ; {
 		r, err := c.api.AwaitRollout(ctx, w)
-		if nacosapi.HasStatus(err, http.StatusBadRequest) && strings.Contains(err.Error(), "unknown parameter") {
-			r, err = c.api.AwaitRollout(ctx, nacosapi.Wait{Name: w.Name, Revision: w.Revision})
-			r.Warnings = append(r.Warnings, "The server runs 1.1.0, so the propagation check covered all changes so far and left nobody out.")
-		}
 		switch {
 		case err == nil && r.Done:
 			return r, nil

@@ -12,17 +12,10 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/rollcall-io/rollcall/client"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/server"
 )
-
-func awaitConfigService(nodes *cluster.Cluster) {
-	for _, m := range nodes.Running() {
-		nodes.Until("the level of configurations", func() bool { return m.Node.State().Capture().Header.Level >= command.LevelConfigs })
-	}
-}
 
 func publish(t *testing.T, c *client.Client, content string) {
 	t.Helper()
@@ -31,7 +24,6 @@ func publish(t *testing.T, c *client.Client, content string) {
 
 func TestConfig_OnEveryProtocol(t *testing.T) {
 	nodes := cluster.StartCalm(t, 1, nil)
-	awaitConfigService(nodes)
 	at := targetOf(nodes)
 	for _, at.protocol = range []client.Protocol{client.HTTP, client.GRPC} {
 		checkConfigs(t, at.client(t, func(o *client.Options) { o.Namespace = "" }), shop)
@@ -50,7 +42,6 @@ func TestConfig_OnEveryProtocol(t *testing.T) {
 func TestWatchConfig_SurvivesTheLossOfItsNode(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		nodes, _ := startNodes(t, nil)
-		awaitConfigService(nodes)
 		all, followers := targetOf(nodes), nodes.Followers()
 		inPublic := func(o *client.Options) { o.Namespace = "" }
 		writer := newClient(t, nil, nodes.Leader().HTTP)
@@ -77,7 +68,6 @@ func TestWatchConfig_SurvivesTheLossOfItsNode(t *testing.T) {
 func TestWatchConfig_ANodeThatIsBehindTakesNobodyBack(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		nodes := cluster.StartCalm(t, 3, func(o *server.Options) { o.AuthOff = true }) // the balancer counts as another machine
-		awaitConfigService(nodes)
 		leader, behind := nodes.Leader(), nodes.Followers()[0]
 		writer := newClient(t, nil, leader.HTTP)
 		publish(t, writer, "1")
@@ -119,7 +109,6 @@ func TestWatchConfig_ManyChangesShareTheRoundTripsToADistantLeader(t *testing.T)
 	for _, protocol := range []client.Protocol{client.HTTP, client.GRPC} {
 		memnet.Test(t, func(t *testing.T) {
 			nodes := cluster.StartCalm(t, 3, nil)
-			awaitConfigService(nodes)
 			at := targetOf(nodes)
 			at.protocol = protocol
 			at.servers = []string{nodes.Followers()[0].HTTP}

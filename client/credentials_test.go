@@ -44,7 +44,6 @@ func TestCredentials_OverTLSOnBothProtocols(t *testing.T) {
 		o.Auth, o.Stdout, o.HTTPS.Files = true, out, tlsconf.Files{Cert: files.Cert, Key: files.Key}
 		o.GRPCTLSCertFile, o.GRPCTLSKeyFile, o.GRPCTLSClientCAFile = files.Cert, files.Key, files.ClientCA
 	})
-	awaitConfigService(nodes)
 	key, token := issueCredentials(t, nodes.Members()[0], out)
 	at := targetOf(nodes)
 	at.servers[0] = strings.Replace(at.servers[0], "http:", "https:", 1)

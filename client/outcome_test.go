@@ -159,7 +159,6 @@ func (w unlessDeaf) Write(p []byte) (int, error) {
 func TestWriteConfig_OverGRPCIsNotRepeatedAfterALostResponse(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		nodes := cluster.StartCalm(t, 1, nil)
-		awaitConfigService(nodes)
 		other, at, link := newClient(t, nil, nodes.Leader().HTTP), targetOf(nodes), &lossyLink{}
 		content := func() string {
 			config, _ := other.GetConfig(t.Context(), shop) // a failure has no content

@@ -34,7 +34,7 @@ type Wait struct {
 	Name naming.ServiceName
 	// Revision 0 is the present one.
 	Revision uint64
-	// Instance, unless nil, is the one that nobody is to call. rollcall 1.1.0 refuses that and Ignore.
+	// Instance, unless nil, is the one that nobody is to call.
 	Instance *naming.Key
 	Ignore   []string
 	// Timeout is that of the whole wait, by which the server gives consumers time to reconnect.

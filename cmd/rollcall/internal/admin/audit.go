@@ -123,8 +123,6 @@ func (a *auditSearch) noteGaps(s *cli.Session) {
 		case end.Error != "":
 			s.Note("Records of %s may be missing: %s.", id, end.Error)
 		case a.full():
-		case end.RecentOnly:
-			s.Note("Older records may be missing: %s runs an earlier release, which searches only its newest 2 MiB.", id)
 		case !end.Oldest.IsZero():
 			oldest = append(oldest, output.Cell(end.Oldest)+" on "+id)
 		}

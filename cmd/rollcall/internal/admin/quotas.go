@@ -86,7 +86,7 @@ func inNamespace(cmd *cobra.Command, run func(ctx context.Context, s *cli.Sessio
 
 func noteLargestConfigs(ctx context.Context, s *cli.Session, namespace string) error {
 	largest, err := api.First[apiv1.ConfigHolder](ctx, s.API, api.Path("configs", "usage"), api.Query("namespace", namespace), 3)
-	if api.Status(err) == http.StatusServiceUnavailable || api.IsNotFound(err) { // this node serves no configurations
+	if api.Status(err) == http.StatusServiceUnavailable { // this node serves no configurations
 		return nil
 	}
 	if len(largest) > 0 {
@@ -168,7 +168,7 @@ func newQuotaSet() *cobra.Command {
 		if err := cmp.Or(bytesErr, configErr); err != nil {
 			return err
 		}
-		return setQuota(ctx, s, namespace, patch)
+		return s.Change(ctx, write(http.MethodPatch, "quota", patch, "namespace", namespace), "Set the quota of namespace %s", namespace)
 	})
 }
 
@@ -183,28 +183,6 @@ func sizeFlag(cmd *cobra.Command, name string) (*int64, error) {
 		return nil, cli.Usagef("--%s %q: must be a size such as 64MiB", name, flag.Value)
 	}
 	return new(int64(n)), nil
-}
-
-// setQuota reads and replaces the quota on an older server, which can do no better.
-func setQuota(ctx context.Context, s *cli.Session, namespace string, patch apiv1.QuotaPatch) error {
-	const done = "Set the quota of namespace %s"
-	err := s.Change(ctx, write(http.MethodPatch, "quota", patch, "namespace", namespace), done, namespace)
-	if api.Status(err) != http.StatusMethodNotAllowed {
-		return err
-	}
-	q, err := quotaOf(ctx, s, namespace)
-	if err != nil {
-		return err
-	}
-	return s.Change(ctx, write(http.MethodPut, "quota", patch.Over(q), "namespace", namespace), done, namespace)
-}
-
-func quotaOf(ctx context.Context, s *cli.Session, namespace string) (apiv1.Quota, error) {
-	all, err := api.List[apiv1.NamespaceQuota](ctx, s.API, api.Path("quotas"), nil)
-	if i := slices.IndexFunc(all, func(n apiv1.NamespaceQuota) bool { return n.Namespace == namespace }); i >= 0 {
-		return all[i].Quota, err
-	}
-	return apiv1.Quota{}, err
 }
 
 func newQuotaDelete() *cobra.Command {

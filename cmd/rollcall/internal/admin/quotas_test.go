@@ -2,10 +2,8 @@ package admin
 
 import (
 	"fmt"
-	"io"
 	"net/http"
 	"net/http/httptest"
-	"strings"
 	"testing"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
@@ -36,23 +34,19 @@ func TestQuotaSet_KeepsConcurrentChanges(t *testing.T) {
 	})
 }
 
-func TestQuotaSet_WorksWithAServerThatCannotPatch(t *testing.T) {
-	stored := make(chan string, 1)
+func TestQuotas_NameTheRouteThatANodeLacks(t *testing.T) {
 	older := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch r.Method {
-		case http.MethodGet:
-			fmt.Fprint(w, `{"items":[{"namespace":"shop","id":"shop","quota":{"instances":5,"services":6}}]}`)
-		case http.MethodPut:
-			body, _ := io.ReadAll(r.Body) // a short one differs below
-			stored <- strings.TrimSpace(string(body))
-			fmt.Fprint(w, `{"changed":true}`)
-		default:
+		switch {
+		case r.Method == http.MethodPatch:
 			http.Error(w, `{"error":{"code":"method_not_allowed","message":"/api/v1/quota takes PUT, DELETE"}}`, http.StatusMethodNotAllowed)
+		case r.URL.Path == "/api/v1/budget":
+			http.Error(w, `{"error":{"code":"not_found","message":"no such route; /api/v1/openapi.json lists them"}}`, http.StatusNotFound)
+		default:
+			fmt.Fprint(w, `{"items":[{"id":"shop"}]}`)
 		}
 	}))
 	t.Cleanup(older.Close)
-	clitest.New(t, Commands).Must("quotas set shop --services 0 --bytes 1KiB --addr " + older.URL)
-	if got, want := <-stored, `{"instances":5,"bytes":1024}`; got != want {
-		t.Errorf("stored %s, want %s", got, want)
-	}
+	s := clitest.New(t, Commands)
+	s.Fails("quotas set shop --services 1 --addr "+older.URL, cli.ExitFailure, "this node lacks the route PATCH /api/v1/quota; upgrade it")
+	s.Fails("quotas budget --addr "+older.URL, cli.ExitFailure, "this node lacks the route GET /api/v1/budget; upgrade it")
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/diagnose"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/security/auth"
 	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/freeport"
@@ -33,7 +32,7 @@ func signInShell(t *testing.T, nodes int, tweak func(*server.Options)) (*clitest
 		tweak(o)
 	})
 	state := c.Leader().Node.State()
-	c.Until("the first account and the level", func() bool { return state.Accounts().Key != "" && state.FeatureLevel() >= command.LevelSignIn })
+	c.Until("the first account", func() bool { return state.Accounts().Key != "" })
 	c.Sync()
 	s := clitest.New(t, func() []*cobra.Command { return append(Commands(), diagnose.Commands()...) })
 	t.Setenv(cli.EnvName("addr"), address)

@@ -31,6 +31,8 @@ type Error struct {
 	Cause string
 	// Remote says that the node asks this caller for a login, but not its own machine.
 	Remote bool `json:"-"`
+
+	lacksRoute bool
 }
 
 // Error returns the node's message.
@@ -62,12 +64,10 @@ func HasCause(err error, cause string) bool {
 	return ok && e.Cause == cause
 }
 
-// notAnOutage makes a plain failure of the refusal of a feature that some member lacks, whatever its status says.
-func notAnOutage(err error) error {
-	if e, ok := errors.AsType[*Error](err); ok && e.Cause == apiv1.CauseUnsupported {
-		return errors.New(e.Message)
-	}
-	return err
+// LacksRoute reports whether the node does not know the path or the method of a request. For a path, IsNotFound is true too.
+func LacksRoute(err error) bool {
+	e, ok := errors.AsType[*Error](err)
+	return ok && e.lacksRoute
 }
 
 func (e *Error) temporary() bool {
@@ -86,6 +86,11 @@ func readError(resp *http.Response) *Error {
 	}
 	body.Error.Status = resp.StatusCode
 	body.Error.Remote = resp.Header.Get(apiv1.ReasonHeader) != ""
+	unknownPath := body.Error.Code == apiv1.CodeNotFound && strings.HasPrefix(body.Error.Message, "no such route") // it has no code of its own
+	if unknownPath || body.Error.Code == apiv1.CodeMethodNotAllowed {
+		body.Error.lacksRoute = true
+		body.Error.Message = fmt.Sprintf("this node lacks the route %s %s; upgrade it", resp.Request.Method, resp.Request.URL.Path)
+	}
 	return &body.Error
 }
 

@@ -20,7 +20,7 @@ func SourcesQuery(namespace, group string, sources []string) url.Values {
 // PlanFallback takes a SourcesQuery. It fails if the cluster would refuse the change.
 func (c *Client) PlanFallback(ctx context.Context, query url.Values) (plan apiv1.FallbackPlan, err error) {
 	err = c.Get(ctx, Path("fallback", "plan"), query, &plan)
-	return plan, notAnOutage(err)
+	return plan, err
 }
 
 // OnlyBorrows reports whether a service is listed only because of a fallback.

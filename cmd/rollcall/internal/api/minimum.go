@@ -1,7 +1,6 @@
 package api
 
 import (
-	"errors"
 	"fmt"
 	"net/http"
 	"strconv"
@@ -34,13 +33,4 @@ func SetMinimum(key apiv1.ServiceKey, n *int) Request {
 		r.Method, r.Body = http.MethodPut, apiv1.ServiceMinimum{MinInstances: *n}
 	}
 	return r
-}
-
-// ExplainMinimum names the cause if r sets a minimum and the feature level is too low. It returns other errors as they are.
-func ExplainMinimum(r Request, err error) error {
-	_, sets := r.Body.(apiv1.ServiceMinimum)
-	if sets && HasCause(err, apiv1.CauseUnsupported) {
-		return errors.New("a minimum of instances needs feature level 16: upgrade all members, and remove a lower --max-feature-level")
-	}
-	return err
 }

@@ -33,7 +33,7 @@ func (c *Client) Mirrors(ctx context.Context) (Mirrors, error) {
 func (c *Client) KeepMirror(ctx context.Context, id string, span time.Duration, reason string) (kept apiv1.KeptMirror, err error) {
 	r := Request{Method: http.MethodPut, Path: Path("mirror", "keep"), Query: Query("namespace", id, "reason", reason), Body: apiv1.MirrorKeep{For: apiv1.Duration(span)}}
 	err = c.Do(ctx, r, &kept)
-	return kept, notAnOutage(err)
+	return kept, err
 }
 
 // OwnInstances lists the instances of some namespaces, or of all, without those of mirrors.

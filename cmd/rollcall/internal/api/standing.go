@@ -18,8 +18,3 @@ func SelectorQuery(s apiv1.DrainSelector) url.Values {
 func (c *Client) StandingDrains(ctx context.Context, scope apiv1.ServiceKey) ([]apiv1.CountedDrain, error) {
 	return List[apiv1.CountedDrain](ctx, c, Path("standing-drains"), ServiceQuery(scope))
 }
-
-// DoStanding is Do for a route about one standing drain.
-func (c *Client) DoStanding(ctx context.Context, r Request, response any) error {
-	return notAnOutage(c.Do(ctx, r, response))
-}

@@ -8,12 +8,11 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/backup/archive"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // warnOfLostDrafts comes before the question, because the undo file does not hold drafts either.
 func warnOfLostDrafts(ctx context.Context, s *cli.Session, backup, live archive.Contents) {
-	if live.Level < command.LevelDrafts || archive.KeepsDrafts(backup, live) {
+	if archive.KeepsDrafts(backup, live) {
 		return
 	}
 	var page apiv1.Page[apiv1.ConfigDraft]

@@ -28,8 +28,6 @@ import (
 type restorer struct {
 	allowForeign, exact, ignoreMemory bool
 	undoFile, reason                  string
-	// onlyExact says that the cluster's feature level knows no other restore.
-	onlyExact bool
 	// keepsAccounts and credentials are those of the plan.
 	keepsAccounts bool
 	credentials   outline.Credentials
@@ -117,13 +115,12 @@ func (r *restorer) saveUndo(ctx context.Context, s *cli.Session, b loaded) (stri
 
 // undoFlags make the undo replace what this restore replaces, and no more.
 func (r *restorer) undoFlags() (flags []string) {
-	exact := r.exact || r.onlyExact
-	if exact {
+	if r.exact {
 		flags = append(flags, "--exact")
 	}
 	if !r.keepsAccounts {
 		flags = append(flags, "--keep-accounts=false")
-	} else if exact {
+	} else if r.exact {
 		flags = append(flags, "--keep-accounts")
 	}
 	if r.ignoreMemory {
@@ -132,16 +129,10 @@ func (r *restorer) undoFlags() (flags []string) {
 	return flags
 }
 
-// query always says what the plan does with the accounts, because a 1.4.0 node has another default. It names the
-// other options only if they are needed: older nodes refuse the parameter.
+// query always says what the plan does with the accounts, because a 1.4.0 node has another default.
 func (r *restorer) query() url.Values {
-	query := api.Query("allowForeign", strconv.FormatBool(r.allowForeign), "keepAccounts", strconv.FormatBool(r.keepsAccounts), "reason", r.reason)
-	for name, set := range map[string]bool{"exact": r.exact && !r.onlyExact, "ignoreMemory": r.ignoreMemory} {
-		if set {
-			query.Set(name, "true")
-		}
-	}
-	return query
+	return api.Query("allowForeign", strconv.FormatBool(r.allowForeign), "keepAccounts", strconv.FormatBool(r.keepsAccounts),
+		"exact", strconv.FormatBool(r.exact), "ignoreMemory", strconv.FormatBool(r.ignoreMemory), "reason", r.reason)
 }
 
 func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *io.SectionReader) error {
@@ -215,14 +206,16 @@ func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error 
 	if err != nil {
 		return err
 	}
+	if now.Level < command.MinServingLevel { // such a cluster restores by other rules than the plan shows
+		return fmt.Errorf("nothing was restored: the cluster is at feature level %d, and this command needs %d; "+
+			"finish its upgrade, or use the binary of its nodes", now.Level, command.MinServingLevel)
+	}
 	fmt.Fprintln(s.Cmd.ErrOrStderr(), comparison(ownCounts(ctx, s, now, b)))
 	if err := archive.CheckOrigin(b.BackupContents, now.BackupContents); err != nil && !r.allowForeign {
 		return err
 	}
-	r.onlyExact = now.Level < command.LevelLiveClients
-	exact := r.exact || r.onlyExact
 	asked := apiv1.RestoreOptions{Exact: r.exact, KeepAccounts: accountsChoice(s)}
-	changes, err := changesOf(ctx, s, b.outline, outline.Restore{Exact: exact, Asked: asked, NowMs: now.Created.UnixMilli(), Saved: b.state})
+	changes, err := changesOf(ctx, s, b.outline, outline.Restore{Exact: r.exact, Asked: asked, NowMs: now.Created.UnixMilli(), Saved: b.state})
 	if err != nil {
 		return fmt.Errorf("nothing was restored, because the present state could not be compared: %w", err)
 	}
@@ -239,18 +232,15 @@ func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error 
 	warnOfEndedLogins(s, changes.Credentials)
 	warnOfLostTokens(ctx, s, changes.LostTokens)
 	warnOfLostDrafts(ctx, s, b.BackupContents, now.BackupContents)
-	if exact {
+	if r.exact {
 		return s.Confirm("Replace everything in the cluster by the backup?")
 	}
 	return s.Confirm("Restore the backup, and keep the instances of running clients?")
 }
 
 func (r *restorer) warn(s *cli.Session, now archive.Manifest, b loaded, changes outline.Changes) {
-	const harm = "consumers lose the providers that registered since the backup until those register again, and Dubbo's newer mappings are deleted"
-	if r.onlyExact {
-		s.Note("the cluster is at feature level %d, and below %d every restore is exact: %s", now.Level, command.LevelLiveClients, harm)
-	} else if r.exact {
-		s.Note("with --exact, %s", harm)
+	if r.exact {
+		s.Note("with --exact, consumers lose the providers that registered since the backup until those register again, and Dubbo's newer mappings are deleted")
 	}
 	if changes.ReplacesDrains() {
 		s.Note("this exact restore ends %s and brings back %d, as listed above", output.Count(len(changes.EndedDrains), "drain"), len(changes.RevivedDrains))
@@ -261,9 +251,6 @@ func (r *restorer) warn(s *cli.Session, now archive.Manifest, b loaded, changes 
 	}
 	if changes.KeepsHold && len(changes.Deleted) > 0 {
 		s.Note("the backup has no configurations, so empty-cluster protection stays on: listeners keep the deleted ones until `rollcall configs hold --release`")
-	}
-	if now.Level < command.LevelRestore {
-		s.Note("below feature level %d a restore must be repeated if the leader fails during it; finish an upgrade first if you can", command.LevelRestore)
 	}
 	noteSkippedAccounts(s, changes)
 	if changes.ReplacesAccounts {

@@ -32,7 +32,7 @@ func warnOfLostTokens(ctx context.Context, s *cli.Session, lost []string) {
 	s.Note("%s. --keep-accounts keeps all tokens", text)
 }
 
-// inUse selects the tokens whose use a member reports. Those that have just started, or run an earlier release, report none.
+// inUse selects the tokens whose use a member reports. Those that have just started report none.
 func inUse(ctx context.Context, s *cli.Session, names []string) []string {
 	var d apiv1.Diagnostics
 	_ = s.API.Do(ctx, api.Request{Path: api.Path("diagnostics"), Local: true, Hold: surveyTime}, &d) // the plan names all tokens anyway
@@ -47,7 +47,7 @@ func inUse(ctx context.Context, s *cli.Session, names []string) []string {
 
 func linkNames(ctx context.Context, s *cli.Session) (names []string) {
 	var links apiv1.Links
-	_ = s.API.Get(ctx, api.Path("links"), nil, &links) // an earlier release has none
+	_ = s.API.Get(ctx, api.Path("links"), nil, &links) // the names only add to a warning
 	for _, m := range links.Mirrors {
 		names = append(names, m.Link)
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/backups/outline"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 type verifier struct{ live, exact bool }
@@ -53,11 +52,8 @@ func (v *verifier) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 		return err
 	}
 	differences := comparison(ownCounts(ctx, s, now, own))
-	// Below that level a restore keeps no instance, so the digests are equal after one.
-	onlyExact := now.Level < command.LevelLiveClients
-	allowsAccounts := asked.KeepAccounts != nil && *asked.KeepAccounts
-	if !v.exact && (!onlyExact || allowsAccounts) {
-		changes, err := changesOf(ctx, s, own.outline, outline.Restore{Exact: onlyExact, Asked: asked, NowMs: now.Created.UnixMilli()})
+	if !v.exact {
+		changes, err := changesOf(ctx, s, own.outline, outline.Restore{Asked: asked, NowMs: now.Created.UnixMilli()})
 		if err != nil {
 			return err
 		}

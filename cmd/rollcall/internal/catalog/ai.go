@@ -44,7 +44,7 @@ of weight 0 while another is available. A stdio server and an agent that is regi
 			return err
 		}
 		if len(args) == 0 {
-			return upgradeHint(aiListing(namespace, *kind).Fetch(ctx, s, "ai", api.Query("namespace", namespace, "kind", *kind)))
+			return aiListing(namespace, *kind).Fetch(ctx, s, "ai", api.Query("namespace", namespace, "kind", *kind))
 		}
 		var d apiv1.AIDetail
 		query := api.Query("namespace", namespace, "kind", *kind, "name", args[0], "version", *version, "showSecrets", strconv.FormatBool(*showSecrets))

@@ -61,7 +61,7 @@ func listApps(ctx context.Context, s *cli.Session, namespace, search string) (er
 	var found apiv1.Applications
 	query := withFlags(s, api.Query("namespace", namespace, "q", search), "ip", "client")
 	if found.Items, err = api.Pages(ctx, s.API, api.Path("applications"), query, &found, &found.Page); err != nil {
-		return upgradeHint(err)
+		return err
 	}
 	defer noteDoubts(s, found.Doubts)
 	if len(found.Items) == 0 && s.Format == output.Table {
@@ -104,7 +104,7 @@ func renderApp(t *output.Text, a apiv1.ApplicationDetail) {
 	renderUses(t, "PROVIDES", "INSTANCES", a.Provides)
 	renderUses(t, "SUBSCRIBES TO", "CLIENTS", a.Subscribes)
 	columns := 4
-	if len(a.Missing) == 0 { // a node of an earlier release names none, although some may not exist
+	if len(a.Missing) == 0 { // EXISTS would say yes in every row
 		columns = 3
 	}
 	if len(a.Listens) > 0 {

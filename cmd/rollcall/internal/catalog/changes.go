@@ -17,7 +17,7 @@ import (
 func printChanges(ctx context.Context, s *cli.Session, query url.Values, limit int) (err error) {
 	var found apiv1.Changes
 	if found.Items, err = api.Pages(ctx, s.API, api.Path("changes"), query, &found, &found.Page); err != nil {
-		return upgradeHint(err)
+		return err
 	}
 	if limit > 0 && len(found.Items) > limit {
 		found.Items = found.Items[:limit]

@@ -8,7 +8,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-// mistakesOf is empty for a node of an earlier release.
 func mistakesOf(found apiv1.Problems) apiv1.Mistakes {
 	if found.Mistakes == nil {
 		return apiv1.Mistakes{}

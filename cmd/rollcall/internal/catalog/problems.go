@@ -94,7 +94,7 @@ func mustBeKnown(ctx context.Context, s *cli.Session, key apiv1.InstanceKey) err
 
 func readProblems(ctx context.Context, s *cli.Session, query url.Values) (found apiv1.Problems, err error) {
 	found.Items, err = api.Pages(ctx, s.API, api.Path("problems"), query, &found, &found.Page)
-	return found, upgradeHint(err)
+	return found, err
 }
 
 // listProblems prints those of one kind for a filter of another command, whose JSON is an array.
@@ -188,14 +188,6 @@ func inNamespace(id string) string {
 	return " in namespace " + id
 }
 
-// upgradeHint explains why a node does not know a route.
-func upgradeHint(err error) error {
-	if api.IsNotFound(err) {
-		return cli.Exitf(cli.ExitFailure, "this node runs a release without that view: upgrade it")
-	}
-	return err
-}
-
 // namedApplications is how many applications a table's cell names.
 const namedApplications = 4
 
@@ -220,7 +212,7 @@ func printWeakSpots(ctx context.Context, s *cli.Session, namespace string) (err 
 	var found apiv1.WeakSpots
 	query := withFlags(s, api.Query("namespace", namespace), "kind")
 	if found.Items, err = api.Pages(ctx, s.API, api.Path("weak-spots"), query, &found, &found.Page); err != nil {
-		return upgradeHint(err)
+		return err
 	}
 	defer noteDoubts(s, found.Doubts)
 	if len(found.Items) == 0 && s.Format == output.Table {

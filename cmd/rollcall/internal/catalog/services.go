@@ -120,8 +120,8 @@ func newService() *cobra.Command {
 		case err != nil:
 			return err
 		case draw != nil:
-			return upgradeHint(graphErr)
-		case graphErr != nil && !api.IsNotFound(graphErr):
+			return graphErr
+		case graphErr != nil:
 			defer s.Note("Its dependencies are left out: %v", graphErr)
 		}
 		return d.complete(ctx, s, query)
@@ -235,7 +235,7 @@ func setService(ctx context.Context, s *cli.Session, key apiv1.ServiceKey, write
 			if i > 0 {
 				s.Note("The other settings are stored, but not the minimum.")
 			}
-			return api.ExplainMinimum(r, err)
+			return err
 		}
 		result.Changed = result.Changed || all.Changed
 		all = result

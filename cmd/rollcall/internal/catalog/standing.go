@@ -127,7 +127,7 @@ func (d standingDrain) send(ctx context.Context, namespace, oldReason string) (o
 	if !d.undoing {
 		r.Method, r.Body = http.MethodPut, apiv1.DrainSpec{For: apiv1.Duration(d.edit.limit)}
 	}
-	out.err = d.API.DoStanding(ctx, r, &out.StandingDrainResult)
+	out.err = d.API.Do(ctx, r, &out.StandingDrainResult)
 	if out.err != nil {
 		out.Error = out.err.Error()
 	}

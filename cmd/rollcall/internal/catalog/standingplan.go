@@ -33,7 +33,7 @@ func (d standingDrain) plan(ctx context.Context, namespaces []string) (all stand
 		if len(namespaces) > 1 {
 			query.Set("everywhere", "true")
 		}
-		return d.API.DoStanding(ctx, api.Request{Path: api.Path("standing-drain", "plan"), Query: query}, &each[i])
+		return d.API.Do(ctx, api.Request{Path: api.Path("standing-drain", "plan"), Query: query}, &each[i])
 	})
 	all.Services, all.Unmatched = []apiv1.ServicePlan{}, each[0].Unmatched
 	for i, p := range each {

@@ -86,6 +86,8 @@ func classify(err error) (code int, advice string) {
 		return ExitUnavailable, ""
 	case errors.Is(err, context.Canceled):
 		return ExitInterrupted, ""
+	case api.LacksRoute(err):
+		return ExitFailure, ""
 	case api.IsNotFound(err):
 		return ExitNotFound, ""
 	case status == http.StatusBadRequest || status == http.StatusUnprocessableEntity:

@@ -74,8 +74,6 @@ func (s *Session) noteStillWaits(protection apiv1.Protection, because string) {
 func (s *Session) importWait(ctx context.Context) (protection apiv1.Protection, obstacle string, err error) {
 	var hold apiv1.ConfigHold
 	switch err := s.API.Get(ctx, api.Path("configs", "hold"), nil, &hold); {
-	case api.IsNotFound(err): // an older node
-		return "", "", nil
 	case api.Status(err) == http.StatusForbidden:
 		protection, err = s.nodeProtection(ctx)
 		return protection, needsAdmin, err

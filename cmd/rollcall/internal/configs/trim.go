@@ -103,11 +103,8 @@ func (s session) trimSelection(ctx context.Context, args []string) (selection ur
 	if err := s.API.Get(ctx, api.Path("budget"), nil, &b); err != nil {
 		return nil, "", err
 	}
-	switch {
-	case b.BudgetBytes == 0:
+	if b.BudgetBytes == 0 {
 		return nil, "", errors.New("no member has a state budget, so the history has no share to be trimmed to: give -n or NAME")
-	case b.HistoryShareBytes == 0:
-		return nil, "", errors.New("this version of the server cannot trim: upgrade it")
 	}
 	return api.Query("keepBytes", fmt.Sprint(b.HistoryShareBytes)), fmt.Sprintf("the whole cluster, whose history takes %s and has a share of %s",
 		humanize.IBytes(uint64(b.Configs.History)), humanize.IBytes(uint64(b.HistoryShareBytes))), nil

@@ -14,8 +14,8 @@ import (
 	"github.com/rollcall-io/rollcall/server"
 )
 
-// patience bounds each wait for a node that is alone, which only a stalled disk can hold up.
-const patience = time.Minute
+// nodeTimeout bounds each wait for a node that is alone, which only a stalled disk can hold up.
+const nodeTimeout = time.Minute
 
 // Prepare founds the cluster in o.DataDir, calls fill with its HTTP address, and stops it. That address is a
 // random port of loopback, so the node that clients then find has all data and features from its first response.
@@ -31,7 +31,7 @@ func Prepare(ctx context.Context, o server.Options, fill func(address string) er
 		return err
 	}
 	defer func() {
-		stopping, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
+		stopping, cancel := context.WithTimeout(context.WithoutCancel(ctx), nodeTimeout)
 		defer cancel()
 		err = errors.Join(err, node.Stop(stopping))
 	}()
@@ -51,7 +51,7 @@ func Prepare(ctx context.Context, o server.Options, fill func(address string) er
 
 // AwaitFeatures waits until a node that is alone is ready and has all features.
 func AwaitFeatures(ctx context.Context, node *server.Node) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
 	defer cancel()
 	for node.Started() != nil || node.State().FeatureLevel() != fsm.Level {
 		select {

@@ -16,7 +16,7 @@ const warnPercent = 80
 func checkBudgets(nodes []apiv1.NodeDiagnostics) (findings []finding) {
 	var fullest apiv1.NodeMemory
 	for _, n := range nodes {
-		if n.Memory == nil { // an older version
+		if n.Memory == nil {
 			continue
 		}
 		findings = append(findings, checkBudget(n.ID, n.Memory))

@@ -63,7 +63,7 @@ func checkCluster(st status, d apiv1.Diagnostics) (findings []finding) {
 	}
 	for _, id := range d.Unreachable {
 		findings = append(findings, finding{"cluster", id, warned,
-			"not checked: it is down, cut off or runs an older version",
+			"not checked: it is down or cut off",
 			"run rollcall doctor with the --addr of that member"})
 	}
 	return findings

@@ -100,7 +100,7 @@ func readDiagnostics(ctx context.Context, c *api.Client) (d apiv1.Diagnostics, a
 // checkAsAdmin has the checks whose requests are administration.
 func checkAsAdmin(ctx context.Context, s *cli.Session, st status, nodes []apiv1.NodeDiagnostics) []finding {
 	return slices.Concat(checkTokens(nodes, time.Now()), checkSigningKey(ctx, s), compareSettings(nodes), checkBackups(nodes),
-		checkSignIn(ctx, s.API, nodes, st.FeatureLevel), checkPermissions(ctx, s.API, st, nodes))
+		checkSignIn(ctx, s.API, nodes), checkPermissions(ctx, s.API, st, nodes))
 }
 
 // withoutAdmin stands in for checkAsAdmin.

@@ -25,7 +25,6 @@ func checkSites(ctx context.Context, s *cli.Session, links *apiv1.Links) []findi
 	})
 	findings := checkLinks(ctx, s, links, idleMirrors(ctx, r, others))
 	switch {
-	case api.IsNotFound(err): // an earlier release
 	case err != nil:
 		findings = append(findings, finding{failoverCheck, "", warned, notChecked(err), ""})
 	case len(found.Findings) == 0:

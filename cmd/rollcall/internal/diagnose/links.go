@@ -58,8 +58,6 @@ func checkLinks(ctx context.Context, s *cli.Session, state *apiv1.Links, idle []
 	var tried apiv1.LinkFindings
 	err := s.API.Do(ctx, survey("links/check"), &tried)
 	switch {
-	case api.IsNotFound(err): // an earlier release
-		return nil
 	case err != nil:
 		return []finding{{linksCheck, "", warned, notChecked(err), ""}}
 	case state == nil && len(tried.Links)+len(tried.Findings) == 0:

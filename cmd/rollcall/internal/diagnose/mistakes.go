@@ -31,7 +31,7 @@ func checkClients(ctx context.Context, c *api.Client) []finding {
 	return append(findings, summarizeUnprepared(unprepared))
 }
 
-// readMistakes finds none after an error, which means an earlier release or is reported by checkServices.
+// readMistakes finds none after an error, which checkServices reports.
 func readMistakes(ctx context.Context, c *api.Client, kinds ...string) (found apiv1.Mistakes) {
 	if err := c.Do(ctx, local("mistakes", "kind", strings.Join(kinds, ",")), &found); err != nil {
 		return apiv1.Mistakes{}

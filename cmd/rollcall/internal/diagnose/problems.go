@@ -20,8 +20,6 @@ func checkServices(ctx context.Context, c *api.Client) (findings []finding) {
 	found.Items = slices.DeleteFunc(found.Items, func(p apiv1.Problem) bool { return p.Kind == apiv1.ProblemNoFailover })
 	found.Total -= found.Counts[apiv1.ProblemNoFailover]
 	switch {
-	case api.IsNotFound(err): // an earlier release
-		return nil
 	case err != nil:
 		return []finding{{servicesCheck, "", warned, notChecked(err), ""}}
 	case found.Total == 0 && len(found.Incomplete) == 0:

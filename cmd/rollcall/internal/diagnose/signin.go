@@ -2,25 +2,19 @@ package diagnose
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 const signInCheck = "sign-in"
 
 // checkSignIn has the members try the directory and the provider. It finds nothing in a cluster without either.
-func checkSignIn(ctx context.Context, c *api.Client, nodes []apiv1.NodeDiagnostics, level uint32) (findings []finding) {
+func checkSignIn(ctx context.Context, c *api.Client, nodes []apiv1.NodeDiagnostics) (findings []finding) {
 	if !slices.ContainsFunc(nodes, func(n apiv1.NodeDiagnostics) bool { return n.SignIn != "" }) {
 		return nil
-	}
-	if level < command.LevelSignIn {
-		findings = append(findings, finding{signInCheck, "", failed, fmt.Sprintf("the cluster is at feature level %d, and company sign-in needs %d", level, command.LevelSignIn),
-			"upgrade all members and remove --max-feature-level"})
 	}
 	var results []apiv1.SignInChecks
 	checks := survey("sign-in")

@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
@@ -14,10 +13,7 @@ const keyCheck = "signing key"
 // checkSigningKey has no finding for a key that strangers could never read, unless an access key is older than it.
 func checkSigningKey(ctx context.Context, s *cli.Session) (findings []finding) {
 	var key apiv1.SigningKey
-	switch err := s.API.Do(ctx, survey("signing-key"), &key); {
-	case api.IsNotFound(err): // an earlier release
-		return nil
-	case err != nil:
+	if err := s.API.Do(ctx, survey("signing-key"), &key); err != nil {
 		return []finding{{keyCheck, "", warned, notChecked(err), ""}}
 	}
 	if key.Exposed {

@@ -115,7 +115,7 @@ func readStatus(ctx context.Context, c *api.Client) (status, error) {
 		return st, err
 	}
 	slices.SortFunc(st.Members, func(a, b apiv1.StatusMember) int { return cmp.Compare(a.ID, b.ID) })
-	// A node that is not ready, or of an older version, has no overview. Its own view still counts.
+	// A node that is not ready has no overview. Its own view still counts.
 	var overview apiv1.Cluster
 	if st.Ready && c.Do(ctx, local("cluster"), &overview) == nil {
 		self := func(n apiv1.Status) bool { return n.ID == st.ID }

@@ -15,10 +15,7 @@ const webhooksCheck = "webhooks"
 // checkWebhooks has no finding for a cluster without webhooks.
 func checkWebhooks(ctx context.Context, c *api.Client) (findings []finding) {
 	var list apiv1.Webhooks
-	switch err := c.Do(ctx, api.Request{Path: api.Path("webhooks"), Local: true}, &list); {
-	case api.IsNotFound(err): // an earlier release
-		return nil
-	case err != nil:
+	if err := c.Do(ctx, api.Request{Path: api.Path("webhooks"), Local: true}, &list); err != nil {
 		return []finding{{webhooksCheck, "", warned, notChecked(err), ""}}
 	}
 	for _, w := range list.Items {

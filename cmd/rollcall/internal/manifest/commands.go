@@ -133,15 +133,12 @@ func planned(cmd *cobra.Command, writes bool, run func(ctx context.Context, s *c
 		if err == nil && (want.Quotas != nil || *prune && want.Namespaces != nil) {
 			err = l.readQuotas(ctx, s.API, *scope)
 		}
-		var signIn *apiv1.SignIn
+		var signIn apiv1.SignIn
 		if err == nil && want.mayHavePeople() {
-			signIn, err = readSignIn(ctx, s.API)
+			signIn, err = s.API.SignIn(ctx)
 		}
 		if err != nil {
 			return err
-		}
-		if len(want.Quotas) > 0 && l.Quotas == nil {
-			return fmt.Errorf("%s has quotas, which this version of the server lacks: upgrade it, or remove the section", *file)
 		}
 		if err := want.respell(ctx, s, l); err != nil {
 			return err
@@ -326,7 +323,6 @@ func confirm(s *cli.Session, changes []change, warned bool) error {
 func apply(ctx context.Context, s *cli.Session, changes []change) (int, error) {
 	for i, c := range changes {
 		_, err := s.Write(ctx, c.request)
-		err = api.ExplainMinimum(c.request, err)
 		if q := c.request.Query; c.Action == remove && api.KeepsRole(err) {
 			s.Note("The binding is removed, but %s keeps the role %s through a group.", q.Get("user"), q.Get("role"))
 		} else if gone := c.Action == remove && api.IsNotFound(err); err != nil && !gone {

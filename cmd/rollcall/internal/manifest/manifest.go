@@ -97,10 +97,12 @@ type permission struct {
 	NeverMatches bool `json:"neverMatches,omitempty"`
 }
 
+var _, _ yamldoc.Requirer = instance{}, override{}
+
 // RequiredFields keeps a forgotten port from becoming port 0, which is valid.
 func (instance) RequiredFields() []string { return []string{"port"} }
 
-// RequiredFields is that of an instance.
+// RequiredFields has the port, for the same reason.
 func (override) RequiredFields() []string { return []string{"port"} }
 
 // parse reads one YAML or JSON document.

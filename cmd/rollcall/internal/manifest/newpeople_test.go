@@ -1,17 +1,16 @@
 package manifest
 
 import (
+	"io"
 	"strings"
 	"testing"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/security/auth"
 	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/signintest"
 	"github.com/rollcall-io/rollcall/server"
-	"io"
 )
 
 // signInShell is an administrator's shell at a node with a directory and a provider.
@@ -22,7 +21,7 @@ func signInShell(t *testing.T) (s *clitest.Shell, node *cluster.Member, issuer s
 		o.LDAP, o.OIDC = directory.Settings(), provider.Settings()
 	})
 	state := c.Leader().Node.State()
-	c.Until("the first account and the level", func() bool { return state.Accounts().Key != "" && state.FeatureLevel() >= command.LevelSignIn })
+	c.Until("the first account", func() bool { return state.Accounts().Key != "" })
 	s = clitest.New(t, commands)
 	admin, _ := state.Accounts().User("admin")
 	t.Setenv(cli.EnvName("addr"), c.Leader().HTTP)

@@ -1,11 +1,9 @@
 package manifest
 
 import (
-	"context"
 	"slices"
 	"strings"
 
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry"
 )
@@ -25,17 +23,8 @@ func (m *manifest) mayHavePeople() bool {
 	return slices.ContainsFunc(m.Users, func(u user) bool { return u.named(apiv1.SourceLDAP) || u.named(apiv1.SourceOIDC) })
 }
 
-// readSignIn returns nil for a node that has only local accounts.
-func readSignIn(ctx context.Context, c *api.Client) (*apiv1.SignIn, error) {
-	signIn, err := c.SignIn(ctx)
-	if api.IsNotFound(err) {
-		return nil, nil
-	}
-	return &signIn, err
-}
-
 // identifyPeople gives each user of the file the name and the source that it has, or will have, in the cluster.
-func (m *manifest) identifyPeople(l *live, signIn *apiv1.SignIn) error {
+func (m *manifest) identifyPeople(l *live, signIn apiv1.SignIn) error {
 	seen := map[string]bool{}
 	return each(m.lines, "users", m.Users, "", func(u *user, _ string) error {
 		if !u.named(apiv1.SourceLDAP) && !u.named(apiv1.SourceOIDC) {
@@ -59,7 +48,7 @@ func (m *manifest) identifyPeople(l *live, signIn *apiv1.SignIn) error {
 	})
 }
 
-func (u *user) identify(l *live, signIn *apiv1.SignIn) error {
+func (u *user) identify(l *live, signIn apiv1.SignIn) error {
 	if known, found := l.find(*u); found {
 		if u.Source != "" && u.Source != known.Source && (u.Source != apiv1.SourceLDAP || !known.inDirectory()) {
 			what := "is a local account"
@@ -74,9 +63,6 @@ func (u *user) identify(l *live, signIn *apiv1.SignIn) error {
 	u.absent = true
 	sameName := func(other user) bool { return other.Name == u.Name }
 	switch directory := u.named(apiv1.SourceLDAP); {
-	case signIn == nil && u.Source != "":
-		return registry.Invalid("source", u.Source, "needs a newer version of the server")
-	case signIn == nil:
 	case directory && signIn.LDAP:
 		u.Source = apiv1.SourceLDAP
 	case directory: // a password would keep the person out when the directory comes

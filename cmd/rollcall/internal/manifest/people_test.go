@@ -9,7 +9,7 @@ import (
 )
 
 func TestPlan_PeopleWhoSignInElsewhere(t *testing.T) {
-	both, neither := &apiv1.SignIn{LDAP: true, OIDC: true}, &apiv1.SignIn{}
+	both, neither := apiv1.SignIn{LDAP: true, OIDC: true}, apiv1.SignIn{}
 	ann := user{Name: "LDAP_ann", Source: "ldap", Roles: []string{"shop"}}
 	eve := user{Name: "OIDC_eve", Source: "oidc", Subject: "7", Roles: []string{"shop"}}
 	l := &live{manifest: manifest{Users: []user{ann, eve}}, people: []user{ann, eve, {Name: "LDAP_joe", Source: "ldap"}}}
@@ -19,7 +19,7 @@ func TestPlan_PeopleWhoSignInElsewhere(t *testing.T) {
 	const present = "{name: LDAP_imported}, {name: LDAP_ann, roles: [shop]}, {name: OIDC_eve, roles: [shop]}, "
 	for _, tc := range []struct {
 		users  string
-		signIn *apiv1.SignIn
+		signIn apiv1.SignIn
 		want   string
 	}{
 		{present, both, ""},
@@ -29,12 +29,10 @@ func TestPlan_PeopleWhoSignInElsewhere(t *testing.T) {
 		{present + "{name: LDAP_joe, roles: [a]}", both, "PUT role?role=a&user=LDAP_joe; "},
 		{present + "{name: LDAP_bob, roles: [a]}", both, "PUT role?role=a&user=LDAP_bob; "},
 		{present + "{name: LDAP_bob, source: ldap, roles: [a]}", neither, "POST users/import?; PUT role?role=a&user=LDAP_bob; "},
-		{present + "{name: LDAP_bob}", nil, "POST users?; "},
 		{present + "{name: OIDC_bob, source: oidc, subject: '8', roles: [a]}", both, "PUT role?role=a&subject=8&user=OIDC_bob; "},
 		{"{name: LDAP_local, source: ldap, roles: [a]}", both, "error: is a local account"},
 		{"{name: OIDC_local, source: oidc, roles: [a]}", both, "error: is a local account"},
 		{"{name: LDAP_Imported, source: ldap}, {name: LDAP_ann, roles: [shop]}, {name: OIDC_eve, roles: [shop]}", both, ""},
-		{"{name: LDAP_bob, source: ldap}", nil, "error: needs a newer version"},
 		{"{name: OIDC_bob, source: oidc, subject: '8'}", neither, "error: docs/oidc.md"},
 		{"{name: OIDC_bob}", both, "error: needs source: oidc and its subject"},
 		{"{name: OIDC_eve, source: oidc, subject: '8'}", both, "error: another subject"},

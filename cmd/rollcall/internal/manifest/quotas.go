@@ -87,12 +87,9 @@ func (q quota) resource() resource {
 	return r
 }
 
-// readQuotas adds the quotas that the caller may read. They stay nil with a server that has none yet.
+// readQuotas adds the quotas that the caller may read.
 func (l *live) readQuotas(ctx context.Context, c *api.Client, scope string) error {
 	all, err := api.List[apiv1.NamespaceQuota](ctx, c, api.Path("quotas"), nil)
-	if api.IsNotFound(err) {
-		return nil
-	}
 	l.Quotas = []quota{}
 	for _, n := range all {
 		if n.Quota != (apiv1.Quota{}) && inScope(n.Namespace, scope) == nil {
@@ -102,9 +99,9 @@ func (l *live) readQuotas(ctx context.Context, c *api.Client, scope string) erro
 	return err
 }
 
-// exportQuotas is readQuotas, but claims that there are none only for a caller who would see them all.
+// exportQuotas adds the quotas that the caller may read. It claims that there are none only for a caller who would see them all.
 func (l *live) exportQuotas(ctx context.Context, c *api.Client, scope string) error {
-	if err := l.readQuotas(ctx, c, scope); err != nil || l.Quotas == nil || len(l.Quotas) > 0 {
+	if err := l.readQuotas(ctx, c, scope); err != nil || len(l.Quotas) > 0 {
 		return err
 	}
 	caller, err := c.Whoami(ctx)

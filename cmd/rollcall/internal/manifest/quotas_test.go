@@ -76,8 +76,7 @@ func TestQuotas_BadEntriesAreRefusedBeforeAnyRequest(t *testing.T) {
 	s.Fails("apply -f - -n b --addr 127.0.0.1:1", cli.ExitUsage, "outside --namespace b")
 }
 
-// readOnlyNode holds nothing but quotas, for a caller who is no administrator. Without quotas it is
-// older than they are.
+// readOnlyNode holds nothing but quotas, for a caller who is no administrator.
 func readOnlyNode(t *testing.T, quotas string) (addrFlag string) {
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch route := strings.TrimPrefix(r.URL.Path, "/api/v1/"); {
@@ -85,8 +84,6 @@ func readOnlyNode(t *testing.T, quotas string) (addrFlag string) {
 			t.Errorf("%s %s", r.Method, r.URL)
 		case route == "whoami":
 			fmt.Fprint(w, `{"auth":true,"user":"ann"}`)
-		case route == "quotas" && quotas == "":
-			http.Error(w, `{"error":{"code":"not_found","message":"no such route"}}`, http.StatusNotFound)
 		case route == "quotas":
 			fmt.Fprintf(w, `{"items":%s}`, quotas)
 		default:
@@ -108,15 +105,4 @@ func TestQuotas_WithoutThePermission(t *testing.T) {
 	if export := s.Must("export" + readOnlyNode(t, "[]")); strings.Contains(export, "quotas") {
 		t.Errorf("pruning by this export would delete a quota that the caller cannot see:\n%s", export)
 	}
-}
-
-func TestQuotas_WithAServerThatHasNone(t *testing.T) {
-	s, older := clitest.New(t, Commands), readOnlyNode(t, "")
-	if export := s.Must("export" + older); strings.Contains(export, "quotas") {
-		t.Error(export)
-	}
-	s.Stdin = header + "quotas: []"
-	s.Must("apply -f - --prune" + older)
-	s.Stdin = header + "services: [{service: a}]\nquotas: [{services: 2}]"
-	s.Fails("apply -f -"+older, cli.ExitFailure, "upgrade")
 }

@@ -101,7 +101,7 @@ func checkStandingDrains(ctx context.Context, s *cli.Session, changes []change) 
 			continue
 		}
 		var plan apiv1.StandingDrainPlan
-		if err := s.API.DoStanding(ctx, api.Request{Path: api.Path(kindStandingDrain, "plan"), Query: c.request.Query}, &plan); err != nil {
+		if err := s.API.Do(ctx, api.Request{Path: api.Path(kindStandingDrain, "plan"), Query: c.request.Query}, &plan); err != nil {
 			return fmt.Errorf("nothing was applied, because of the standing drain %s: %w", c.Name, err)
 		}
 		for _, u := range plan.Unmatched {

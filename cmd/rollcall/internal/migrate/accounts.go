@@ -2,7 +2,6 @@ package migrate
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 
@@ -111,7 +110,7 @@ func (m *migration) accountFindings(a *accounts) findings {
 
 // accountsHidden reports whether a side does not show its accounts, or not to this caller.
 func accountsHidden(err error) bool {
-	return nacos.IsRefusal(err) || errors.Is(err, accountsync.ErrOldNode) || api.IsDenied(err)
+	return nacos.IsRefusal(err) || api.IsDenied(err)
 }
 
 // compareAccounts goes on without accounts that are hidden, unless they were asked for. They belong to no

@@ -1,6 +1,8 @@
 package migrate
 
 import (
+	"bytes"
+	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -18,6 +20,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/configsync"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
@@ -152,10 +155,20 @@ func shopRows() []string {
 	return []string{"users shop " + hashOf("old"), "roles shop sellers", "permissions sellers prod:*:* rw"}
 }
 
+// withRandomPasswords stores the users of an import as early releases did, which knew none without a password.
+func withRandomPasswords(_ http.ResponseWriter, r *http.Request) bool {
+	var u apiv1.ImportedUser
+	if r.URL.Path == "/api/v1/users/import" && json.NewDecoder(r.Body).Decode(&u) == nil {
+		body, _ := json.Marshal(apiv1.Credentials{User: u.User, Password: rand.Text()})
+		r.URL.Path, r.Body, r.ContentLength = "/api/v1/users", io.NopCloser(bytes.NewReader(body)), int64(len(body))
+	}
+	return false
+}
+
 func TestImport_CompletesUsersWhoseNamesWereCopied(t *testing.T) {
 	for name, target := range map[string]interceptor{
-		"this release": asNacos1,
-		"older node":   responding("/users/fingerprints", http.StatusNotFound, `{"error":{"code":"not_found","message":"no such route"}}`),
+		"this release":     asNacos1,
+		"an early release": withRandomPasswords,
 	} {
 		t.Run(name, func(t *testing.T) {
 			memnet.Test(t, func(t *testing.T) {

@@ -226,31 +226,6 @@ func TestImport_NamesTheConfigsThatItCannotCopy(t *testing.T) {
 	})
 }
 
-func TestImport_ConfigsNeedANewRollcall(t *testing.T) {
-	memnet.Test(t, func(t *testing.T) {
-		theirs, ours := startPair(t)
-		sh := ours.shell(t)
-		for path, c := range map[string]struct {
-			status     int
-			body, want string
-		}{
-			"/api/v1/status":  {http.StatusOK, `{"featureLevel":7}`, "at feature level 7 and configurations need 8"},
-			"/api/v1/configs": {http.StatusNotFound, "404 page not found", "has no /api/v1/configs: upgrade"},
-		} {
-			old := ours.front(func(w http.ResponseWriter, r *http.Request) bool {
-				if r.URL.Path == path {
-					http.Error(w, c.body, c.status)
-				}
-				return r.URL.Path == path
-			})
-			for _, line := range []string{"import --configs ", "compare --configs ", "compare --switch-off "} {
-				sh.Fails(line+sourceURL(theirs.base)+" --addr "+old, cli.ExitFailure, c.want)
-			}
-			sh.Must("import " + sourceURL(theirs.base) + " --addr " + old)
-		}
-	})
-}
-
 func TestImport_FindsConfigsInNamespacesWithoutARecord(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		theirs, ours := startPair(t)

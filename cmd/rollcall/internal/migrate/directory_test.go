@@ -27,8 +27,7 @@ func TestSwitchOff_DirectoryUsersBlockUntilTheyAreFound(t *testing.T) {
 		sh.Must("import --configs --accounts " + through(withDirectory))
 		left := through(responding("/sign-in/roles", http.StatusNotFound, `{"error":{"code":"not_found","message":"no entry"}}`))
 		down := through(responding("/sign-in/roles", http.StatusServiceUnavailable, `{"error":{"code":"unavailable","message":"down"}}`))
-		held := through(responding("/status", http.StatusOK, `{"ready":true,"featureLevel":11}`))
-		for want, target := range map[string]string{"does not have": left, "not checked": down, "feature level 12": held} {
+		for want, target := range map[string]string{"does not have": left, "not checked": down} {
 			if f := detailsOf(verdictOf(sh, target).Findings.blocking()); !strings.Contains(f, want) {
 				t.Errorf("no %q in %q", want, f)
 			}
@@ -53,11 +52,8 @@ func TestSwitchOff_DirectoryUsersBlockOnlyWithoutLDAP(t *testing.T) {
 		var nacos listedAccounts
 		nacos.set(append(shopRows(), "users LDAP_Eve "+hashOf("x"), "roles LDAP_Eve sellers")...)
 		source := nacos.before(theirs)
-		older := " --addr " + ours.front(responding("/sign-in", http.StatusNotFound, `{"error":{"code":"not_found","message":"no such route"}}`))
-		for _, target := range []string{older, ""} {
-			if r := sh.Exec("import --configs --accounts " + source + target); r.Code != 1 || !strings.Contains(r.Stdout, "docs/ldap.md") {
-				t.Errorf("%+v", r)
-			}
+		if r := sh.Exec("import --configs --accounts " + source); r.Code != 1 || !strings.Contains(r.Stdout, "docs/ldap.md") {
+			t.Errorf("%+v", r)
 		}
 		source += " --addr " + ours.front(withDirectory)
 		sh.Must("import --accounts " + source)

@@ -20,10 +20,11 @@ func (m *migration) endImportWait(ctx context.Context, r *copied) error {
 	return m.EndImportWait(ctx, "")
 }
 
-// addImportWait blocks while the cluster waits. An older node never waits.
+// addImportWait blocks while the cluster waits.
 func (m *migration) addImportWait(ctx context.Context, v *verdict) {
 	var hold apiv1.ConfigHold
-	if err := m.API.Get(ctx, api.Path("configs", "hold"), nil, &hold); !api.IsNotFound(err) && v.checked("the pending import", err) && hold.AwaitsImport {
+	err := m.API.Get(ctx, api.Path("configs", "hold"), nil, &hold)
+	if v.checked("the pending import", err) && hold.AwaitsImport {
 		v.Findings = append(v.Findings, blocker("setting", "hold", "rollcall still waits for an import, so clients cannot publish",
 			"Once all configurations are imported, run rollcall configs hold --release."))
 	}

@@ -274,7 +274,7 @@ func (c *comparison) inForce(o overlay) overlay {
 
 // drainPins reports whether a key keeps its present override and edit, so that no drain ends or comes back.
 func (c *comparison) drainPins(k registry.InstanceKey) bool {
-	if c.Exact || c.live.globals.Level < command.LevelKeptDrains {
+	if c.Exact {
 		return false
 	}
 	_, saved := c.backup.persistent[k]

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/rollcall-io/rollcall/internal/registry"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 	"github.com/rollcall-io/rollcall/internal/webhook/outbox"
 )
@@ -21,7 +20,6 @@ type EndedFailovers struct {
 
 func (c *comparison) endedFailovers() {
 	ended := &c.Failovers
-	leavesOut := !c.Exact && c.live.globals.Level >= command.LevelCalls
 	for _, k := range keysOf(c.live.sources, nil) {
 		persistent, ephemeral := c.restoredServing(k)
 		sources := slices.DeleteFunc(slices.Collect(c.rules.Sources(k)), func(source registry.ServiceKey) bool { return !c.lends(source, k) })
@@ -32,7 +30,7 @@ func (c *comparison) endedFailovers() {
 			ended.Expiring = append(ended.Expiring, k)
 		case len(sources) == 0:
 			ended.Emptied = append(ended.Emptied, k)
-		case ephemeral && hasLiveSource && !leavesOut:
+		case ephemeral && hasLiveSource && c.Exact: // any other restore leaves these instances out
 			ended.Displaced = append(ended.Displaced, k)
 		}
 	}

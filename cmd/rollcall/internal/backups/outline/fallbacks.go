@@ -45,7 +45,7 @@ func (c *comparison) fallbacks() {
 // and also leaves out the instances of a service that only the backup's fallback lets borrow.
 func (c *comparison) keepsBorrowing(k registry.ServiceKey) bool {
 	source, borrows := c.live.sources[k]
-	if !borrows || c.Exact || c.live.stale[source.Namespace] || c.live.globals.Level < command.LevelCalls { // below it, the node may be of 1.2.0
+	if !borrows || c.Exact || c.live.stale[source.Namespace] {
 		return false
 	}
 	lender := c.live.services[source]

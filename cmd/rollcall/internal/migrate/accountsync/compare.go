@@ -27,7 +27,6 @@ const RemedyImport Remedy = "To copy passwords, roles and permissions, run rollc
 const (
 	remedyPassword   Remedy = "Set a password with rollcall accounts password USER, and give it to the user's applications."
 	remedyLDAP       Remedy = "Let rollcall sign people in through the same directory, as docs/ldap.md describes. If nobody needs the user, run rollcall import SOURCE --keep 'NAME'."
-	remedyLevel      Remedy = "To raise the feature level, upgrade all members and remove --max-feature-level."
 	remedyNotFound   Remedy = "Check ldap-user-base, ldap-user-attribute and ldap-user-filter. If the person has left, run rollcall import SOURCE --keep 'NAME'."
 	remedyNotChecked Remedy = "To see why the lookup in the directory fails, run rollcall accounts explain USER and rollcall doctor."
 	remedySettle     Remedy = "To settle a user or role, run rollcall import SOURCE with --take 'NAME' for Nacos' side or --keep 'NAME' for rollcall's."

@@ -3,13 +3,11 @@ package accountsync
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
 // doubt says why a directory user may be unable to log in. Its detail never varies, because --keep records it.
@@ -19,7 +17,6 @@ type doubt struct {
 }
 
 var (
-	belowLevel = doubt{fmt.Sprintf("cannot log in: sign-in through LDAP needs feature level %d", command.LevelSignIn), remedyLevel}
 	notFound   = doubt{"cannot log in: the directory does not have this name", remedyNotFound}
 	notChecked = doubt{"not checked: the lookup in the directory failed", remedyNotChecked}
 )
@@ -32,16 +29,10 @@ func (t *Target) lookUpPeople(ctx context.Context, c *api.Client, from *Source) 
 	if !t.directory || len(people) == 0 {
 		return nil
 	}
-	var status apiv1.Status
-	if err := c.Get(ctx, api.Path("status"), nil, &status); err != nil {
-		return err
-	}
 	t.doubts = map[string]doubt{}
 	down := false // so that an outage costs one timeout, and not one for each user
 	for _, name := range people {
-		if status.FeatureLevel < command.LevelSignIn {
-			t.doubts[name] = belowLevel
-		} else if down {
+		if down {
 			t.doubts[name] = notChecked
 		} else if err := c.FindInDirectory(ctx, name); api.IsNotFound(err) {
 			t.doubts[name] = notFound

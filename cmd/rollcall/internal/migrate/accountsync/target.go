@@ -2,7 +2,6 @@ package accountsync
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strings"
 
@@ -13,9 +12,6 @@ import (
 
 // ReasonPrefix begins the reason of each change that an import makes.
 const ReasonPrefix = "import from "
-
-// ErrOldNode says that a node can neither take nor compare password hashes.
-var ErrOldNode = errors.New("this rollcall node is too old to import or compare accounts: upgrade all members")
 
 // Target is rollcall's accounts.
 type Target struct {
@@ -53,9 +49,7 @@ func (r targetRole) held() bool { return len(r.users) > 0 || r.grouped }
 func ReadTarget(ctx context.Context, c *api.Client, from *Source) (*Target, error) {
 	// These come first, so that a password that is set meanwhile fails the step that would replace it.
 	fingerprints, err := api.List[apiv1.UserFingerprint](ctx, c, api.Path("users", "fingerprints"), nil)
-	if api.IsNotFound(err) {
-		return nil, ErrOldNode
-	} else if err != nil {
+	if err != nil {
 		return nil, err
 	}
 	users, err := api.List[apiv1.User](ctx, c, api.Path("users"), nil)
@@ -71,7 +65,7 @@ func ReadTarget(ctx context.Context, c *api.Client, from *Source) (*Target, erro
 		return nil, err
 	}
 	signIn, err := c.SignIn(ctx)
-	if err != nil && !api.IsNotFound(err) {
+	if err != nil {
 		return nil, err
 	}
 	t.directory = signIn.LDAP
@@ -111,8 +105,8 @@ func newTarget(users []apiv1.User, fingerprints []apiv1.UserFingerprint, roles [
 	return t
 }
 
-// findPlaceholders finds the users whom an import gave a random password, as it does with older nodes and did in
-// older releases. Only the audit log tells them from others, and it can have gaps, so a user with a role is not completed unasked.
+// findPlaceholders finds the users to whom the import of an early release gave a random password.
+// Only the audit log tells them from others, and it can have gaps, so a user with a role is not completed unasked.
 func (t *Target) findPlaceholders(ctx context.Context, c *api.Client, from *Source) error {
 	undecided := map[string]*targetUser{}
 	for name, u := range t.users {

@@ -2,7 +2,6 @@ package configsync
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"net/http"
@@ -17,9 +16,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-// configLevel is the feature level from which a cluster stores configurations.
-const configLevel = 8
-
 // Rollcall is the cluster that gets the configurations.
 type Rollcall struct {
 	API     *api.Client
@@ -28,18 +24,7 @@ type Rollcall struct {
 
 // Check fails if the cluster cannot take configurations.
 func (r Rollcall) Check(ctx context.Context) error {
-	var status apiv1.Status
-	if err := r.API.Get(ctx, api.Path("status"), nil, &status); err != nil {
-		return err
-	}
-	if status.FeatureLevel < configLevel {
-		return fmt.Errorf("rollcall is at feature level %d and configurations need %d: upgrade all nodes, and see rollcall status",
-			status.FeatureLevel, configLevel)
-	}
 	_, err := api.First[apiv1.ConfigSummary](ctx, r.API, api.Path("configs"), api.Query("namespace", LedgerNamespace), 1)
-	if api.Status(err) == http.StatusNotFound {
-		return fmt.Errorf("rollcall %s has no %s: upgrade all nodes", status.Version, api.Path("configs"))
-	}
 	return err
 }
 
@@ -70,13 +55,10 @@ func (r Rollcall) write(ctx context.Context, changes []apiv1.ConfigChange, reaso
 	if err := r.Limiter.Wait(ctx); err != nil {
 		return result, err
 	}
-	body := &apiv1.ConfigChanges{Changes: changes, Force: true} // Nacos never parses a content
+	// Nacos never parses a content, and may have namespaces with similar ids.
+	body := apiv1.ConfigChanges{Changes: changes, Force: true, Allow: []string{apiv1.WarnSimilarNamespace}}
 	request := api.Request{Method: http.MethodPost, Path: api.Path("configs", "changes"), Query: api.Query("reason", reason), Repeatable: true, Body: body}
 	err = r.API.Do(ctx, request, &result)
-	if e, ok := errors.AsType[*api.Error](err); ok && e.Field == "allow" { // Nacos has these ids, and older nodes do not know the field
-		body.Allow = []string{apiv1.WarnSimilarNamespace}
-		err = r.API.Do(ctx, request, &result)
-	}
 	return result, err
 }
 

@@ -14,15 +14,16 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/admin"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/backups"
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/catalog"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/certs"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/configs"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/diagnose"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/inspect"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/logstore"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/manifest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/members"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/traffic"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/webhooks"
 )
 
@@ -44,7 +45,7 @@ func commands() []*cobra.Command {
 		[]*cobra.Command{logstore.Command()},
 		members.Commands(),
 		[]*cobra.Command{newServe(), newDemo(), newBench(), newHealth(), newSecret(), newVersion()},
-		catalog.Commands(), admin.Commands(), diagnose.Commands(), manifest.Commands(), migrate.Commands(),
+		inspect.Commands(), traffic.Commands(), admin.Commands(), diagnose.Commands(), manifest.Commands(), migrate.Commands(),
 		[]*cobra.Command{configs.Command(), backups.Command(), certs.Command(), webhooks.Command()},
 	)
 }

@@ -3,16 +3,18 @@ package admin
 import (
 	"encoding/json"
 	"os"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 
 	"github.com/spf13/cobra"
 
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/catalog"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/contexts"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/inspect"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/traffic"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
@@ -21,7 +23,7 @@ import (
 
 func TestSettings(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		s, c := clitest.Live(t, func() []*cobra.Command { return append(Commands(), catalog.Commands()...) }, nil)
+		s, c := clitest.Live(t, func() []*cobra.Command { return slices.Concat(Commands(), inspect.Commands(), traffic.Commands()) }, nil)
 		s.Run("namespaces set prod --name Production", `namespaces set prod --description "Customer traffic" -o json`)
 		s.Show("namespaces")
 		s.Run("namespaces delete prod", "namespaces create test", "namespaces delete test -o json")

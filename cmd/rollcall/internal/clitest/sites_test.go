@@ -15,14 +15,15 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/admin"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/backups"
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/catalog"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/configs"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/contexts"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/diagnose"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/inspect"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/manifest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/bridge"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/traffic"
 	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/server"
@@ -31,7 +32,7 @@ import (
 const withoutBeats = " -m preserved.heart.beat.timeout=600000 -m preserved.ip.delete.timeout=900000"
 
 func commands() []*cobra.Command {
-	return slices.Concat(admin.Commands(), catalog.Commands(), diagnose.Commands(), manifest.Commands(), []*cobra.Command{configs.Command(), backups.Command()})
+	return slices.Concat(admin.Commands(), inspect.Commands(), traffic.Commands(), diagnose.Commands(), manifest.Commands(), []*cobra.Command{configs.Command(), backups.Command()})
 }
 
 // twoSites has pay in both sites and tax in west.

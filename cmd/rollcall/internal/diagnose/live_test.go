@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"archive/zip"
 	"bytes"
 	"cmp"
 	"errors"
@@ -9,21 +10,20 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	"github.com/spf13/cobra"
-
-	"archive/zip"
-
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+	"github.com/spf13/cobra"
 
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/catalog"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/inspect"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/traffic"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 	"github.com/rollcall-io/rollcall/raftnode/store"
@@ -127,7 +127,7 @@ func debugBundle(s *clitest.Shell) {
 }
 
 func TestVerify_NamesTheMemberAndTheServiceThatDiffer(t *testing.T) {
-	commands := func() []*cobra.Command { return append(Commands(), catalog.Commands()...) }
+	commands := func() []*cobra.Command { return slices.Concat(Commands(), inspect.Commands(), traffic.Commands()) }
 	memnet.Test(t, func(t *testing.T) {
 		s, c := clitest.Live(t, commands, nil)
 		s.Must("services set intact")

@@ -1,18 +1,22 @@
 package manifest
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/spf13/cobra"
 
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/catalog"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/inspect"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/traffic"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
 
-func commands() []*cobra.Command { return append(Commands(), catalog.Commands()...) }
+func commands() []*cobra.Command {
+	return slices.Concat(Commands(), inspect.Commands(), traffic.Commands())
+}
 
 func TestCommands(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {

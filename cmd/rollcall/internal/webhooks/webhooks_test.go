@@ -14,10 +14,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/catalog"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/configs"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/traffic"
 	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/internal/webhook"
@@ -70,7 +70,7 @@ func TestWebhooks_ReportEachKindAndShowTheirState(t *testing.T) {
 			{Name: "broken", Format: "slack", URLFile: file("broken", site.URL+"/T0KEN"), Events: []string{"config"}},
 			{Name: "chat", Format: "slack", URLFile: file("chat", site.URL+"/chat"), Events: []string{"config", "service"}, Namespaces: []string{"prod"}},
 		}
-		commands := func() []*cobra.Command { return append(catalog.Commands(), configs.Command(), Command()) }
+		commands := func() []*cobra.Command { return append(traffic.Commands(), configs.Command(), Command()) }
 		tweak := func(o *server.Options) { o.Webhooks.Hooks, o.ExternalURL = hooks, "https://rc.example.com" }
 		s, c := clitest.Live(t, commands, tweak)
 		await := func(kind string) {

@@ -15,7 +15,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/systemd"
 	"github.com/rollcall-io/rollcall/internal/limits/memlimit"
 	"github.com/rollcall-io/rollcall/internal/security/agefile"
 	"github.com/rollcall-io/rollcall/server"
@@ -233,7 +232,7 @@ func serve(ctx context.Context, opts server.Options, onceReady nodeStep) error {
 	}
 	err = node.Start(ctx)
 	if err == nil {
-		stopping := systemd.Notify(node.Started)
+		stopping := notifySystemd(node.Started)
 		group, running := errgroup.WithContext(ctx)
 		group.Go(func() error { return node.Wait(running) })
 		group.Go(func() error {

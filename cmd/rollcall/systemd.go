@@ -1,5 +1,4 @@
-// Package systemd tells the service manager how a node is doing, as sd_notify(3) describes.
-package systemd
+package main
 
 import (
 	"context"
@@ -10,16 +9,16 @@ import (
 	"github.com/coreos/go-systemd/v22/daemon"
 )
 
-// pollInterval is the time between two looks at the node.
-const pollInterval = 200 * time.Millisecond
+// systemdPoll is the time between two looks at the node.
+const systemdPoll = 200 * time.Millisecond
 
-// Notify reports READY once ready returns nil, and keeps the status line of `systemctl status`
-// up to date with the reason why it does not. It does not block, and does nothing without
+// notifySystemd reports READY, as sd_notify(3) describes, once ready returns nil. Until then it keeps the reason in the
+// status line of `systemctl status`. It does not block, and does nothing without
 // $NOTIFY_SOCKET. The returned function ends the reports, waits for that, and reports STOPPING.
-func Notify(ready func() error) (stopping func()) {
+func notifySystemd(ready func() error) (stopping func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var reporter sync.WaitGroup
-	reporter.Go(func() { report(ctx, ready) })
+	reporter.Go(func() { reportToSystemd(ctx, ready) })
 	return func() {
 		cancel()
 		reporter.Wait()
@@ -27,8 +26,8 @@ func Notify(ready func() error) (stopping func()) {
 	}
 }
 
-func report(ctx context.Context, ready func() error) {
-	ticker := time.NewTicker(pollInterval)
+func reportToSystemd(ctx context.Context, ready func() error) {
+	ticker := time.NewTicker(systemdPoll)
 	defer ticker.Stop()
 	for last := ""; ctx.Err() == nil; {
 		message := daemon.SdNotifyReady + "\nSTATUS=ready"

@@ -1,4 +1,4 @@
-package systemd
+package main
 
 import (
 	"crypto/rand"
@@ -11,7 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
-func TestNotify_ReadyComesWhenTheNodeIs(t *testing.T) {
+func TestNotifySystemd_ReadyComesWhenTheNodeIs(t *testing.T) {
 	socket := "@" + rand.Text()
 	manager, err := net.ListenPacket("unixgram", socket)
 	if err != nil {
@@ -28,7 +28,7 @@ func TestNotify_ReadyComesWhenTheNodeIs(t *testing.T) {
 		}
 	}
 	var ready atomic.Bool
-	stopping := Notify(func() error {
+	stopping := notifySystemd(func() error {
 		if ready.Load() {
 			return nil
 		}

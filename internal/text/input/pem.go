@@ -52,7 +52,7 @@ func CertPool(path string) (*x509.CertPool, error) {
 	return pool, nil
 }
 
-// KeyPair reads a chain of certificates and its key. Its errors name the files.
+// KeyPair reads a chain of certificates and its key.
 func KeyPair(certFile, keyFile string) (tls.Certificate, error) {
 	chain, err := PEM(certFile)
 	if err != nil {
@@ -64,7 +64,7 @@ func KeyPair(certFile, keyFile string) (tls.Certificate, error) {
 	}
 	pair, err := tls.X509KeyPair(chain, key)
 	if err != nil {
-		return pair, fmt.Errorf("%s and %s: %w; the key must have no passphrase, and its certificate must come first", certFile, keyFile, err)
+		return pair, fmt.Errorf("%w; the key must have no passphrase, and its certificate must come first", err)
 	}
 	return pair, nil
 }

@@ -77,7 +77,7 @@ func ReadAll(r io.Reader, limit int) ([]byte, error) {
 	return raw, err
 }
 
-// ReadFile is ReadAll of a file. Its errors name the file.
+// ReadFile reads a file of at most limit bytes. Its errors name the file.
 func ReadFile(path string, limit int) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
@@ -96,7 +96,7 @@ func Trim(text string) string {
 	return strings.TrimFunc(text, func(r rune) bool { return unicode.IsSpace(r) || r == '\ufeff' || r == '\u200b' })
 }
 
-// Word is Trim that also removes a pair of quotes, which an environment file of Docker or the
+// Word trims text and removes a pair of quotes, which an environment file of Docker or the
 // Windows command prompt passes on.
 func Word(text string) string {
 	text = Trim(text)

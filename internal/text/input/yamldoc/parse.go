@@ -29,8 +29,8 @@ const (
 )
 
 var (
-	// jsonStart does not match the usual flow style of YAML, such as {a: b}.
-	jsonStart = regexp.MustCompile(`^[\s\[{]*[\[{]\s*["\d]`)
+	// jsonStart does not match the usual flow style of YAML, such as {a: b}. The slash begins a comment.
+	jsonStart = regexp.MustCompile(`^[\s\[{]*[\[{]\s*["\d/]`)
 	// versionLine matches a directive that the parser refuses, although it reads such documents.
 	versionLine = regexp.MustCompile(`\A((?:[ \t]*(?:#.*)?\n)*)%YAML 1\.2\b`)
 )

@@ -14,7 +14,6 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/console"
 	"github.com/rollcall-io/rollcall/internal/text/input"
-	"github.com/rollcall-io/rollcall/raftnode/peerauth"
 	"github.com/rollcall-io/rollcall/server"
 )
 
@@ -71,15 +70,12 @@ func localAddress(o server.Options, bound string) string {
 }
 
 // settingWarnings lists what is valid and probably not meant.
-func settingWarnings(flags *pflag.FlagSet, o server.Options) (warnings []string) {
+func settingWarnings(flags *pflag.FlagSet) (warnings []string) {
 	flags.VisitAll(func(f *pflag.Flag) {
 		path := f.Value.String()
 		if meant, _ := input.ExpandPath(path); cli.IsPath(f) && meant != path {
 			warnings = append(warnings, fmt.Sprintf("--%s: %q exists under exactly this name, so it is not trimmed or expanded", f.Name, path))
 		}
 	})
-	if err := peerauth.CheckSpelling(o.ClusterSecretFile); err != nil {
-		warnings = append(warnings, err.Error())
-	}
 	return warnings
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/testkit/wait"
 )
 
-// Each restart must rejoin members of both versions; the earlier one takes the mark for a part of the secret.
+// Each restart must rejoin members of both versions; they must read the same secret.
 func TestUpgrade_SecretWithAByteOrderMark(t *testing.T) {
 	t.Parallel()
 	c, old := nodes.New(t, binary, 3), previousCommand(t)

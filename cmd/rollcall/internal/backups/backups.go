@@ -150,7 +150,7 @@ func verifyDownload(path string, from io.ReaderAt, size int64) (described, error
 	return described{File: path, Bytes: size, Manifest: file.Manifest}, nil
 }
 
-// done is Session.Done, but leaves the standard output alone if a backup went there.
+// done prints the result. It leaves the standard output alone if a backup went there.
 func done(s *cli.Session, wroteTo string, result any, format string, args ...any) error {
 	if isStandardOutput(wroteTo) {
 		s.Note(format, args...)

@@ -76,9 +76,12 @@ func Execute(ctx context.Context, root *cobra.Command, args []string, stdout, st
 
 // classify is the one table from errors to exit codes and general advice.
 func classify(err error) (code int, advice string) {
-	var coded interface{ ExitCode() int }
+	coded, hasCode := errors.AsType[interface {
+		error
+		ExitCode() int
+	}](err)
 	switch status := api.Status(err); {
-	case errors.As(err, &coded):
+	case hasCode:
 		return coded.ExitCode(), ""
 	case errors.Is(err, api.ErrOutcomeUnknown):
 		return ExitUnknown, ""

@@ -27,7 +27,7 @@ func isYes(answer string) bool {
 	return strings.EqualFold(answer, "y") || strings.EqualFold(answer, "yes")
 }
 
-// ConfirmAtTerminal is Confirm for a change that scripts make without --yes. It asks only somebody who can see the question and type.
+// ConfirmAtTerminal asks only somebody who can see the question and type, so that scripts need no --yes.
 func (s *Session) ConfirmAtTerminal(question string) error {
 	if !IsTerminal(s.Cmd.InOrStdin()) || !IsTerminal(s.Cmd.ErrOrStderr()) {
 		return nil
@@ -78,7 +78,7 @@ func (s *Session) Ask(prompt string) (string, error) {
 	return string(line), err
 }
 
-// AskSecret is Ask without echo.
+// AskSecret reads one line from standard input, without echo at a terminal.
 func (s *Session) AskSecret(prompt string) (string, error) {
 	in, ok := s.Cmd.InOrStdin().(*os.File)
 	if !ok || !IsTerminal(in) {

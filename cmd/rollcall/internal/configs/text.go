@@ -49,7 +49,7 @@ func fileName(path string) string {
 	return path
 }
 
-// readContent is readFile for a configuration.
+// readContent reads the text of a configuration from a file or from standard input.
 func (s session) readContent(ctx context.Context, path string) (string, error) {
 	raw, err := s.readFile(ctx, path, config.MaxContent)
 	if err != nil {

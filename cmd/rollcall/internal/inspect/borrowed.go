@@ -55,7 +55,7 @@ func listBorrowed(ctx context.Context, s *cli.Session, scope apiv1.ServiceKey, f
 	return ListInstances(ctx, s, filter)
 }
 
-// listWithBorrowed is listInstances for a view. Changes apply to own instances only.
+// listWithBorrowed reads own and borrowed instances, for a view. Changes apply to own instances only.
 func listWithBorrowed(ctx context.Context, s *cli.Session, scope apiv1.ServiceKey, filter url.Values) ([]apiv1.Instance, error) {
 	own, err := ListInstances(ctx, s, filter)
 	if err != nil {

@@ -92,7 +92,7 @@ namespace that exists now. A value that no instance has needs confirmation.`,
 	return cmd
 }
 
-// newUndrain is drain with --undo.
+// newUndrain makes the command that stands for drain --undo.
 func newUndrain() *cobra.Command {
 	cmd := newDrain()
 	cmd.Use, cmd.Short, cmd.Long = "undrain [SERVICE] [IP[:PORT]]", "End a drain, as drain --undo does", ""

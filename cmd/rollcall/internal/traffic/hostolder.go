@@ -61,7 +61,7 @@ func (d hostDrain) keys(ctx context.Context) (keys []apiv1.InstanceKey, err erro
 	return inspect.SortByInstance(keys, func(key apiv1.InstanceKey) apiv1.InstanceKey { return key }), err
 }
 
-// awaitEach is for such a node too.
+// awaitEach waits for one instance at a time, since a 1.4.0 node has no wait for a host.
 func (d hostDrain) awaitEach(ctx context.Context, plan *plans.Plan, items []apiv1.HostDrainItem) error {
 	var keys []apiv1.InstanceKey
 	for _, item := range items {

@@ -8,6 +8,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
@@ -49,7 +50,7 @@ func (d described) summary() string {
 	if d.Configs > 0 {
 		held += ", " + output.Count(d.Configs, "configuration")
 	}
-	size := output.Bytes(uint64(d.Bytes))
+	size := humanize.IBytes(uint64(d.Bytes))
 	if d.Encrypted {
 		size += " encrypted"
 	}
@@ -149,7 +150,7 @@ func verifyDownload(path string, from io.ReaderAt, size int64) (described, error
 	return described{File: path, Bytes: size, Manifest: file.Manifest}, nil
 }
 
-// done is Session.Done, but leaves the standard output alone if a backup went there.
+// done prints the result. It leaves the standard output alone if a backup went there.
 func done(s *cli.Session, wroteTo string, result any, format string, args ...any) error {
 	if isStandardOutput(wroteTo) {
 		s.Note(format, args...)

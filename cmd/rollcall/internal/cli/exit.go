@@ -76,9 +76,12 @@ func Execute(ctx context.Context, root *cobra.Command, args []string, stdout, st
 
 // classify is the one table from errors to exit codes and general advice.
 func classify(err error) (code int, advice string) {
-	var coded interface{ ExitCode() int }
+	coded, hasCode := errors.AsType[interface {
+		error
+		ExitCode() int
+	}](err)
 	switch status := api.Status(err); {
-	case errors.As(err, &coded):
+	case hasCode:
 		return coded.ExitCode(), ""
 	case errors.Is(err, api.ErrOutcomeUnknown):
 		return ExitUnknown, ""
@@ -86,6 +89,8 @@ func classify(err error) (code int, advice string) {
 		return ExitUnavailable, ""
 	case errors.Is(err, context.Canceled):
 		return ExitInterrupted, ""
+	case api.LacksRoute(err):
+		return ExitFailure, ""
 	case api.IsNotFound(err):
 		return ExitNotFound, ""
 	case status == http.StatusBadRequest || status == http.StatusUnprocessableEntity:

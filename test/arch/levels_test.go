@@ -25,6 +25,9 @@ var levelPlaces = map[string]string{
 	"internal/limits/usage/configs.go":   "a rule of Apply",
 	"internal/webhook/outbox/command.go": "a rule of Apply",
 
+	cliTree + "backups/outline/compare.go":        "asks for a backup's level",
+	cliTree + "backups/outline/fallbacks.go":      "asks for a backup's level",
+	cliTree + "backups/restore.go":                "asks for a backup's level",
 	"internal/backup/archive/manifest.go":         "asks for a backup's level",
 	"internal/backup/internal/standby/standby.go": "asks for a backup's level",
 

@@ -102,10 +102,9 @@ type AuditFeed struct {
 
 // AuditEnd says where the records of one member end.
 type AuditEnd struct {
-	Node       string    `json:"node"`
-	Oldest     time.Time `json:"oldest,omitzero" doc:"The oldest record that it keeps; absent if it has none."`
-	RecentOnly bool      `json:"-"` // never set
-	Error      string    `json:"error,omitempty" doc:"Why its older records were not read."`
+	Node   string    `json:"node"`
+	Oldest time.Time `json:"oldest,omitzero" doc:"The oldest record that it keeps; absent if it has none."`
+	Error  string    `json:"error,omitempty" doc:"Why its older records were not read."`
 }
 
 // WatchBatch is the answer to a long poll.

@@ -6,9 +6,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/fsm"
 	publishing "github.com/rollcall-io/rollcall/internal/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
@@ -39,15 +41,20 @@ func (l *stalledLink) Propose(ctx context.Context, c command.Command) (command.R
 
 var stalledKey = registry.NewServiceKey("", "", "orders")
 
+// withEvents makes an FSM a publishing.State.
+type withEvents struct{ *fsm.FSM }
+
+func (s withEvents) Events(q timeline.Query) []*timeline.Event { return s.Inspector().Events(q) }
+
 // stalledRegistration has the connection c1 register an instance over a stalled link.
 func stalledRegistration(t *testing.T, timeout time.Duration) (*cluster.Member, *publishing.Manager, stuckCommand) {
 	c := cluster.Start(t, 1, nil)
 	m := c.Members()[0]
-	c.Until("the newest feature level", func() bool { return m.Node.State().FeatureLevel() >= command.LevelClaims })
 	link := &stalledLink{Writer: m.Node.Raft(), first: make(chan struct{}, 1), stuck: make(chan stuckCommand, 1)}
 	link.first <- struct{}{}
 	o := publishing.DefaultOptions()
-	o.State, o.Writer, o.Node, o.Epoch = m.Node.State(), link, "elsewhere", 1
+	o.State, o.Writer, o.Node, o.Epoch = withEvents{m.Node.State()}, link, "elsewhere", 1
+	o.IndexAt, o.Lag = m.Node.Raft().IndexAt, m.Node.Raft().Lag
 	o.CommandTimeout, o.Hold = timeout, time.Minute
 	sessions := publishing.New(o)
 	done := make(chan error)

@@ -8,16 +8,17 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/backups"
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/catalog"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/configs"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/diagnose"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/inspect"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/members"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/traffic"
 )
 
 func commands() []*cobra.Command {
-	return slices.Concat(members.Commands(), catalog.Commands(), diagnose.Commands(), []*cobra.Command{backups.Command(), configs.Command()})
+	return slices.Concat(members.Commands(), inspect.Commands(), traffic.Commands(), diagnose.Commands(), []*cobra.Command{backups.Command(), configs.Command()})
 }
 
 // rollcall runs a command line, from any goroutine.

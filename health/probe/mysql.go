@@ -89,8 +89,7 @@ func text(v driver.Value) string {
 }
 
 func mysqlFailure(err error) (Outcome, string) {
-	var said *mysql.MySQLError
-	if errors.As(err, &said) {
+	if said, ok := errors.AsType[*mysql.MySQLError](err); ok {
 		return Refused, fmt.Sprintf("MySQL error %d", said.Number)
 	}
 	return failure(err)

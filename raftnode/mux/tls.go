@@ -25,8 +25,7 @@ func (e *tlsError) Unwrap() error { return e.err }
 
 // reason is the metric label.
 func (e *tlsError) reason() string {
-	var record tls.RecordHeaderError
-	if errors.As(e.err, &record) {
+	if _, ok := errors.AsType[tls.RecordHeaderError](e.err); ok {
 		return "not_tls"
 	}
 	return "certificate"

@@ -10,8 +10,7 @@ import (
 
 // AsError finds the registry's error in err; what is none has an unknown outcome.
 func AsError(err error) *registry.Error {
-	var e *registry.Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*registry.Error](err); ok {
 		return e
 	}
 	return registry.ErrUncertain.Because(err.Error())

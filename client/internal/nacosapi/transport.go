@@ -247,8 +247,7 @@ func unreadable(op string, r reply, err error) error {
 
 // withoutURL takes the address, whose query may be long, off an error of net/http.
 func withoutURL(err error) error {
-	var e *url.Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*url.Error](err); ok {
 		return e.Err
 	}
 	return err

@@ -14,11 +14,11 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/diagnose"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/inspect"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/members"
-	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/traffic"
+	trafficcmd "github.com/rollcall-io/rollcall/cmd/rollcall/internal/traffic"
 )
 
 func commands() []*cobra.Command {
-	return slices.Concat(members.Commands(), inspect.Commands(), traffic.Commands(), diagnose.Commands(), []*cobra.Command{backups.Command(), configs.Command()})
+	return slices.Concat(members.Commands(), inspect.Commands(), trafficcmd.Commands(), diagnose.Commands(), []*cobra.Command{backups.Command(), configs.Command()})
 }
 
 // rollcall runs a command line, from any goroutine.

@@ -30,6 +30,9 @@ var mayGoUnchecked = map[string]string{
 	"internal/grpcapi/options.go":                  "passes the service to the gate",
 	"internal/grpcapi/fuzzy/configs.go":            "follows all keys, and filters them for each watch",
 	"httpapi/audit/configs.go":                     "describes a write for the audit log",
+	"httpapi/audit/drafts.go":                      "describes a draft for the audit log",
+	"httpapi/audit/recorder.go":                    "declares the state's method",
+	"httpapi/native/native.go":                     "declares the state's method",
 	"httpapi/native/namespaces.go":                 "counts the keys that the caller may read",
 	"httpapi/native/accounts/permissions.go":       "reads only the ids of namespaces, for an administrator",
 }
@@ -51,6 +54,12 @@ func uncheckedIn(t *testing.T, source []byte) (used []string) {
 		names[local] = unchecked[imported]
 	}
 	for node := range ast.Preorder(file) {
+		if call, is := node.(*ast.CallExpr); is && len(call.Args) == 0 {
+			// A state's method returns all configurations, and its caller need not name their type.
+			if s, is := call.Fun.(*ast.SelectorExpr); is && s.Sel.Name == "Configs" {
+				used = append(used, "Configs()")
+			}
+		}
 		if s, is := node.(*ast.SelectorExpr); is {
 			if from, is := s.X.(*ast.Ident); is && slices.Contains(names[from.Name], s.Sel.Name) {
 				used = append(used, from.Name+"."+s.Sel.Name)
@@ -86,8 +95,8 @@ func TestHandlers_ReachConfigurationsOnlyThroughTheCaller(t *testing.T) {
 }
 
 func TestHandlers_ARenamedImportIsFound(t *testing.T) {
-	source := `package h; import c "` + module + `/internal/config"; var all *c.View; var one c.Key`
-	if used := uncheckedIn(t, []byte(source)); !slices.Equal(used, []string{"c.View"}) {
+	source := `package h; import c "` + module + `/internal/config"; var all *c.View; var one c.Key; var more = state.Configs()`
+	if used := uncheckedIn(t, []byte(source)); !slices.Equal(used, []string{"c.View", "Configs()"}) {
 		t.Errorf("found %v", used)
 	}
 }

@@ -65,7 +65,7 @@ func stalledRegistration(t *testing.T, timeout time.Duration) (*cluster.Member, 
 	gaveUp, cancel := context.WithCancel(t.Context())
 	cancel()
 	spec := registry.Spec{Address: registry.Address{Cluster: "DEFAULT", IP: "127.0.0.2", Port: 80}, Ephemeral: true}
-	if err := sessions.Publish(gaveUp, "c1", stalledKey, []registry.Spec{spec}); !errors.Is(err, registry.ErrTimeout) {
+	if err := sessions.Publish(gaveUp, "c1", publishing.Change{Service: stalledKey, Specs: []registry.Spec{spec}}); !errors.Is(err, registry.ErrTimeout) {
 		t.Fatal(err)
 	}
 	return m, sessions, <-link.stuck
@@ -74,7 +74,7 @@ func stalledRegistration(t *testing.T, timeout time.Duration) (*cluster.Member, 
 func TestSessions_ARegistrationThatTimedOutCannotFollowItsDeregistration(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		m, sessions, stuck := stalledRegistration(t, time.Second)
-		if err := sessions.Publish(t.Context(), "c1", stalledKey, nil); err != nil {
+		if err := sessions.Publish(t.Context(), "c1", publishing.Change{Service: stalledKey}); err != nil {
 			t.Fatal(err)
 		}
 		late := stuck.Command.(command.SessionPublish)

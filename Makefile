@@ -18,7 +18,7 @@ help: ## this list
 # protoc finds its plug-ins in PATH. `go tool` would ignore the build flags, and compile the standard library once more.
 generate: ## the protobuf code; needs protoc
 	go build -o bin/protoc/ google.golang.org/protobuf/cmd/protoc-gen-go google.golang.org/grpc/cmd/protoc-gen-go-grpc
-	PATH="$(CURDIR)/bin/protoc:$$PATH" go generate ./internal/...
+	PATH="$(CURDIR)/bin/protoc:$$PATH" go generate ./internal/codec/...
 
 release-check: ## the proofs below with fewer rounds; ONLY='drills s3-test'
 	scripts/release-check.sh $(ONLY)

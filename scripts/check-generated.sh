@@ -5,7 +5,9 @@ cd "$(dirname "$0")/.."
 command -v protoc >/dev/null || { echo "protoc is missing: apt-get install protobuf-compiler" >&2; exit 1; }
 copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT
-cp -R Makefile go.mod go.sum internal "$copy"
+mkdir "$copy/internal"
+cp Makefile go.mod go.sum "$copy"
+cp -R internal/codec "$copy/internal"
 make -s -C "$copy" generate
 # The header names the version of protoc, which differs between machines.
-diff -ru -I '^//.*protoc  *v[0-9]' internal "$copy/internal" || { echo "run make generate and commit the result" >&2; exit 1; }
+diff -ru -I '^//.*protoc  *v[0-9]' internal/codec "$copy/internal/codec" || { echo "run make generate and commit the result" >&2; exit 1; }

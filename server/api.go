@@ -20,7 +20,7 @@ import (
 	"github.com/rollcall-io/rollcall/server/internal/handover"
 )
 
-// newAPI builds the HTTP face.
+// newAPI builds the HTTP server.
 func (n *Node) newAPI(metrics *prometheus.Registry) (api *httpapi.Server, err error) {
 	apiOpts, writer := httpapi.DefaultOptions(), signin.Writer{Service: n.signIn, Next: n.httpWriter()}
 	apiOpts.Reader, apiOpts.Writer, apiOpts.Beater, apiOpts.Cluster = apiState{n.state}, writer, n.monitor, cluster{n.raft, n}

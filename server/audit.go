@@ -34,14 +34,6 @@ func (n *Node) openAudit() (err error) {
 	return nil
 }
 
-// grpcWriter is what the gRPC port commits its commands with.
-func (n *Node) grpcWriter() publish.Writer {
-	if n.recorder == nil {
-		return n.raft
-	}
-	return recordedWriter{n.raft, n.recorder}
-}
-
 // recordedWriter is a publish.Writer whose commands pass the recorder.
 type recordedWriter struct {
 	publish.Writer

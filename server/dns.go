@@ -6,7 +6,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/dnsapi"
 )
 
-// startDNS opens the DNS port and runs its face in the node's group, when it is asked for.
+// startDNS opens the DNS port and runs its server in the node's group, when it is asked for.
 func (n *Node) startDNS() error {
 	if n.opts.DNS.Addr == "" {
 		return nil

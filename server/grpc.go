@@ -10,6 +10,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/grpcapi"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/grpcport"
+	"github.com/rollcall-io/rollcall/internal/grpcapi/publish"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/push"
 	"github.com/rollcall-io/rollcall/internal/security/auth"
@@ -36,7 +37,7 @@ type neverBusy struct{}
 
 func (neverBusy) Busy() bool { return false }
 
-// newGRPC builds the gRPC face and what tells it of changes; both stay nil when it is off.
+// newGRPC builds the gRPC server and what tells it of changes; both stay nil when it is off.
 func (n *Node) newGRPC(metrics prometheus.Registerer) (err error) {
 	settings := n.opts.grpcSettings()
 	if settings.Address() == "" {
@@ -71,7 +72,15 @@ func (n *Node) newGRPC(metrics prometheus.Registerer) (err error) {
 	return err
 }
 
-// startGRPC opens the port and runs the face in the node's group, when there is one.
+// grpcWriter is what the gRPC port commits its commands with.
+func (n *Node) grpcWriter() publish.Writer {
+	if n.recorder == nil {
+		return n.raft
+	}
+	return recordedWriter{n.raft, n.recorder}
+}
+
+// startGRPC opens the port and runs its server in the node's group, when there is one.
 func (n *Node) startGRPC() error {
 	if n.grpc == nil {
 		return nil
@@ -109,5 +118,5 @@ func (n *Node) oversizedLists() (lists []apiv1.OversizedList) {
 	return lists
 }
 
-// GRPC is the gRPC face, nil when it is off.
+// GRPC is the gRPC server, nil when it is off.
 func (n *Node) GRPC() *grpcapi.Server { return n.grpc }

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -18,7 +19,7 @@ var (
 	notText      = regexp.MustCompile(`^(True|TRUE|False|FALSE|[-+]?(?i:0[box][\da-f_]+|(\d[\d_]*\.?|\.\d)[\d_]*(e[-+]?\d+)?|\.inf|\.nan))$`)
 	plainInteger = regexp.MustCompile(`^(0|-?[1-9]\d*)$`)
 	// emptyDocument matches a file whose first YAML document has only comments.
-	emptyDocument = regexp.MustCompile(`\A(\s|#.*\n)*---(\s|#.*\n)*(---|\.\.\.)`)
+	emptyDocument = regexp.MustCompile(`\A(\s|[#%].*\n)*---(\s|#.*\n)*(---|\.\.\.)`)
 )
 
 // isAmbiguousName is true for a directory such as 2026.10, which is 2026.1 as a number, and for an id such as 010, which is 8.
@@ -37,11 +38,31 @@ func checkDataDir(f *pflag.Flag, file settingsFile) error {
 		return fmt.Errorf("--data-dir: %q exists under exactly this name, but the node is in %q: write that path", dir, expanded)
 	}
 	fromFile := strings.HasPrefix(sourceOf(f), file.path+": ")
+	if other := asYAMLValue(dir); fromFile && holdsNode(other) {
+		return fmt.Errorf("%s: data-dir: there is no node in %q, but there is one in %q, which is how YAML can read that name: "+
+			"write ./%s, or ./%s for a new node", sourceOf(f), dir, other, other, dir)
+	}
 	if fromFile && emptyDocument.Match(file.text) && holdsNode(f.DefValue) {
 		return fmt.Errorf("%s: data-dir follows an empty YAML document, and the node is in the default %q, not in %q: "+
 			"name the directory that you mean, and remove the first ---", sourceOf(f), f.DefValue, dir)
 	}
 	return nil
+}
+
+// asYAMLValue is the name that results if a directory's is read as a number or a boolean. Otherwise it is the same name.
+// Somebody who is told to put 2026.10 in quotes may not know that the node has been using 2026.1.
+func asYAMLValue(dir string) string {
+	digits := strings.ReplaceAll(dir, "_", "")
+	if !notText.MatchString(digits) {
+		return dir
+	}
+	if integer, err := strconv.ParseInt(digits, 0, 64); err == nil {
+		return fmt.Sprint(integer)
+	}
+	if number, err := strconv.ParseFloat(digits, 64); err == nil {
+		return fmt.Sprint(number)
+	}
+	return strings.ToLower(dir)
 }
 
 // holdsNode also counts a directory whose identity is damaged.

@@ -17,8 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/system/coalesce"
 )
 
-// DefaultCapacity is how many services may wait in the change feed: what the original's
-// notifier queue holds.
+// DefaultCapacity is how many services may wait in the change feed. Nacos' notifier queue has the same size.
 const DefaultCapacity = 1 << 20
 
 // Listener is told of changes, one task at a time, by the notifier's goroutine. It may

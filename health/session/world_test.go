@@ -336,5 +336,3 @@ func (n *node) metric(name, label string) float64 {
 	n.t.Fatalf("no metric %s %s", name, label)
 	return 0
 }
-
-// Instance finds none: sessions publish no instances in this world.

@@ -35,7 +35,8 @@ func (c *call) Refused(s mistakes.Subject, err error) {
 // NeedsLogin implements configs.Witness.
 func (c *call) NeedsLogin() bool { return c.access != nil }
 
-// Rehearse implements configs.Witness. It passes a password or a signature unchecked.
+// Rehearse implements configs.Witness. It records what a caller who needs no login has used, so that doctor can name the
+// clients that --auth would refuse. It grants nothing, and skips a caller who shows a password or a signature.
 func (c *call) Rehearse(s mistakes.Subject) {
 	if shown := c.shown(); shown.Token != "" || shown == (mistakes.Shown{}) {
 		c.conn.State().Rehearsal.Note(s, shown.Token)

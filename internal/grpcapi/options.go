@@ -156,6 +156,7 @@ func (o Options) validate() error {
 	need(o.Leaving != nil && o.Condition != nil, "no Leaving or no Condition")
 	need(o.AwaitCurrent != nil && o.CutOff != nil, "no AwaitCurrent or no CutOff")
 	need(o.Anonymous != nil && o.Access != nil, "no Anonymous or no Access")
+	need(o.Publish.IndexAt != nil && o.Publish.Lag != nil, "no Publish.IndexAt or no Publish.Lag")
 	need(o.Listen != nil, "no Listen")
 	need(o.Logger != nil, "no Logger")
 	need(o.Node != "" && o.Epoch > 0, "Node and Epoch must be set")

@@ -26,7 +26,7 @@ import (
 
 // The test asks n1 for what only n2 and n3 know. They run the other version, and one of them leads.
 // No client can tell whether these topics were answered: silent, renewed, leader, past-index and address hints.
-// A leader that lacks the topic of quotas passes too, because the node then changes the quota itself.
+// A node of 1.4.0 also passes under a leader that lacks the topic of quotas, because it then changes the quota itself.
 func TestUpgrade_NodesAnswerTheQuestionsOfTheOtherVersion(t *testing.T) {
 	if !long() {
 		t.Skip("needs ROLLCALL_E2E=long")

@@ -31,12 +31,12 @@ type Accounts struct {
 	Authenticate func(r *request.Context, c auth.Credentials) (auth.Identity, error)
 }
 
-// Authority makes what accounts are kept and proven by. It is safe for concurrent use.
+// Authority makes what accounts are kept and authenticated by. It is safe for concurrent use.
 type Authority interface {
 	// Hash is the hash under which a password is kept. It waits for its turn until ctx ends
 	// at most. The error is an ErrInvalid for what can be no password.
 	Hash(ctx context.Context, password string) (string, error)
-	// Issue is a token for a caller that was proven, and whether he is an administrator. The
+	// Issue is a token for a caller that was authenticated, and whether it is an administrator. The
 	// error is a refusal when that holds no longer.
 	Issue(id auth.Identity) (token string, admin bool, err error)
 	// TokenTTL is how long a token is good.

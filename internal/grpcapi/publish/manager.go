@@ -79,7 +79,7 @@ func (m *Manager) Close(id string, keeps bool) {
 	m.gone[id] = &ended{session: s, keeps: keeps || s.expectedBack.Load()}
 	m.mu.Unlock()
 	if s.end() {
-		m.settled(s)
+		m.afterLastCommand(s)
 	}
 }
 
@@ -101,8 +101,8 @@ func (m *Manager) LogEnd(id, reason string) {
 	}
 }
 
-// settled is called when a connection has ended and none of its commands is in flight.
-func (m *Manager) settled(s *session) {
+// afterLastCommand is called when a connection has ended and none of its commands is in flight.
+func (m *Manager) afterLastCommand(s *session) {
 	present := s.present()
 	m.mu.Lock()
 	e := m.gone[s.info.ID]

@@ -55,13 +55,13 @@ func (s *session) attempt(call context.Context, timeout time.Duration, most int)
 	for i := range parts {
 		if before, had := s.accepted(&parts[i]); had {
 			refused, kept = append(refused, parts[i]), append(kept, before)
-		} else if s.settle(&parts[i]) {
+		} else if s.recordOutcome(&parts[i]) {
 			again++
 		}
 	}
 	s.keepAccepted(call, refused, kept, timeout)
 	for i := range refused {
-		if s.settle(&refused[i]) {
+		if s.recordOutcome(&refused[i]) {
 			again++
 		}
 	}
@@ -79,7 +79,7 @@ func (s *session) rest() bool {
 	s.running = !idle
 	s.mu.Unlock()
 	if ended {
-		s.m.settled(s)
+		s.m.afterLastCommand(s)
 	}
 	if idle {
 		s.m.reconcilers.Done()
@@ -87,9 +87,9 @@ func (s *session) rest() bool {
 	return idle
 }
 
-// settle notes the outcome of a part and tells those who wait; again tells that it is
+// recordOutcome notes the outcome of a part and tells those who wait; again tells that it is
 // to be tried once more.
-func (s *session) settle(p *part) (again bool) {
+func (s *session) recordOutcome(p *part) (again bool) {
 	w, change, version, err := p.w, &p.change, p.version, p.err
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -103,7 +103,7 @@ func (s *session) settle(p *part) (again bool) {
 		}
 		w.lowDisk = false
 		w.committed = s.shared(w.key, change.Specs)
-		s.settled(w, version, nil)
+		s.finishVersion(w, version, nil)
 	case errors.Is(err, registry.ErrSessionClosed):
 		s.answer(w, w.version, err)
 		s.m.SessionClosed(s.info.ID)
@@ -112,7 +112,7 @@ func (s *session) settle(p *part) (again bool) {
 		if version == w.refill {
 			s.refillAfter = time.Now().Add(refillPause).UnixNano()
 		}
-		s.settled(w, version, err)
+		s.finishVersion(w, version, err)
 	default:
 		if w.lowDisk = errors.Is(err, registry.ErrDiskFull); !w.lowDisk {
 			s.lowDisk = lowDisk{}
@@ -125,8 +125,8 @@ func (s *session) settle(p *part) (again bool) {
 	return false
 }
 
-// settled ends a version and goes on with the next. It needs mu.
-func (s *session) settled(w *want, version uint64, err error) {
+// finishVersion ends a version and goes on with the next. It needs mu.
+func (s *session) finishVersion(w *want, version uint64, err error) {
 	w.settled = version
 	s.answer(w, version, err)
 	if w.version != version {

@@ -25,7 +25,7 @@ type Connection struct {
 type ConnectionQuery struct {
 	// ID selects one connection.
 	ID string
-	// ClientIP selects the connections whose clients report that address. Nodes up to 1.1.0 ignore it and return all.
+	// ClientIP selects the connections whose clients report that address.
 	ClientIP string `json:",omitempty"`
 	// Local leaves the other nodes out.
 	Local bool

@@ -20,10 +20,10 @@ func PEM(path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	const hint = "convert DER or PKCS #12 to PEM with openssl, and a Java key store with keytool first"
-	text, err := Text(raw)
+	// The text between blocks need not be UTF-8: openssl writes a key's alias there in Latin-1.
+	text, err := normalize(raw)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w; %s", path, err, hint)
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	blocks := 0
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
@@ -34,7 +34,8 @@ func PEM(path string) ([]byte, error) {
 		return nil, fmt.Errorf("%s: has a damaged PEM block: each -----BEGIN and -----END needs a line of its own, without indentation", path)
 	}
 	if blocks == 0 {
-		return nil, fmt.Errorf("%s: holds no PEM certificate or key", path)
+		return nil, fmt.Errorf("%s: holds no PEM certificate or key in UTF-8: "+
+			"convert DER or PKCS #12 to PEM with openssl, and a Java key store with keytool first", path)
 	}
 	return text, nil
 }

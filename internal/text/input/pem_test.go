@@ -36,6 +36,7 @@ func TestKeyPair_ReadsWhatEditorsSave(t *testing.T) {
 	cert, key := newPair(t)
 	issuer, _ := newPair(t)
 	chains := append(saved(cert+issuer), Mark+cert+Mark+issuer, strings.ReplaceAll(cert+issuer, "\n", "\r"),
+		"friendlyName: M\xfcller\n"+cert+issuer,
 		"subject=Müller\n"+cert+"# -----BEGIN CERTIFICATE-----\n"+issuer, strings.ReplaceAll(cert+issuer, "\n", " \n"))
 	for i, chain := range chains {
 		keys := saved(key)
@@ -55,7 +56,6 @@ func TestKeyPair_NamesTheCause(t *testing.T) {
 		{"\x30\x10\x02\x01\x03\x30\x0b\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x07\x01", key, "PKCS #12"},
 		{string(der.Bytes), key, "DER"},
 		{"\xfe\xed\xfe\xed\x00\x00\x00\x02", key, "Java key store"},
-		{"subject=M\xfcller\n" + cert, key, "line 1: is not UTF-8"},
 		{strings.TrimSpace(cert) + issuer, key, "damaged PEM block"},
 		{cert + "  " + strings.ReplaceAll(issuer, "\n", "\n  "), key, "damaged PEM block"},
 		{cert + issuer[:100], key, "damaged PEM block"},

@@ -42,16 +42,10 @@ func (l lossless) Transform(dst, src []byte, atEOF bool) (written, read int, err
 // Text returns raw as UTF-8 with LF line ends and without byte order marks at the start of
 // lines, where joining files leaves them. It reads UTF-8, and UTF-16 with a mark.
 func Text(raw []byte) ([]byte, error) {
-	text, _, err := transform.Bytes(Decoder(), raw)
+	text, err := normalize(raw)
 	if err != nil {
 		return nil, err
 	}
-	for _, r := range [][2]string{{"\r\r\n", "\n"}, {"\r\n", "\n"}, {"\r", "\n"}, {"\n" + Mark, "\n"}} {
-		if bytes.Contains(text, []byte(r[0])) {
-			text = bytes.ReplaceAll(text, []byte(r[0]), []byte(r[1]))
-		}
-	}
-	text = bytes.TrimLeft(text, Mark)
 	number := 0
 	for line := range bytes.Lines(text) {
 		number++
@@ -63,6 +57,20 @@ func Text(raw []byte) ([]byte, error) {
 		}
 	}
 	return text, nil
+}
+
+// normalize converts UTF-16, line ends and marks, and leaves other bytes unchecked.
+func normalize(raw []byte) ([]byte, error) {
+	text, _, err := transform.Bytes(Decoder(), raw)
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range [][2]string{{"\r\r\n", "\n"}, {"\r\n", "\n"}, {"\r", "\n"}, {"\n" + Mark, "\n"}} {
+		if bytes.Contains(text, []byte(r[0])) {
+			text = bytes.ReplaceAll(text, []byte(r[0]), []byte(r[1]))
+		}
+	}
+	return bytes.TrimLeft(text, Mark), nil
 }
 
 // ErrTooLarge says that input is beyond the limit of ReadAll or ReadFile.

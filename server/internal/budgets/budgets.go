@@ -73,8 +73,7 @@ func (m *Members) Run(ctx context.Context) error {
 }
 
 // Refresh asks the members, and gives the smallest budget to the gate and the caller. A member that is
-// down keeps the budget that it had: it must be able to load the state when it is back. One of an
-// older version has none.
+// down keeps the budget that it had: it must be able to load the state when it is back.
 func (m *Members) Refresh(ctx context.Context) admission.Budget {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()

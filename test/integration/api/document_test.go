@@ -29,8 +29,12 @@ func TestDocument_CommittedEqualsServed(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if committed, err := os.ReadFile(documentFile); err != nil || string(committed) != served.Body+"\n" {
-			t.Fatalf("docs/openapi.json is out of date (%v): scripts/test.sh ./test/integration/api -run TestDocument -update", err)
+		committed, err := os.ReadFile(documentFile)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if string(committed) != served.Body+"\n" {
+			t.Fatal("docs/openapi.json is out of date. Run `scripts/test.sh ./test/integration/api -run TestDocument -update`, and check it with `git diff`.")
 		}
 	})
 }

@@ -122,7 +122,8 @@ func (c *client) send(r call) cluster.Answer {
 	}
 	if path, _, _ := strings.Cut(r.target, "?"); prefix != "" {
 		if err := conforms(r.method, path, a); err != nil {
-			c.t.Fatalf("%.300v: %d %.500s\ndoes not match the document: %v", r, a.Status, a.Body, err)
+			c.t.Fatalf("%.300v: %d %.500s\ndoes not match the document: %v\n"+
+				"If the change is meant, run: scripts/test.sh ./test/integration/api -run TestDocument -update", r, a.Status, a.Body, err)
 		}
 		if a.Status == http.StatusOK {
 			c.served[r.method+" "+path] = true

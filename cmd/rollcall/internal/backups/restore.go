@@ -41,10 +41,10 @@ func restoreCommand() *cobra.Command {
 The cluster keeps its id and members, the ephemeral instances of running clients with their overrides,
 and Dubbo's mappings. The backup's ephemeral instances go only to services without a healthy instance
 whose fallback has no available instance.
-From feature level 17 on, no drain ends and no ended one comes back, except that a deleted persistent
+No drain ends and no ended one comes back, except that a deleted persistent
 instance returns with its updates through the Nacos API, also one that disables it.
---exact replaces all of these too, as every restore does below feature level 9: it ends the drains
-that the backup lacks, and brings back those that have ended since.
+--exact replaces all of these too. It ends the drains that the backup lacks,
+and brings back those that have ended since.
 
 A v1 or v2 hook that sets "enabled" on a persistent instance registered over HTTP changes the
 registration. That is no drain, so every restore undoes it; use "rollcall drain" instead.
@@ -160,9 +160,6 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 	}, &result)
 	if err != nil {
 		return err
-	}
-	if result.KeptLive && r.exact {
-		return cli.Exitf(cli.ExitDiffers, "restored %s, but not exactly, because the feature level rose meanwhile: run the command again", b.File)
 	}
 	if result.KeptLive {
 		s.Note("the cluster kept the instances of running clients and Dubbo's mappings")

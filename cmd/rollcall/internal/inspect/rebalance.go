@@ -73,7 +73,7 @@ func startRebalance(ctx context.Context, s *cli.Session, plan apiv1.RebalancePla
 	err = s.API.Do(ctx, rebalanceRequest(http.MethodPost, "rate", strconv.Itoa(plan.Rate), "tolerance", fmt.Sprint(plan.Tolerance),
 		"force", strconv.FormatBool(plan.Force), "nodes", strings.Join(plan.Nodes, ","), "reason", s.Reason()), &run)
 	if len(run.LeftOut) > 0 {
-		s.Note("Left out, because they are down, take no gRPC connections or run an older version: %s", strings.Join(run.LeftOut, ", "))
+		s.Note("Left out, because they are down or take no gRPC connections: %s", strings.Join(run.LeftOut, ", "))
 	}
 	return run, err
 }

@@ -36,7 +36,7 @@ func (v *veil) note(s *cli.Session) {
 	}
 }
 
-// Overridden is the function of that name, with masked metadata.
+// overridden describes an override's values beside the client's own, with masked metadata.
 func (v *veil) overridden(o apiv1.OverrideValues, own *apiv1.Values) string {
 	o.Metadata = v.over(o.Metadata)
 	if own == nil {

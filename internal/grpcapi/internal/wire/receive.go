@@ -67,7 +67,7 @@ func (r *receiver) open(ctx context.Context, s *service) error {
 		return errVersion
 	}
 	if r.Refused = r.reserveStream(ctx); r.Refused == nil {
-		r.leaveSeat()
+		r.leaveSlot()
 	} else if r.slot == nil {
 		if r.slot = r.peer.spare.take(1); r.slot == nil {
 			return status.Error(codes.Unavailable, r.Refused.Error())
@@ -100,7 +100,7 @@ func (r *receiver) stepAside() {
 	}
 }
 
-func (r *receiver) leaveSeat() {
+func (r *receiver) leaveSlot() {
 	r.slot.leave()
 	r.slot = nil
 }
@@ -109,7 +109,7 @@ func (r *receiver) leaveSeat() {
 func (r *receiver) release() {
 	r.stopTimer()
 	r.Memory.Release()
-	r.leaveSeat()
+	r.leaveSlot()
 }
 
 // limitTime ends the stream if it holds a spare slot or a part of the pool for too long.

@@ -7,13 +7,13 @@ import (
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 )
 
-// gRPC frees no message of a closed connection, and the spareSlots belong to the whole port.
-func TestUnsentResponse_LeavesItsSeatWhenTheConnectionCloses(t *testing.T) {
+// gRPC frees no message of a closed connection, and the spare slots belong to the whole port.
+func TestUnsentResponse_LeavesItsSlotWhenTheConnectionCloses(t *testing.T) {
 	var overflow spareSlots
 	peer := NewPeer(inflight.NewPort(nil).Connect("127.0.0.2"))
 	loan := peer.Loan()
 	new(outgoing).lend(peer, &payload.Payload{Type: "ErrorResponse"}, &loan, overflow.take(maxOverflow))
 	if peer.Close(); overflow.taken.Load() != 0 {
-		t.Errorf("%d spareSlots stay taken", overflow.taken.Load())
+		t.Errorf("%d spare slots stay taken", overflow.taken.Load())
 	}
 }

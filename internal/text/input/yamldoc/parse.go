@@ -149,6 +149,9 @@ func refuseJoinedPairs(braces Value) error {
 		key, value := pair[0], pair[1]
 		name, _, hasColon := strings.Cut(key.text, ":")
 		if hasColon && key.plain && value.Null() && value.text == "" {
+			if strings.HasSuffix(key.text, ":") {
+				return fmt.Errorf("line %d: put a value that ends with a colon in quotes, such as an IPv6 address", key.Line())
+			}
 			return fmt.Errorf("line %d: put a space after the colon of %.80q, or put the whole key in quotes", key.Line(), name)
 		}
 	}

@@ -54,6 +54,7 @@ func TestParse_RefusalsNameTheLine(t *testing.T) {
 		"a:\u00a01\nb: 2":            "no-break",
 		"```yaml\na: 1\n```":         "Markdown",
 		"a: 1\nb: {zone:eu}":         `line 2: put a space after the colon of "zone"`,
+		"a: [2001:db8::, b]":         "ends with a colon in quotes",
 		"{a: 1, port:80 }":           "put a space after the colon",
 		"{a: 2001:db8::}":            "line 1: ",
 		"{a: 2001:db8::, b: c}":      "line 1: ",

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	slapdEntries = "../../../../internal/security/signin/signintest/people.ldif"
+	slapdEntries = "../../../../internal/testkit/signintest/people.ldif"
 	slapdConfig  = `include /etc/ldap/schema/core.schema
 include /etc/ldap/schema/cosine.schema
 include /etc/ldap/schema/inetorgperson.schema

@@ -332,7 +332,7 @@ const patterns: [RegExp, string][] = [
     /^This service does not exist: check.*/,
     '该服务不存在：请检查名称、分组和命名空间。开启了空列表保护的客户端可能仍在调用原有的实例。',
   ],
-  [/^the clients of (.+) are not known: .*/, '无法得知 $1 上的客户端：节点无响应，或其版本不支持上报'],
+  [/^the clients of (.+) are not known: .*/, '无法得知 $1 上的客户端：节点无响应'],
   [/^the clients could not be counted$/, '无法统计客户端'],
   [/^(\S+) has more clients than it can report$/, '$1 的客户端过多，无法全部上报'],
   [/^(\S+) is not ready, so its lists may be old$/, '$1 未就绪，其列表可能已过时'],
@@ -353,7 +353,6 @@ const patterns: [RegExp, string][] = [
     '$1 在最近 $2 内的消费者过多，无法全部记录',
   ],
   [/^(\S+) has more of these consumers than it can list$/, '$1 上的此类消费者过多，无法全部列出'],
-  [/^(\S+) runs (.+), which cannot tell wh.* its consumers .*/, '$1 运行的版本（$2）无法得知消费者缓存的列表，请升级'],
   [/^(\S+) has not applied the change yet$/, '$1 尚未应用此变更'],
   [/^configurations are left out: /, '未包含配置：'],
   [

@@ -22,9 +22,12 @@ var (
 	emptyDocument = regexp.MustCompile(`\A(\s|[#%].*\n)*---(\s|#.*\n)*(---|\.\.\.)`)
 )
 
-// isAmbiguousName is true for a directory such as 2026.10, which is 2026.1 as a number, and for an id such as 010, which is 8.
+// isAmbiguousName is true for a list, for a directory such as 2026.10, which is 2026.1 as a number, and for an id such as 010, which is 8.
 func isAmbiguousName(s setting) bool {
 	isName := s.key == "data-dir" || s.key == "node-id"
+	if _, isList := s.value.Items(); isList {
+		return isName
+	}
 	return isName && s.value.Unquoted() && notText.MatchString(s.text) && !plainInteger.MatchString(s.text)
 }
 

@@ -3,6 +3,7 @@
 package e2e
 
 import (
+	"os/exec"
 	"regexp"
 	"slices"
 	"testing"
@@ -37,6 +38,10 @@ func TestUpgrade_DoctorComparesTheSettingsOfBothVersions(t *testing.T) {
 		code, report := c.Run(wait.Patience, "doctor", "--addr", n.HTTP)
 		if code != 0 || !slices.Equal(difference.FindAllString(report, -1), want) {
 			t.Errorf("through %s, doctor exits with %d; want 0 and only %q:\n%s", n.ID, code, want, report)
+		}
+		old, err := exec.CommandContext(t.Context(), *previous, "doctor", "--addr", n.HTTP).CombinedOutput()
+		if err != nil {
+			t.Errorf("through %s, the earlier version's doctor fails: %v\n%s", n.ID, err, old)
 		}
 	}
 }

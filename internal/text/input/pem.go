@@ -3,6 +3,7 @@ package input
 import (
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/asn1"
 	"encoding/pem"
 	"fmt"
 	"regexp"
@@ -11,8 +12,8 @@ import (
 // maxPEM bounds a PEM file, in bytes. A bundle of all public roots takes a fiftieth.
 const maxPEM = 16 << 20
 
-// blockStart matches the first line of a block, also a misplaced one, unless it is a comment.
-var blockStart = regexp.MustCompile(`(?m)^[^#\n]*-----BEGIN `)
+// blockEdge matches the first or last line of a block, also a misplaced one, unless it is a comment.
+var blockEdge = regexp.MustCompile(`(?m)^[^#\n]*-----(BEGIN|END) `)
 
 // PEM returns the text of a PEM file that has at least one block, and none that is damaged. Its errors name the file.
 func PEM(path string) ([]byte, error) {
@@ -25,13 +26,17 @@ func PEM(path string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
+	// pem.Decode passes over a damaged block, so a bundle would lose a certificate unnoticed.
 	blocks := 0
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
 		blocks++
+		if _, err := asn1.Unmarshal(block.Bytes, new(asn1.RawValue)); err != nil && block.Type == "CERTIFICATE" {
+			return nil, fmt.Errorf("%s: has a damaged PEM block: number %d is incomplete, as if a line were missing", path, blocks)
+		}
 	}
-	// pem.Decode passes over a damaged block, so a bundle would lose a certificate unnoticed.
-	if blocks < len(blockStart.FindAllIndex(text, -1)) {
-		return nil, fmt.Errorf("%s: has a damaged PEM block: each -----BEGIN and -----END needs a line of its own, without indentation", path)
+	if 2*blocks < len(blockEdge.FindAllIndex(text, -1)) {
+		return nil, fmt.Errorf("%s: has a damaged PEM block: each needs a -----BEGIN and an -----END line without indentation, "+
+			"and only base64 between them", path)
 	}
 	if blocks == 0 {
 		return nil, fmt.Errorf("%s: holds no PEM certificate or key in UTF-8: "+
@@ -65,7 +70,7 @@ func KeyPair(certFile, keyFile string) (tls.Certificate, error) {
 	}
 	pair, err := tls.X509KeyPair(chain, key)
 	if err != nil {
-		return pair, fmt.Errorf("%w; the key must have no passphrase, and its certificate must come first", err)
+		return pair, fmt.Errorf("the key must have no passphrase (openssl pkey removes one), and its certificate must come first: %w", err)
 	}
 	return pair, nil
 }

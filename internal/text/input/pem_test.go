@@ -8,6 +8,7 @@ import (
 	"math/big"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -58,6 +59,8 @@ func TestKeyPair_NamesTheCause(t *testing.T) {
 		{"\xfe\xed\xfe\xed\x00\x00\x00\x02", key, "Java key store"},
 		{strings.TrimSpace(cert) + issuer, key, "damaged PEM block"},
 		{cert + "  " + strings.ReplaceAll(issuer, "\n", "\n  "), key, "damaged PEM block"},
+		{cert + strings.Join(slices.Delete(strings.SplitAfter(issuer, "\n"), 2, 3), ""), key, "number 2 is incomplete"},
+		{cert + issuer[1:], key, "damaged PEM block"},
 		{cert + issuer[:100], key, "damaged PEM block"},
 		{issuer + cert, key, "must come first"},
 		{cert, otherKey, "does not match"},

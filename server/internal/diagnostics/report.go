@@ -1,12 +1,14 @@
 package diagnostics
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net"
 	"runtime/pprof"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -54,6 +56,8 @@ func (n Node) report(ctx context.Context, details bool) apiv1.NodeDiagnostics {
 	}
 	if details {
 		r.Details = n.details(families)
+		// The doctor of 1.4.0 would take a missing --auth for a difference from false, and fail during a rolling upgrade.
+		r.Details.Settings["auth"] = cmp.Or(r.Details.Settings["auth"], strconv.FormatBool(r.Auth))
 	}
 	return r
 }

@@ -45,10 +45,14 @@ func Parse(raw []byte) (Value, error) {
 		return parseYAML(string(text))
 	}
 	root, notJSON := parseJSON(text)
-	if notJSON != nil && len(text) <= maxAlmostJSON {
-		if root, err := parseYAML(string(text)); err == nil {
-			return root, nil
-		}
+	if notJSON == nil {
+		return root, nil
+	}
+	if len(text) > maxAlmostJSON {
+		return root, fmt.Errorf("%w; JSON of this size can have no comments, last commas or single quotes", notJSON)
+	}
+	if root, err := parseYAML(string(text)); err == nil {
+		return root, nil
 	}
 	return root, notJSON
 }

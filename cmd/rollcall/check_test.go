@@ -105,7 +105,7 @@ func TestCheck_ANameThatYAMLReadsAsANumberNeedsQuotes(t *testing.T) {
 		}
 		checkCase{file: key + ": 010", args: []string{"--" + key, "010"}, says: []string{key + " 010 flag"}}.run(t)
 	}
-	checkCase{file: "data-dir: [a]", code: 2, says: []string{"in quotes"}}.run(t)
+	checkCase{file: "data-dir: [a]", code: 2, says: []string{"not a list"}}.run(t)
 	checkCase{file: `{"data-dir": 2026.10}`, code: 2, says: []string{"in quotes"}}.run(t)
 }
 

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"regexp"
 	"strconv"
 	"strings"
@@ -22,13 +23,16 @@ var (
 	emptyDocument = regexp.MustCompile(`\A(\s|[#%].*\n)*---(\s|#.*\n)*(---|\.\.\.)`)
 )
 
-// isAmbiguousName is true for a list, for a directory such as 2026.10, which is 2026.1 as a number, and for an id such as 010, which is 8.
+func isName(s setting) bool { return s.key == "data-dir" || s.key == "node-id" }
+
+func isListAsName(s setting) bool {
+	_, isList := s.value.Items()
+	return isList && isName(s)
+}
+
+// isAmbiguousName is true for a directory such as 2026.10, which is 2026.1 as a number, and for an id such as 010, which is 8.
 func isAmbiguousName(s setting) bool {
-	isName := s.key == "data-dir" || s.key == "node-id"
-	if _, isList := s.value.Items(); isList {
-		return isName
-	}
-	return isName && s.value.Unquoted() && notText.MatchString(s.text) && !plainInteger.MatchString(s.text)
+	return isName(s) && s.value.Unquoted() && notText.MatchString(s.text) && !plainInteger.MatchString(s.text)
 }
 
 // checkDataDir refuses a directory without a node if another reading of the setting names one with a node.
@@ -70,6 +74,9 @@ func asYAMLValue(dir string) string {
 
 // holdsNode also counts a directory whose identity is damaged.
 func holdsNode(dir string) bool {
+	if info, err := os.Stat(dir); err == nil && !info.IsDir() {
+		return false
+	}
 	_, found, err := identity.Load(dir)
 	return found || err != nil
 }

@@ -89,6 +89,8 @@ func fillIn(flags *pflag.FlagSet, configFile string) (err error) {
 			}
 			f.Changed = true
 			annotate(f, sourceKey, file.place(s))
+		case isListAsName(s):
+			bad = append(bad, fmt.Errorf("%s: %s: must be one name, not a list: write the one that the node has been using", file.place(s), s.key))
 		case isAmbiguousName(s):
 			bad = append(bad, fmt.Errorf("%s: %s: YAML does not read %.80s as text, so it can mean another name: "+
 				"look up the one that the node has been using, and put it in quotes", file.place(s), s.key, s.text))

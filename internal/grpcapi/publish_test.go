@@ -70,7 +70,7 @@ func TestPublish_WhatIsThereNeedsNoCommand(t *testing.T) {
 }
 
 // Go registers twice within milliseconds when it starts.
-func TestPublish_TheSameWishTwiceAtOnceIsOneCommand(t *testing.T) {
+func TestPublish_TheSameSetTwiceAtOnceIsOneCommand(t *testing.T) {
 	w := start(t, nil)
 	begun, release := make(chan struct{}, 10), make(chan struct{})
 	w.set(func() {
@@ -133,7 +133,7 @@ func TestPublish_AFailureForNowIsToldLateAndMadeGoodLater(t *testing.T) {
 	})
 }
 
-func TestPublish_ANewerWishReplacesOneThatCouldNotBeCarriedOut(t *testing.T) {
+func TestPublish_ANewerSetReplacesOneThatCouldNotBeCarriedOut(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		w := startVirtual(t, func(o *grpcapi.Options) { o.Publish.Hold = 50 * time.Millisecond })
 		w.set(func() { w.before = func(command.Command) error { return registry.ErrNoLeader } })
@@ -144,7 +144,7 @@ func TestPublish_ANewerWishReplacesOneThatCouldNotBeCarriedOut(t *testing.T) {
 		w.set(func() { w.before, w.commands = nil, nil })
 		w.until("the newest", func() bool { return slices.Equal(w.instances("orders"), []string{"10.0.0.3"}) })
 		if n := proposed[command.SessionPublish](w); n != 1 {
-			t.Errorf("%d commands for three wishes of which the last counts", n)
+			t.Errorf("%d commands for three sets of which the last counts", n)
 		}
 	})
 }
@@ -184,7 +184,7 @@ func TestPublish_WhatIsRefusedForGoodIsToldInTheCallsOwnType(t *testing.T) {
 	}
 	w.set(func() { w.before = nil })
 	c.Register("full", "10.0.0.1")
-	same(t, "a refused wish is not repeated by the node", w.instances("full"), "10.0.0.1")
+	same(t, "a refused set is not repeated by the node", w.instances("full"), "10.0.0.1")
 }
 
 func TestPublish_ASessionThatTheClusterClosedEndsItsConnection(t *testing.T) {

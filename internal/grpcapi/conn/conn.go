@@ -75,7 +75,7 @@ type Conn struct {
 	postponed bool          // it waits for resume
 	kept      inflight.Hold // subscriptions and fuzzy watches
 	notices   map[Notice]*notice
-	succeeded map[uint64]uint64 // see Answer
+	succeeded map[uint64]uint64 // see RememberRegistration
 	unserved  *consumers.Link   // nil until a subscription is refused
 	acks      map[string]*awaited
 	later     map[*delivery]time.Time // those that are to be sent again; for the zero time see repeatAfterArrival

@@ -1,6 +1,7 @@
 package input
 
 import (
+	"bytes"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/asn1"
@@ -30,19 +31,29 @@ func PEM(path string) ([]byte, error) {
 	blocks := 0
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
 		blocks++
-		if _, err := asn1.Unmarshal(block.Bytes, new(asn1.RawValue)); err != nil && block.Type == "CERTIFICATE" {
-			return nil, fmt.Errorf("%s: has a damaged PEM block: number %d is incomplete, as if a line were missing", path, blocks)
+		if block.Type == "CERTIFICATE" && !isOneValue(block.Bytes) {
+			return nil, fmt.Errorf("%s: has a damaged PEM block: in number %d, a line is missing or repeated", path, blocks)
 		}
 	}
 	if 2*blocks < len(blockEdge.FindAllIndex(text, -1)) {
 		return nil, fmt.Errorf("%s: has a damaged PEM block: each needs a -----BEGIN and an -----END line without indentation, "+
-			"and only base64 between them", path)
+			"and only base64 between them; remove an unwanted block whole", path)
 	}
 	if blocks == 0 {
 		return nil, fmt.Errorf("%s: holds no PEM certificate or key in UTF-8: "+
 			"convert DER or PKCS #12 to PEM with openssl, and a Java key store with keytool first", path)
 	}
+	if bytes.IndexByte(text, 0) >= 0 {
+		return nil, fmt.Errorf("%s: is partly UTF-16 or binary, as after >> in PowerShell: save all of it as UTF-8", path)
+	}
 	return text, nil
+}
+
+// isOneValue reports whether der has the length that it declares. It does not parse a certificate, because bundles of
+// public roots hold some that Go refuses.
+func isOneValue(der []byte) bool {
+	rest, err := asn1.Unmarshal(der, new(asn1.RawValue))
+	return err == nil && len(rest) == 0
 }
 
 // CertPool reads the certificates of a PEM file, at least one.

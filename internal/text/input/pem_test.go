@@ -59,7 +59,7 @@ func TestKeyPair_NamesTheCause(t *testing.T) {
 		{"\xfe\xed\xfe\xed\x00\x00\x00\x02", key, "Java key store"},
 		{strings.TrimSpace(cert) + issuer, key, "damaged PEM block"},
 		{cert + "  " + strings.ReplaceAll(issuer, "\n", "\n  "), key, "damaged PEM block"},
-		{cert + strings.Join(slices.Delete(strings.SplitAfter(issuer, "\n"), 2, 3), ""), key, "number 2 is incomplete"},
+		{cert + "\xff\xfe" + strings.Join(strings.Split(issuer, ""), "\x00"), key, "partly UTF-16"},
 		{cert + issuer[1:], key, "damaged PEM block"},
 		{cert + issuer[:100], key, "damaged PEM block"},
 		{issuer + cert, key, "must come first"},
@@ -68,6 +68,22 @@ func TestKeyPair_NamesTheCause(t *testing.T) {
 	} {
 		if _, err := KeyPair(fileOf(t, c.cert), fileOf(t, c.key)); err == nil || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%v, want %q", err, c.says)
+		}
+	}
+}
+
+func TestCertPool_RefusesACertificateWithALineMissingOrRepeated(t *testing.T) {
+	first, _ := newPair(t)
+	second, _ := newPair(t)
+	lines := slices.Collect(strings.Lines(second))
+	for i, line := range lines {
+		missing := slices.Concat(lines[:i], lines[i+1:])
+		repeated := slices.Concat(lines[:i], []string{line}, lines[i:])
+		for _, damaged := range [][]string{missing, repeated} {
+			_, err := CertPool(fileOf(t, first+strings.Join(damaged, "")))
+			if err == nil || !strings.Contains(err.Error(), "damaged PEM block") {
+				t.Errorf("line %d, in %d of %d lines: %v", i+1, len(damaged), len(lines), err)
+			}
 		}
 	}
 }

@@ -1,14 +1,12 @@
 package diagnostics
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net"
 	"runtime/pprof"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -17,6 +15,7 @@ import (
 	"github.com/prometheus/common/expfmt"
 
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/registry/report"
 )
 
@@ -56,8 +55,11 @@ func (n Node) report(ctx context.Context, details bool) apiv1.NodeDiagnostics {
 	}
 	if details {
 		r.Details = n.details(families)
-		// The doctor of 1.4.0 would take a missing --auth for a difference from false, and fail during a rolling upgrade.
-		r.Details.Settings["auth"] = cmp.Or(r.Details.Settings["auth"], strconv.FormatBool(r.Auth))
+		// An open node without the setting acts as with --auth=false. The doctor of 1.4.0 would take an empty value for a
+		// difference, and fail during a rolling upgrade.
+		if r.AuthMode == account.AuthOff.String() {
+			r.Details.Settings["auth"] = "false"
+		}
 	}
 	return r
 }

@@ -221,7 +221,7 @@ func (r *Reach) askClients(ctx context.Context, q clientsQuestion) *topology.Cen
 	}
 	if slices.Sort(census.Incomplete); len(census.Unheard) > 0 {
 		census.Incomplete = append(census.Incomplete,
-			fmt.Sprintf("the clients of %s are not known: no response, or a release that cannot report them", strings.Join(census.Unheard, ", ")))
+			fmt.Sprintf("the clients of %s are not known: no response", strings.Join(census.Unheard, ", ")))
 	}
 	return census
 }

@@ -299,7 +299,7 @@ func TestProblems_SayWhatCannotBeSeen(t *testing.T) {
 		c.problems("")
 		lost := c.Followers()[0]
 		lost.Stop()
-		found := c.problems("the clients of " + lost.ID + " are not known: no response, or a release that cannot report them")
+		found := c.problems("the clients of " + lost.ID + " are not known: no response")
 		if len(found.Unheard) != 1 {
 			t.Errorf("unheard: %v", found.Unheard)
 		}

@@ -44,7 +44,10 @@ func (r *jsonReader) explain(err error) error {
 		return fmt.Errorf("line %d: the JSON is cut off, or lacks a closing bracket", r.advance(int64(len(bytes.TrimRight(r.text, "\n")))))
 	}
 	if bad, ok := errors.AsType[*jsontext.SyntacticError](err); ok {
-		return fmt.Errorf("line %d: is not valid JSON: %w", r.advance(bad.ByteOffset), bad.Err)
+		err = fmt.Errorf("line %d: is not valid JSON: %w", r.advance(bad.ByteOffset), bad.Err)
+		if len(r.text) > maxAlmostJSON {
+			return fmt.Errorf("%w; above %d KiB, JSON can have no comments, trailing commas or words without double quotes", err, maxAlmostJSON>>10)
+		}
 	}
 	return err
 }

@@ -23,7 +23,7 @@ const (
 	aliasAllowance = 1_000_000
 	// valueBytes is the length of text that counts as one more value.
 	valueBytes = 64
-	// maxAlmostJSON is the size up to which broken JSON is tried as YAML, which allows comments, a last comma and
+	// maxAlmostJSON is the size up to which broken JSON is tried as YAML, which allows comments, a trailing comma and
 	// words without quotes. The YAML parser can take 600 times the size of the text to find an error.
 	maxAlmostJSON = 64 << 10
 )
@@ -45,14 +45,10 @@ func Parse(raw []byte) (Value, error) {
 		return parseYAML(string(text))
 	}
 	root, notJSON := parseJSON(text)
-	if notJSON == nil {
-		return root, nil
-	}
-	if len(text) > maxAlmostJSON {
-		return root, fmt.Errorf("%w; JSON of this size can have no comments, last commas or single quotes", notJSON)
-	}
-	if root, err := parseYAML(string(text)); err == nil {
-		return root, nil
+	if notJSON != nil && len(text) <= maxAlmostJSON {
+		if root, err := parseYAML(string(text)); err == nil {
+			return root, nil
+		}
 	}
 	return root, notJSON
 }

@@ -16,7 +16,7 @@ const maxPEM = 16 << 20
 // blockEdge matches the first or last line of a block, also a misplaced one, unless it is a comment.
 var blockEdge = regexp.MustCompile(`(?m)^[^#\n]*-----(BEGIN|END) `)
 
-// PEM returns the text of a PEM file that has at least one block, and none that is damaged. Its errors name the file.
+// PEM returns the text of a PEM file that has at least one block, and none whose lines are incomplete. Its errors name the file.
 func PEM(path string) ([]byte, error) {
 	raw, err := ReadFile(path, maxPEM)
 	if err != nil {
@@ -43,10 +43,17 @@ func PEM(path string) ([]byte, error) {
 		return nil, fmt.Errorf("%s: holds no PEM certificate or key in UTF-8: "+
 			"convert DER or PKCS #12 to PEM with openssl, and a Java key store with keytool first", path)
 	}
-	if bytes.IndexByte(text, 0) >= 0 {
+	if isMixed(raw) {
 		return nil, fmt.Errorf("%s: is partly UTF-16 or binary, as after >> in PowerShell: save all of it as UTF-8", path)
 	}
 	return text, nil
+}
+
+// isMixed reports whether a file joins UTF-8 with UTF-16, in either order. Decoding makes one of the parts unreadable.
+func isMixed(raw []byte) bool {
+	hasPlainBlock := bytes.Contains(raw, []byte("-----BEGIN "))
+	hasInnerNUL := bytes.Contains(bytes.TrimRight(raw, "\x00"), []byte{0}) // a C program may save its string's terminator
+	return hasPlainBlock && hasInnerNUL
 }
 
 // isOneValue reports whether der has the length that it declares. It does not parse a certificate, because bundles of

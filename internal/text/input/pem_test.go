@@ -37,7 +37,7 @@ func TestKeyPair_ReadsWhatEditorsSave(t *testing.T) {
 	cert, key := newPair(t)
 	issuer, _ := newPair(t)
 	chains := append(saved(cert+issuer), Mark+cert+Mark+issuer, strings.ReplaceAll(cert+issuer, "\n", "\r"),
-		"friendlyName: M\xfcller\n"+cert+issuer,
+		cert+issuer+"\x00", "friendlyName: M\xfcller\n"+cert+issuer,
 		"subject=Müller\n"+cert+"# -----BEGIN CERTIFICATE-----\n"+issuer, strings.ReplaceAll(cert+issuer, "\n", " \n"))
 	for i, chain := range chains {
 		keys := saved(key)
@@ -60,6 +60,7 @@ func TestKeyPair_NamesTheCause(t *testing.T) {
 		{strings.TrimSpace(cert) + issuer, key, "damaged PEM block"},
 		{cert + "  " + strings.ReplaceAll(issuer, "\n", "\n  "), key, "damaged PEM block"},
 		{cert + "\xff\xfe" + strings.Join(strings.Split(issuer, ""), "\x00"), key, "partly UTF-16"},
+		{"\xff\xfe" + strings.Join(strings.Split(cert, ""), "\x00") + "\x00" + strings.ReplaceAll(issuer, "\n", "\r\n"), key, "partly UTF-16"},
 		{cert + issuer[1:], key, "damaged PEM block"},
 		{cert + issuer[:100], key, "damaged PEM block"},
 		{issuer + cert, key, "must come first"},

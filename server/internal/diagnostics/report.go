@@ -7,6 +7,7 @@ import (
 	"net"
 	"runtime/pprof"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -55,10 +56,10 @@ func (n Node) report(ctx context.Context, details bool) apiv1.NodeDiagnostics {
 	}
 	if details {
 		r.Details = n.details(families)
-		// An open node without the setting acts as with --auth=false. The doctor of 1.4.0 would take an empty value for a
-		// difference, and fail during a rolling upgrade.
-		if r.AuthMode == account.AuthOff.String() {
-			r.Details.Settings["auth"] = "false"
+		// A node without the setting may act as with --auth or --auth=false. The doctor of 1.4.0 would take the empty value
+		// for a difference, and fail during a rolling upgrade.
+		if r.Auth || r.AuthMode == account.AuthOff.String() {
+			r.Details.Settings["auth"] = strconv.FormatBool(r.Auth)
 		}
 	}
 	return r

@@ -116,8 +116,7 @@ func (t *term) close(ctx context.Context, d due) error {
 }
 
 // closeLost closes the sessions of a silent start that have no grace left, batch by batch.
-// Leadership is confirmed after a
-// batch was collected, and the silence read again.
+// Leadership is confirmed after a batch was collected, and the silence read again.
 func (t *term) closeLost(ctx context.Context, key start, at time.Duration) error {
 	closed := 0
 	defer func() {

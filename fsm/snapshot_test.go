@@ -91,6 +91,7 @@ func TestRestore_Golden(t *testing.T) {
 		"snapshot-v25.bin": richAuthMode(t),
 		"snapshot-v26.bin": richHostDrains(t),
 		"snapshot-v27.bin": richHeldReads(t), "snapshot-v27-unused.bin": protectedAndUnused(t),
+		"snapshot-v28.bin": richEncrypted(t),
 	} {
 		path := filepath.Join("testdata", name)
 		if _, err := os.Stat(path); *update && err != nil {
@@ -112,6 +113,13 @@ func TestRestore_Golden(t *testing.T) {
 			t.Errorf("%s: digest %x at %d, want %x at %d", name, d, index, want, wantIndex)
 		}
 	}
+}
+
+// richEncrypted differs from the state of the level before only in its number.
+func richEncrypted(t *testing.T) *node {
+	n := richHeldReads(t)
+	n.ok(command.FeatureLevel{Level: command.LevelEncryptedPeers})
+	return n
 }
 
 // The log was written by the version before sessions; applied by this one it makes the

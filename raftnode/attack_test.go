@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"runtime"
 	"strings"
 	"sync"
@@ -117,9 +118,9 @@ func (a *attacker) replay(self mux.Identity, n int) {
 		c := a.dial()
 		c.Write(tape.tape.Bytes())
 		c.SetReadDeadline(time.Now().Add(3 * time.Second))
-		// The accepting side's nonce, and nothing after it.
-		if got, _ := io.ReadAll(c); len(got) > 32 {
-			a.t.Errorf("a replayed handshake is answered with %d bytes", len(got))
+		// The node's part of TLS comes back. A connection that it admitted would stay open.
+		if _, err := io.ReadAll(c); errors.Is(err, os.ErrDeadlineExceeded) {
+			a.t.Error("a replayed handshake keeps its connection")
 		}
 	}
 }

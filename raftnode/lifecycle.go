@@ -100,6 +100,7 @@ func (n *Node) run() error {
 	n.group.Go(func() { n.salvageIfReplaced(n.ctx) })
 	n.group.Go(func() { compaction.Run(n.ctx, r) })
 	n.group.Go(func() { n.faults.state(n.bootstrap.KeepClusterID(n.ctx, n.fsm.ClusterID)) })
+	n.group.Go(func() { n.keepEncrypted(n.ctx) })
 	n.group.Go(func() { n.faults.state(bootstrap.WatchForDuplicate(n.ctx, n.bootstrap)) })
 	n.group.Go(func() { doorOf(n).Run(n.ctx, n.mux) })
 	n.group.Go(func() { n.bootstrap.Advertise(n.ctx) })

@@ -166,7 +166,7 @@ func (n *Node) openPort() error {
 	n.mux = mux.New(mux.Options{
 		Listener: l, Advertise: n.local.Address, Secret: n.opts.Secret, TLS: n.opts.TLS, Reload: n.opts.Reload,
 		Self: guard.self, Admit: guard.admits, Dial: n.opts.Dial, Log: n.log.Named("peer"), Refused: n.m.refused,
-		Referee: n.guard, Hints: &n.hints,
+		Referee: n.guard, Hints: &n.hints, AdmitsOld: n.admitsOld,
 		Greeted: func(peer, target mux.Identity) {
 			n.guard.Greeted(peer)
 			n.callers.Greeted(peer)

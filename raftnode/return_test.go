@@ -1,50 +1,43 @@
 package raftnode
 
 import (
-	"bytes"
-	"context"
 	"errors"
-	"net"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
 
-// heartbeatsOnly is a connection that fails at each Raft append other than a heartbeat, while on is set.
-type heartbeatsOnly struct {
-	net.Conn
+// slowReads is a log whose reads wait while on is set. Its leader then sends only heartbeats, since any
+// other append names the entry before it.
+type slowReads struct {
+	raft.LogStore
 	on *atomic.Bool
 }
 
-func (c heartbeatsOnly) Write(b []byte) (int, error) {
-	const field = "LeaderCommitIndex" // followed by its value in MessagePack, which is 0 in a heartbeat
-	if _, value, found := bytes.Cut(b, []byte(field)); found && c.on.Load() && value[0] != 0 {
-		c.Close()
-		return 0, errors.New("append dropped")
+func (l slowReads) GetLog(index uint64, entry *raft.Log) error {
+	for l.on.Load() {
+		time.Sleep(10 * time.Millisecond)
 	}
-	return c.Conn.Write(b)
+	return l.LogStore.GetLog(index, entry)
 }
 
 // A leader that sleeps between failed appends still sends heartbeats, and on an idle cluster the
 // follower lacks no entry.
 func TestReady_WaitsForReplicationOnAnIdleCluster(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
-		var dropAppends atomic.Bool
+		var holdAppends [3]atomic.Bool
 		c := startCluster(t, 3, func(i int, o *Options) {
-			dial := o.Dial
-			o.Dial = func(ctx context.Context, to string) (net.Conn, error) {
-				conn, err := dial(ctx, to)
-				if err != nil {
-					return nil, err
-				}
-				return heartbeatsOnly{conn, &dropAppends}, nil
-			}
+			o.LogCacheBytes = 1
+			o.Disk = func(log raft.LogStore) raft.LogStore { return slowReads{log, &holdAppends[i]} }
 		})
+		leader := c.leader()
 		f := c.follower()
 		c.stop(f)
-		dropAppends.Store(true)
+		holdAppends[leader].Store(true)
 		n := c.start(f)
 		eventually(t, 15*time.Second, "heartbeats", func() error {
 			if id, _, _ := n.Leader(); id == "" {
@@ -58,7 +51,7 @@ func TestReady_WaitsForReplicationOnAnIdleCluster(t *testing.T) {
 			}
 			return nil
 		})
-		dropAppends.Store(false)
+		holdAppends[leader].Store(false)
 		c.waitReady()
 	})
 }

@@ -28,7 +28,7 @@ func (n *Node) onTrial() bool { return n.guard.OnTrial() && n.opts.open() }
 func (n *Node) passTrial(ctx context.Context) (passed bool, err error) {
 	// The old members refuse this node's new cluster id, but respond to a node that has none.
 	anonymous := mux.New(mux.Options{
-		Secret: n.opts.Secret, TLS: n.opts.TLS, Reload: n.opts.Reload, Dial: n.opts.Dial,
+		Secret: n.opts.Secret, TLS: n.opts.TLS, Reload: n.opts.Reload, Dial: n.opts.Dial, AdmitsOld: n.admitsOld,
 		Self: func() mux.Identity { return mux.Identity{} },
 	})
 	peers := transport.NewPeers(anonymous)

@@ -151,7 +151,7 @@ func TestTLS_StrangersAreRefusedAndNamed(t *testing.T) {
 		{"no certificate", nameless, "certificate required", "didn't provide a certificate"},
 		{"expired", ca.config(func(c *x509.Certificate) { c.NotAfter = longAgo.Add(time.Hour) }), "tls: ", "expired"},
 		{"server only", ca.config(func(c *x509.Certificate) { c.ExtKeyUsage = c.ExtKeyUsage[:1] }), "tls: ", "incompatible key usage"},
-		{"no TLS", nil, "only one side uses TLS", "does not speak TLS"},
+		{"only the secret", nil, "certificate required", "didn't provide a certificate"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			memnet.Test(t, func(t *testing.T) {

@@ -16,7 +16,7 @@ const EntryVersion = 1
 
 // Level is the highest feature level that this build knows. Kinds, versions and fields
 // of a higher level may stand in the log only once every member knows that level.
-const Level = command.LevelHeldReads
+const Level = command.LevelEncryptedPeers
 
 // PackEntry makes one log entry out of encoded commands, whose bytes it copies as they
 // are. node and term are the proposer's, timeMs its wall clock in milliseconds.

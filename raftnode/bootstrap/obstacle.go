@@ -39,7 +39,9 @@ func (o *obstacles) clear() {
 func explain(err error) string {
 	switch text := err.Error(); {
 	case strings.Contains(text, "cluster secret"):
-		return "does not accept the cluster secret: check --cluster-secret-file"
+		return "does not accept the cluster secret: check --cluster-secret-file, and that no proxy between the nodes ends TLS"
+	case strings.Contains(text, "not a peer port"):
+		return "is not a peer port: check that --join names the other nodes' --advertise"
 	case strings.Contains(text, " was replaced by "):
 		return "is of the other side of a recovery: copy the data directories of the old cluster's members, which may hold newer writes, then empty them"
 	case strings.Contains(text, " is of cluster "):

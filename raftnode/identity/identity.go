@@ -17,9 +17,14 @@ import (
 	"github.com/rollcall-io/rollcall/internal/system/atomicfile"
 )
 
-// Format is the newest format of a data directory that this build reads and the one
-// that it writes.
-const Format = 1
+// The formats of a data directory. They have the same files and fields.
+const (
+	// Format is that of a new directory, which 1.4.0 reads too.
+	Format = 1
+	// formatEncrypted says that the node has reached command.LevelEncryptedPeers. The state tells that only after the
+	// log is replayed, which can need a leader, and so connections to other nodes.
+	formatEncrypted = 2
+)
 
 const fileName = "node.json"
 
@@ -52,8 +57,8 @@ func Load(dir string) (id Identity, found bool, err error) {
 	if err := json.Unmarshal(b, &version); err != nil {
 		return Identity{}, false, fmt.Errorf("read identity %s: %w", path, err)
 	}
-	if version.Format != Format {
-		return Identity{}, false, fmt.Errorf("data directory %s has format %d, this version reads %d", dir, version.Format, Format)
+	if version.Format != Format && version.Format != formatEncrypted {
+		return Identity{}, false, fmt.Errorf("data directory %s has format %d, this version reads %d and %d", dir, version.Format, Format, formatEncrypted)
 	}
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.DisallowUnknownFields()

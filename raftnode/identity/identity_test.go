@@ -27,7 +27,7 @@ func TestIdentity_IsKept(t *testing.T) {
 
 func TestLoad_RefusesWhatItCannotUnderstand(t *testing.T) {
 	for name, row := range map[string]struct{ content, want string }{
-		"newer":    {`{"format":2,"node":"n1","incarnation":"a","more":1}`, "has format 2"},
+		"newer":    {`{"format":3,"node":"n1","incarnation":"a","more":1}`, "has format 3"},
 		"unknown":  {`{"format":1,"node":"n1","incarnation":"a","more":1}`, "more"},
 		"empty":    {`{"format":1}`, "lacks"},
 		"cut off":  {`{"format":1,"no`, "read identity"},

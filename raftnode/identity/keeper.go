@@ -138,3 +138,17 @@ func (k *Keeper) SetCluster(id string) error {
 	k.id.Cluster = id
 	return Save(k.opts.Dir, k.id)
 }
+
+// Encrypted reports whether SetEncrypted was ever called for this directory.
+func (k *Keeper) Encrypted() bool { return k.Identity().Format == formatEncrypted }
+
+// SetEncrypted keeps in the directory that no member of the cluster speaks plain text.
+func (k *Keeper) SetEncrypted() error {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.id.Format == formatEncrypted {
+		return nil
+	}
+	k.id.Format = formatEncrypted
+	return Save(k.opts.Dir, k.id)
+}

@@ -2,7 +2,7 @@ package mux
 
 import (
 	"context"
-	"crypto/tls"
+	"errors"
 	"fmt"
 	"net"
 	"strings"
@@ -29,36 +29,47 @@ func (m *Mux) dialVia(ctx context.Context, kind Kind, address, via string, targe
 	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
 	defer cancel()
 	defer context.AfterFunc(m.life, cancel)()
-	raw, err := m.opts.Dial(ctx, via)
-	if err != nil {
-		return nil, fmt.Errorf("dial peer %s: %w", address, err)
+	own := m.opts.credentials()
+	ways := []opener{func(raw net.Conn) (channel, error) { return m.dialTLS(raw, own, address) }}
+	if own.TLS == nil && m.admitsOld() {
+		ways = append(ways, dialOld)
 	}
-	conn, err := m.introduce(ctx, raw, m.opts.credentials(), kind, address, target)
-	if err != nil {
+	var failure error
+	for _, open := range ways {
+		raw, err := m.opts.Dial(ctx, via)
+		if err != nil {
+			return nil, fmt.Errorf("dial peer %s: %w", address, err)
+		}
+		conn, err := m.introduce(ctx, raw, open, own.Secret, kind, address, target)
+		if err == nil {
+			return conn, nil
+		}
 		raw.Close()
-		host, _, _ := net.SplitHostPort(address) // without one there is no name to look up
-		m.tcp.Failed(host)
-		return nil, fmt.Errorf("greet peer %s: %w", address, err)
+		failure = err
+		if !errors.Is(err, errHungUp) {
+			break
+		}
 	}
-	return conn, nil
+	host, _, _ := net.SplitHostPort(address) // without one there is no name to look up
+	m.tcp.Failed(host)
+	return nil, fmt.Errorf("greet peer %s: %w", address, failure)
 }
 
-func (m *Mux) introduce(ctx context.Context, raw net.Conn, own Credentials, kind Kind, address string, target Identity) (*Conn, error) {
+// opener makes a channel of a connection that this node has dialled.
+type opener func(net.Conn) (channel, error)
+
+func (m *Mux) introduce(ctx context.Context, raw net.Conn, open opener, secret []byte, kind Kind, address string, target Identity) (*Conn, error) {
 	deadline, _ := ctx.Deadline()
 	raw.SetDeadline(deadline)
 	// A cancelled dial must not wait for a peer that never answers.
 	stop := context.AfterFunc(ctx, func() { raw.SetDeadline(time.Unix(1, 0)) })
 	defer stop()
-	c := raw
-	if own.TLS != nil {
-		secured := tls.Client(raw, clientTLS(own.TLS, address))
-		if err := secured.Handshake(); err != nil {
-			return nil, &tlsError{err}
-		}
-		c = secured
+	ch, err := open(raw)
+	if err != nil {
+		return nil, err
 	}
 	self := m.opts.Self()
-	theirs, err := dialHandshake(c, own.Secret, greeting{kind: kind, self: self, target: target})
+	theirs, err := dialHandshake(ch, secret, greeting{kind: kind, self: self, target: target})
 	m.opts.Hints.Reached(address, hints.Hint{Node: theirs.self.Node, IP: hints.IPOf(raw.RemoteAddr())})
 	if theirs.refusal != "" && m.opts.Referee != nil {
 		m.opts.Referee.Refused(address, theirs.self, theirs.refusal)
@@ -66,7 +77,7 @@ func (m *Mux) introduce(ctx context.Context, raw net.Conn, own Credentials, kind
 	if err != nil {
 		return nil, err
 	}
-	if err := m.apart(self, theirs.self); err != nil {
+	if err := m.apart(self, theirs.self, ch.old); err != nil {
 		return nil, err
 	}
 	if err := mismatch(target, theirs.self); err != nil {
@@ -75,28 +86,12 @@ func (m *Mux) introduce(ctx context.Context, raw net.Conn, own Credentials, kind
 	if !stop() {
 		return nil, ctx.Err()
 	}
-	conn := &Conn{Conn: c, Peer: theirs.self, mux: m, raw: raw}
+	conn := &Conn{Conn: ch.Conn, Peer: theirs.self, mux: m, raw: raw, old: ch.old}
 	if !m.keep(conn, false) {
 		return nil, net.ErrClosed
 	}
 	boundSilence(raw, kind)
 	return conn, raw.SetDeadline(time.Time{})
-}
-
-func clientTLS(own *tls.Config, address string) *tls.Config {
-	config := own.Clone()
-	config.MinVersion = tls.VersionTLS13
-	if config.ServerName == "" {
-		config.ServerName, _, _ = net.SplitHostPort(address)
-	}
-	if len(config.Certificates) > 0 {
-		// Left to itself the library shows none when another CA is asked for, and the
-		// other side could not say what is wrong with it.
-		config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
-			return &config.Certificates[0], nil
-		}
-	}
-	return config
 }
 
 // mismatch tells why a node is not the wanted one; nil when it is.

@@ -76,20 +76,14 @@ func FuzzProven(f *testing.F) {
 		defer near.Close()
 		go func() {
 			defer far.Close()
-			hello := append(magic[:], make([]byte, nonceSize)...)
-			far.Write(hello)
-			nonce := make([]byte, nonceSize)
-			if _, err := io.ReadFull(far, nonce); err != nil {
-				return
-			}
-			tr := &transcript{secret: secret, seen: append(append([]byte{}, hello...), nonce...)}
+			tr := &transcript{secret: secret, seen: []byte("binding")}
 			frame := append([]byte{byte(len(b) >> 8), byte(len(b))}, b...)
 			tr.seen = append(tr.seen, frame...)
 			far.Write(append(frame, tr.proof(sideDial)...))
 			io.Copy(io.Discard, far)
 		}()
 		judged := false
-		got, err := acceptHandshake(near, Credentials{Secret: secret}, func(g greeting) greeting {
+		got, err := acceptHandshake(channel{Conn: near, binding: []byte("binding")}, Credentials{Secret: secret}, func(g greeting) greeting {
 			judged = true
 			return greeting{kind: g.kind, self: Identity{Node: "b"}}
 		})

@@ -2,7 +2,6 @@ package mux
 
 import (
 	"crypto/hmac"
-	"crypto/rand"
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
@@ -10,27 +9,18 @@ import (
 	"io"
 )
 
-// The handshake, all lengths fixed or bounded, read without buffering so that not one
+// The handshake runs on a channel. All lengths are fixed or bounded, and it is read without buffering, so that not one
 // byte of what follows is swallowed:
 //
-//	dialling side   magic, nonce
-//	accepting side  nonce
 //	dialling side   length, greeting, proof
 //	accepting side  length, greeting, proof
 //
-// A proof is HMAC-SHA256 under the secret over the side, both nonces and all greetings
-// so far. The dialling side authenticates first: a stranger gets nothing to guess at.
-const (
-	nonceSize = 32
-	proofSize = sha256.Size
-)
+// A proof is HMAC-SHA256 under the secret over the side, the channel's binding and all greetings
+// so far. The dialling side authenticates first: a stranger who calls gets nothing to guess at.
+const proofSize = sha256.Size
 
-var magic = [4]byte{'r', 'c', 'p', '1'}
-
-var (
-	errMagic  = errors.New("not a peer of this protocol")
-	errSecret = errors.New("wrong cluster secret")
-)
+// errSecret has two causes, because a proof that fails does not show which of its inputs differs.
+var errSecret = errors.New("another cluster secret, or a proxy between the nodes that ends TLS")
 
 // RefusedError is the other node's refusal of a connection that has authenticated.
 type RefusedError struct{ Reason string }
@@ -59,30 +49,16 @@ const (
 )
 
 // dialHandshake runs the dialling side and returns what the other side said of itself.
-func dialHandshake(c io.ReadWriter, secret []byte, mine greeting) (greeting, error) {
-	t := &transcript{secret: secret}
-	hello := make([]byte, len(magic)+nonceSize)
-	copy(hello, magic[:])
-	rand.Read(hello[len(magic):])
-	if _, err := c.Write(hello); err != nil {
-		return greeting{}, err
-	}
-	nonce := make([]byte, nonceSize)
-	if _, err := io.ReadFull(c, nonce); err != nil {
-		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-			err = fmt.Errorf("closed by peer at the first word, perhaps only one side uses TLS: %w", err)
-		}
-		return greeting{}, err
-	}
-	t.seen = append(append(t.seen, hello...), nonce...)
+func dialHandshake(c channel, secret []byte, mine greeting) (greeting, error) {
+	t := &transcript{secret: secret, seen: c.binding}
 	if err := t.send(c, sideDial, mine); err != nil {
 		return greeting{}, err
 	}
 	theirs, err := t.receive(c, sideAccept)
+	if errors.Is(err, io.EOF) {
+		return greeting{}, fmt.Errorf("closed by peer, perhaps for %w", errSecret)
+	}
 	if err != nil {
-		if errors.Is(err, io.EOF) {
-			err = fmt.Errorf("closed by peer, perhaps another cluster secret: %w", err)
-		}
 		return greeting{}, err
 	}
 	if theirs.refusal != "" {
@@ -93,24 +69,8 @@ func dialHandshake(c io.ReadWriter, secret []byte, mine greeting) (greeting, err
 
 // acceptHandshake runs the accepting side. judge looks at the authenticated greeting and
 // makes the answer; an answer with a refusal is sent and then returned as an error.
-func acceptHandshake(c io.ReadWriter, own Credentials, judge func(greeting) greeting) (greeting, error) {
-	t := &transcript{secret: own.Secret, alt: own.AltSecret}
-	hello := make([]byte, len(magic)+nonceSize)
-	if _, err := io.ReadFull(c, hello[:len(magic)]); err != nil {
-		return greeting{}, err
-	}
-	if [4]byte(hello) != magic {
-		return greeting{}, errMagic
-	}
-	if _, err := io.ReadFull(c, hello[len(magic):]); err != nil {
-		return greeting{}, err
-	}
-	nonce := make([]byte, nonceSize)
-	rand.Read(nonce)
-	if _, err := c.Write(nonce); err != nil {
-		return greeting{}, err
-	}
-	t.seen = append(append(t.seen, hello...), nonce...)
+func acceptHandshake(c channel, own Credentials, judge func(greeting) greeting) (greeting, error) {
+	t := &transcript{secret: own.Secret, alt: own.AltSecret, seen: c.binding}
 	theirs, err := t.receive(c, sideDial)
 	if err != nil {
 		return greeting{}, err

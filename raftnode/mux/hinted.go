@@ -84,7 +84,6 @@ func (m *Mux) closeDoubted() {
 	}
 	m.mu.Unlock()
 	for _, c := range doubted {
-		c.raw.Close()
 		c.Close()
 	}
 }

@@ -13,16 +13,18 @@ type Conn struct {
 	Peer Identity
 
 	mux *Mux
-	raw net.Conn // under TLS, if there is any
+	raw net.Conn // under TLS
+	old bool     // the peer speaks the protocol of 1.4.0
 	// hintFor is the name in whose place a hint was dialled. The lock of the mux guards it.
 	hintFor string
 	once    sync.Once
 }
 
-// Close closes the connection and forgets it.
+// Close closes the connection and forgets it. It sends no close_notify of TLS, which would wait for a peer that is stuck.
+// Raft and gRPC frame their messages, so neither takes a truncated one for whole.
 func (c *Conn) Close() error {
 	c.once.Do(func() { c.mux.forget(c) })
-	return c.Conn.Close()
+	return c.raw.Close()
 }
 
 // listener hands out the proven connections of one kind.

@@ -24,6 +24,8 @@ type Mux struct {
 	raft *listener
 	rpc  *listener
 	seen *sieve
+	// throwaway is the TLS of a port without certificates.
+	throwaway func() (*tls.Config, error)
 
 	group sync.WaitGroup
 	life  context.Context // ends with Close
@@ -55,6 +57,8 @@ func New(opts Options) *Mux {
 		conns: make(map[*Conn]bool),
 		raw:   list.New(),
 		life:  life, end: end,
+
+		throwaway: sync.OnceValues(newThrowaway),
 	}
 	if m.opts.Addresses == nil {
 		m.opts.Addresses = net.InterfaceAddrs
@@ -82,8 +86,7 @@ func (m *Mux) Close() error {
 	m.closed = true
 	conns := make([]net.Conn, 0, len(m.conns)+m.raw.Len())
 	for c := range m.conns {
-		// The TCP connection first: TLS says goodbye, and waits for a peer that is stuck.
-		conns = append(conns, c.raw, c)
+		conns = append(conns, c)
 	}
 	for e := m.raw.Front(); e != nil; e = e.Next() {
 		conns = append(conns, e.Value.(net.Conn))
@@ -157,14 +160,14 @@ func (m *Mux) release(held *list.Element) {
 // welcome lets one accepted connection prove itself and hands it over.
 func (m *Mux) welcome(raw net.Conn, held *list.Element) {
 	defer m.group.Done()
-	peer, c, err := m.prove(raw)
+	peer, c, err := m.authenticate(raw)
 	m.release(held)
 	if err != nil {
 		m.refuse(reasonOf(err), raw, err)
 		raw.Close()
 		return
 	}
-	conn := &Conn{Conn: c, Peer: peer.self, mux: m, raw: raw}
+	conn := &Conn{Conn: c.Conn, Peer: peer.self, mux: m, raw: raw, old: c.old}
 	if !m.keep(conn, true) {
 		m.refuse("too_many", raw, errors.New("too many connections"))
 		raw.Close()
@@ -181,33 +184,27 @@ func (m *Mux) welcome(raw net.Conn, held *list.Element) {
 	}
 }
 
-func (m *Mux) prove(raw net.Conn) (greeting, net.Conn, error) {
+func (m *Mux) authenticate(raw net.Conn) (greeting, channel, error) {
 	raw.SetDeadline(time.Now().Add(proofTimeout))
-	c, own := raw, m.opts.credentials()
-	if own.TLS != nil {
-		config := own.TLS.Clone()
-		config.MinVersion = tls.VersionTLS13
-		config.ClientAuth = tls.RequireAndVerifyClientCert
-		secured := tls.Server(raw, config)
-		if err := secured.Handshake(); err != nil {
-			return greeting{}, nil, &tlsError{err}
-		}
-		c = secured
-	}
-	peer, err := acceptHandshake(c, own, m.judge)
+	own := m.opts.credentials()
+	c, err := m.acceptChannel(raw, own)
 	if err != nil {
-		return peer, nil, err
+		return greeting{}, c, err
+	}
+	peer, err := acceptHandshake(c, own, func(theirs greeting) greeting { return m.judge(theirs, c.old) })
+	if err != nil {
+		return peer, c, err
 	}
 	return peer, c, raw.SetDeadline(time.Time{})
 }
 
-// judge answers a proven greeting.
-func (m *Mux) judge(theirs greeting) greeting {
+// judge answers a proven greeting. old says that it came by the protocol of 1.4.0.
+func (m *Mux) judge(theirs greeting, old bool) greeting {
 	if m.opts.Greeted != nil {
 		m.opts.Greeted(theirs.self, theirs.target)
 	}
 	mine := greeting{kind: theirs.kind, self: m.opts.Self()}
-	if err := m.apart(mine.self, theirs.self); err != nil {
+	if err := m.apart(mine.self, theirs.self, old); err != nil {
 		mine.refusal = err.Error()
 		return mine
 	}
@@ -274,6 +271,8 @@ func reasonOf(err error) string {
 		return "not_admitted"
 	case errors.Is(err, errMagic):
 		return "magic"
+	case errors.Is(err, errNotTLS), errors.Is(err, errDowngrade):
+		return "not_tls"
 	case errors.Is(err, errSecret):
 		return "secret"
 	case errors.Is(err, errGreeting):
@@ -283,7 +282,7 @@ func reasonOf(err error) string {
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, net.ErrClosed):
 		return "closed"
 	case errors.As(err, &secured):
-		return secured.reason()
+		return "certificate"
 	}
 	return "other"
 }

@@ -161,7 +161,7 @@ func TestMux_GarbageLeavesMemoryFlat(t *testing.T) {
 			case 0:
 				c.Write(junk)
 			case 1: // the magic, then a huge length
-				c.Write(append(magic[:], bytes.Repeat([]byte{0xff}, nonceSize+2)...))
+				c.Write(append([]byte(magic), bytes.Repeat([]byte{0xff}, nonceSize+2)...))
 			}
 			c.Close()
 		}
@@ -208,29 +208,33 @@ func TestMux_CloseEndsEverything(t *testing.T) {
 	})
 }
 
-// halves joins what one side reads with what it writes.
-type halves struct {
-	io.Reader
-	io.Writer
+// scripted is a connection that reads what it was given, and drops what is written.
+type scripted struct {
+	net.Conn
+	input io.Reader
 }
+
+func (s scripted) Read(b []byte) (int, error) { return s.input.Read(b) }
+func (scripted) Write(b []byte) (int, error)  { return len(b), nil }
+func (scripted) SetDeadline(time.Time) error  { return nil }
 
 // FuzzAccept feeds the first bytes of a connection to the accepting side, which must
 // neither panic nor let anybody in: the fuzzer does not know the secret.
 func FuzzAccept(f *testing.F) {
 	f.Add([]byte("GET / HTTP/1.1\r\nHost: x\r\n\r\n"))
-	f.Add(append(magic[:], bytes.Repeat([]byte{0}, nonceSize)...))
+	f.Add([]byte{0x16, 3, 1, 0, 4, 1, 0, 0, 0})
+	f.Add(append([]byte(magic), bytes.Repeat([]byte{0}, nonceSize)...))
 	g, err := greeting{kind: Raft, self: Identity{Node: "a", Incarnation: "1"}}.encode()
 	if err != nil {
 		f.Fatal(err)
 	}
-	hello := append(magic[:], bytes.Repeat([]byte{1}, nonceSize)...)
+	hello := append([]byte(magic), bytes.Repeat([]byte{1}, nonceSize)...)
 	f.Add(append(append(append(hello, 0, byte(len(g))), g...), bytes.Repeat([]byte{2}, proofSize)...))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		_, err := acceptHandshake(halves{bytes.NewReader(b), io.Discard}, Credentials{Secret: secret}, func(greeting) greeting {
-			t.Fatal("a stranger was judged")
-			return greeting{}
-		})
-		if err == nil {
+		m := &Mux{throwaway: newThrowaway, opts: Options{
+			Secret: secret, Greeted: func(_, _ Identity) { t.Fatal("a stranger was judged") },
+		}}
+		if _, _, err := m.authenticate(scripted{input: bytes.NewReader(b)}); err == nil {
 			t.Fatal("a stranger was let in")
 		}
 	})

@@ -20,7 +20,7 @@ type Options struct {
 	Advertise string
 	// Secret is the cluster secret. It may be empty only together with TLS.
 	Secret []byte
-	// TLS, if set, wraps every connection: TLS 1.3, certificates on both sides.
+	// TLS, if set, demands certificates on both sides. Without it, connections are encrypted with a throwaway key.
 	TLS *tls.Config
 	// Reload, if set, is asked at each handshake for what has replaced Secret and TLS.
 	Reload func() Credentials
@@ -29,6 +29,8 @@ type Options struct {
 	// Admit judges a peer that has authenticated; an error refuses it and tells it why.
 	// Nil admits all. It must not block.
 	Admit func(kind Kind, peer, target Identity) error
+	// AdmitsOld reports whether a peer may still run 1.4.0, which encrypts only with certificates. Nil means never.
+	AdmitsOld func() bool
 	// Greeted, if set, is told of each peer that has authenticated, also of one that is then refused.
 	Greeted func(peer, target Identity)
 	// Referee, if set, is asked before the cluster ids are compared.

@@ -11,24 +11,29 @@ type Referee interface {
 }
 
 // apart tells why this node and a peer must have no connection; nil when they may.
-func (m *Mux) apart(self, peer Identity) error {
+func (m *Mux) apart(self, peer Identity, old bool) error {
 	if m.opts.Referee != nil {
 		if err := m.opts.Referee.Refusal(peer); err != nil {
 			return err
 		}
 	}
-	return foreign(self, peer)
+	if err := foreign(self, peer); err != nil {
+		return err
+	}
+	if old && !m.admitsOld() { // last, because an old member must still hear of a recovery
+		return errOldPeer
+	}
+	return nil
 }
 
-// closeApart closes the connections that would be refused now: this node has since joined a cluster, or
-// the Referee has learned something.
+// closeApart closes the connections that would be refused now: this node has since joined a cluster or stopped
+// admitting old peers, or the Referee has learned something.
 func (m *Mux) closeApart() {
 	m.mu.Lock()
 	conns := maps.Clone(m.conns)
 	m.mu.Unlock()
 	for c := range conns {
-		if m.apart(m.opts.Self(), c.Peer) != nil {
-			c.raw.Close() // first: TLS says goodbye, and waits for a peer that is stuck
+		if m.apart(m.opts.Self(), c.Peer, c.old) != nil {
 			c.Close()
 		}
 	}

@@ -67,7 +67,6 @@ func (m *Mux) closeLost() {
 	for c, address := range bound {
 		if !present[address] {
 			m.opts.Log.Info("closing a connection from an address that is gone", "address", address, "peer", c.Peer.Node)
-			c.raw.Close()
 			c.Close()
 		}
 	}

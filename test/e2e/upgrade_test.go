@@ -31,14 +31,7 @@ var (
 // hold. The level rises only after the last node, and only a higher level rules out a downgrade.
 func TestUpgrade_RollingUpAndDownLosesNothing(t *testing.T) {
 	c, old := nodes.New(t, binary, 3), previousCommand(t)
-	for _, n := range c.Nodes() {
-		n.Command = old
-		n.Start()
-	}
-	c.WaitReady(c.Nodes()...)
-	for _, n := range c.Nodes() {
-		c.Until("the earlier feature level on "+n.ID, func() bool { return atPreviousLevel(t, n) })
-	}
+	startPrevious(t, c)
 	fleet := block("fleet", "10.0.0.1", 1000, 50, brief)
 	c.Nodes()[0].MustRegister(fleet...)
 	lives := c.KeepAlive(func(int) []*nodes.Node { return c.Nodes() }, fleet...)
@@ -67,6 +60,18 @@ func TestUpgrade_RollingUpAndDownLosesNothing(t *testing.T) {
 	}
 	roll(t, c, old)
 	checkAcked(t, c, written)
+}
+
+// startPrevious forms a cluster of the earlier version.
+func startPrevious(t *testing.T, c *nodes.Cluster) {
+	for _, n := range c.Nodes() {
+		n.Command = previousCommand(t)
+		n.Start()
+	}
+	c.WaitReady(c.Nodes()...)
+	for _, n := range c.Nodes() {
+		c.Until("the earlier feature level on "+n.ID, func() bool { return atPreviousLevel(t, n) })
+	}
 }
 
 // relayConfig expects on every node the configuration of the step before, which the other version
@@ -168,7 +173,7 @@ func checkTooLate(t *testing.T, n *nodes.Node, old []string) {
 	before := len(n.Log())
 	restartAs(t, n, old)
 	code := n.Exit(wait.Patience)
-	reason := regexp.MustCompile(`.*(newer rollcall|format version).*`).FindString(n.Log()[before:])
+	reason := regexp.MustCompile(`.*(newer rollcall|format version|has format).*`).FindString(n.Log()[before:])
 	if code == 0 || reason == "" {
 		t.Errorf("the earlier version exits with %d and names no newer format", code)
 	}

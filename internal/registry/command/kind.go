@@ -225,6 +225,10 @@ const LevelKeptDrafts = 27
 // LevelNamespaceAccess is the feature level from which the access that names only one namespace ends with it.
 const LevelNamespaceAccess = 27
 
+// LevelEncryptedPeers is the feature level from which no member runs 1.4.0, so that nodes refuse its handshake.
+// It changes no rule of Apply.
+const LevelEncryptedPeers = 28
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {

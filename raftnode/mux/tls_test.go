@@ -1,0 +1,201 @@
+package mux
+
+import (
+	"bytes"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"io"
+	"net"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+
+	"github.com/hashicorp/go-hclog"
+)
+
+// tape keeps what several goroutines write.
+type tape struct {
+	mu sync.Mutex
+	b  bytes.Buffer
+}
+
+func (t *tape) Write(p []byte) (int, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.b.Write(p)
+}
+
+func (t *tape) has(text string) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return strings.Contains(t.b.String(), text)
+}
+
+func logTo(log *tape) func(*Options) {
+	return func(o *Options) { o.Log = hclog.New(&hclog.LoggerOptions{Output: log}) }
+}
+
+func always() bool { return true }
+
+// listen serves each connection with handle until the test ends, and returns the address.
+func listen(t *testing.T, handle func(net.Conn)) string {
+	t.Helper()
+	l, err := network.Listen(network.FreeAddress())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { l.Close() })
+	go func() {
+		for {
+			c, err := l.Accept()
+			if err != nil {
+				return
+			}
+			go func() {
+				defer c.Close()
+				handle(c)
+			}()
+		}
+	}()
+	return l.Addr().String()
+}
+
+// relay stands before a mux. wrap may replace both sides of a connection, or drop it by returning nil.
+func relay(t *testing.T, to *Mux, seen *tape, wrap func(near, far net.Conn) (net.Conn, net.Conn)) string {
+	return listen(t, func(near net.Conn) {
+		far, err := network.Dial(t.Context(), to.address())
+		if err != nil {
+			return
+		}
+		defer far.Close()
+		in, out := wrap(near, far)
+		if in == nil {
+			return
+		}
+		go func() {
+			io.Copy(io.MultiWriter(seen, out), in)
+			far.Close()
+		}()
+		io.Copy(io.MultiWriter(seen, in), out)
+	})
+}
+
+// send passes a text over a dialled connection.
+func send(t *testing.T, dialled net.Conn, to *Mux, text string) {
+	t.Helper()
+	accepted, err := to.RPC().Accept()
+	if err != nil {
+		t.Fatal(err)
+	}
+	go dialled.Write([]byte(text))
+	got := make([]byte, len(text))
+	if _, err := io.ReadFull(accepted, got); err != nil || string(got) != text {
+		t.Fatalf("read %q, %v", got, err)
+	}
+}
+
+func TestTLS_SecretAloneEncrypts(t *testing.T) {
+	for name, admitsOld := range map[string]func() bool{"after the upgrade": nil, "while a member may be old": always} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				change := func(o *Options) { o.AdmitsOld = admitsOld }
+				a, b := open(t, Identity{Node: "the-caller"}, change), open(t, Identity{Node: "the-called"}, change)
+				var seen tape
+				address := relay(t, b, &seen, func(near, far net.Conn) (net.Conn, net.Conn) { return near, far })
+				dialled, err := a.Dial(t.Context(), RPC, address, Identity{})
+				if err != nil {
+					t.Fatal(err)
+				}
+				send(t, dialled, b, "password=hunter2")
+				if !seen.has(protocol) {
+					t.Error("the relay has not seen the connection")
+				}
+				for _, text := range []string{"hunter2", "the-caller", "the-called"} {
+					if seen.has(text) {
+						t.Errorf("the relay has read %q", text)
+					}
+				}
+			})
+		})
+	}
+}
+
+// Without the protocol's name, the relay makes each node take the other for one of 1.4.0 with certificates.
+func TestTLS_RelayThatEndsItFailsTheHandshake(t *testing.T) {
+	for name, row := range map[string]struct {
+		near, far []string
+		inLog     string
+	}{
+		"as a new node":      {[]string{protocol}, []string{protocol}, "a proxy between the nodes that ends TLS"},
+		"as an old node":     {nil, nil, "fell back"},
+		"old for the caller": {nil, []string{protocol}, "peer connection refused"},
+		"old for the other":  {[]string{protocol}, nil, "peer connection refused"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var log tape
+				a := open(t, Identity{Node: "a"}, func(o *Options) { o.AdmitsOld = always })
+				b := open(t, Identity{Node: "b"}, func(o *Options) {
+					logTo(&log)(o)
+					o.AdmitsOld = always
+					o.Greeted = func(_, _ Identity) { t.Error("the relay has authenticated") }
+				})
+				server, err := newThrowaway()
+				if err != nil {
+					t.Fatal(err)
+				}
+				server.NextProtos = row.near
+				address := relay(t, b, new(tape), func(near, far net.Conn) (net.Conn, net.Conn) {
+					return tls.Server(near, server), tls.Client(far, &tls.Config{InsecureSkipVerify: true, NextProtos: row.far})
+				})
+				if _, err := a.Dial(t.Context(), RPC, address, Identity{}); err == nil {
+					t.Error("the dial has succeeded")
+				}
+				synctest.Wait()
+				if !log.has(row.inLog) {
+					t.Errorf("the log lacks %q:\n%s", row.inLog, log.b.String())
+				}
+			})
+		})
+	}
+}
+
+func TestTLS_AnotherKindOfPortIsNamed(t *testing.T) {
+	for name, handle := range map[string]func(net.Conn){
+		"HTTP": func(c net.Conn) {
+			c.Read(make([]byte, 4096))
+			io.WriteString(c, "HTTP/1.1 400 Bad Request\r\n\r\n")
+		},
+		"HTTPS": func(c net.Conn) {
+			config, _ := newThrowaway()
+			config.NextProtos = []string{"http/1.1"}
+			tls.Server(c, config).Handshake()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				a := open(t, Identity{Node: "a"}, func(o *Options) { o.AdmitsOld = always })
+				if _, err := a.Dial(t.Context(), RPC, listen(t, handle), Identity{}); !errors.Is(err, errNoPeerPort) {
+					t.Errorf("error %v", err)
+				}
+			})
+		})
+	}
+}
+
+func TestTLS_NodeWithoutCertificatesIsNamed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		own, err := newThrowaway()
+		if err != nil {
+			t.Fatal(err)
+		}
+		own.RootCAs = x509.NewCertPool()
+		a := open(t, Identity{Node: "a"}, func(o *Options) { o.TLS = own })
+		b := open(t, Identity{Node: "b"}, nil)
+		if _, err := a.Dial(t.Context(), RPC, b.address(), Identity{}); !errors.Is(err, errNoCertificate) {
+			t.Errorf("error %v", err)
+		}
+	})
+}

@@ -8,7 +8,7 @@ import (
 
 // admitsOld reports whether a member may still run 1.4.0. A node with an empty directory cannot rule that out.
 func (n *Node) admitsOld() bool {
-	return n.fsm.FeatureLevel() < command.LevelEncryptedPeers && !n.identity.Encrypted()
+	return !n.identity.Encrypted() && n.fsm.FeatureLevel() < command.LevelEncryptedPeers
 }
 
 // keepEncrypted waits until no member can run 1.4.0 and keeps that for the next start, or until ctx ends.

@@ -38,6 +38,7 @@ func TestReady_WaitsForReplicationOnAnIdleCluster(t *testing.T) {
 		f := c.follower()
 		c.stop(f)
 		holdAppends[leader].Store(true)
+		defer holdAppends[leader].Store(false) // after a failure, the leader must still be able to stop
 		n := c.start(f)
 		eventually(t, 15*time.Second, "heartbeats", func() error {
 			if id, _, _ := n.Leader(); id == "" {

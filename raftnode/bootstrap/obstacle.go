@@ -40,6 +40,10 @@ func explain(err error) string {
 	switch text := err.Error(); {
 	case strings.Contains(text, "cluster secret"):
 		return "does not accept the cluster secret: check --cluster-secret-file, and that no proxy between the nodes ends TLS"
+	case strings.Contains(text, "ends TLS"):
+		return "is behind a proxy that ends TLS, or has --tls-cert-file unlike this node: forward the peer port as TCP, and compare the settings"
+	case strings.Contains(text, "upgrade that node"):
+		return "runs 1.4.0 or older, which cannot join this cluster: upgrade it"
 	case strings.Contains(text, "not a peer port"):
 		return "is not a peer port: check that --join names the other nodes' --advertise"
 	case strings.Contains(text, " was replaced by "):

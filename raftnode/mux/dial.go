@@ -30,12 +30,9 @@ func (m *Mux) dialVia(ctx context.Context, kind Kind, address, via string, targe
 	defer cancel()
 	defer context.AfterFunc(m.life, cancel)()
 	own := m.opts.credentials()
-	ways := []opener{func(raw net.Conn) (channel, error) { return m.dialTLS(raw, own, address) }}
-	if own.TLS == nil && m.admitsOld() {
-		ways = append(ways, dialOld)
-	}
+	overTLS := func(raw net.Conn) (channel, error) { return m.dialTLS(raw, own, address) }
 	var failure error
-	for _, open := range ways {
+	for _, open := range []opener{overTLS, dialOld} {
 		raw, err := m.opts.Dial(ctx, via)
 		if err != nil {
 			return nil, fmt.Errorf("dial peer %s: %w", address, err)
@@ -46,7 +43,7 @@ func (m *Mux) dialVia(ctx context.Context, kind Kind, address, via string, targe
 		}
 		raw.Close()
 		failure = err
-		if !errors.Is(err, errHungUp) {
+		if !errors.Is(err, errHungUp) || own.TLS != nil || !m.admitsOld() {
 			break
 		}
 	}

@@ -186,8 +186,8 @@ func (m *Mux) welcome(raw net.Conn, held *list.Element) {
 
 func (m *Mux) authenticate(raw net.Conn) (greeting, channel, error) {
 	raw.SetDeadline(time.Now().Add(proofTimeout))
-	own := m.opts.credentials()
-	c, err := m.acceptChannel(raw, own)
+	own, limited := m.opts.credentials(), &budgeted{Conn: raw}
+	c, err := m.acceptChannel(limited, own)
 	if err != nil {
 		return greeting{}, c, err
 	}
@@ -195,6 +195,7 @@ func (m *Mux) authenticate(raw net.Conn) (greeting, channel, error) {
 	if err != nil {
 		return peer, c, err
 	}
+	limited.proven = true
 	return peer, c, raw.SetDeadline(time.Time{})
 }
 
@@ -264,7 +265,6 @@ func (m *Mux) refuse(reason string, c net.Conn, err error) {
 // reasonOf is the metric label of a failed handshake.
 func reasonOf(err error) string {
 	var refused *RefusedError
-	var timeout net.Error
 	var secured *tlsError
 	switch {
 	case errors.As(err, &refused):
@@ -277,12 +277,14 @@ func reasonOf(err error) string {
 		return "secret"
 	case errors.Is(err, errGreeting):
 		return "greeting"
-	case errors.Is(err, os.ErrDeadlineExceeded), errors.As(err, &timeout) && timeout.Timeout():
+	case errors.Is(err, os.ErrDeadlineExceeded), isTimeout(err):
 		return "timeout"
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, net.ErrClosed):
 		return "closed"
-	case errors.As(err, &secured):
+	case errors.As(err, &secured) && secured.certified:
 		return "certificate"
+	case errors.As(err, &secured), errors.Is(err, errUnbound):
+		return "tls"
 	}
 	return "other"
 }

@@ -208,15 +208,16 @@ func TestMux_CloseEndsEverything(t *testing.T) {
 	})
 }
 
-// scripted is a connection that reads what it was given, and drops what is written.
+// scripted is a connection whose reads and writes go elsewhere.
 type scripted struct {
 	net.Conn
-	input io.Reader
+	input  io.Reader
+	output io.Writer
 }
 
-func (s scripted) Read(b []byte) (int, error) { return s.input.Read(b) }
-func (scripted) Write(b []byte) (int, error)  { return len(b), nil }
-func (scripted) SetDeadline(time.Time) error  { return nil }
+func (s scripted) Read(b []byte) (int, error)  { return s.input.Read(b) }
+func (s scripted) Write(b []byte) (int, error) { return s.output.Write(b) }
+func (scripted) SetDeadline(time.Time) error   { return nil }
 
 // FuzzAccept feeds the first bytes of a connection to the accepting side, which must
 // neither panic nor let anybody in: the fuzzer does not know the secret.
@@ -234,7 +235,7 @@ func FuzzAccept(f *testing.F) {
 		m := &Mux{throwaway: newThrowaway, opts: Options{
 			Secret: secret, Greeted: func(_, _ Identity) { t.Fatal("a stranger was judged") },
 		}}
-		if _, _, err := m.authenticate(scripted{input: bytes.NewReader(b)}); err == nil {
+		if _, _, err := m.authenticate(scripted{input: bytes.NewReader(b), output: io.Discard}); err == nil {
 			t.Fatal("a stranger was let in")
 		}
 	})

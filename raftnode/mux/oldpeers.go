@@ -40,10 +40,11 @@ func dialOld(c net.Conn) (channel, error) {
 		return channel{}, err
 	}
 	nonce := make([]byte, nonceSize)
-	if _, err := io.ReadFull(c, nonce); err != nil {
-		return channel{}, err
+	_, err := io.ReadFull(c, nonce)
+	if isHangUp(err) {
+		return channel{}, errHungUp
 	}
-	return channel{Conn: c, binding: slices.Concat(hello, nonce), old: true}, nil
+	return channel{Conn: c, binding: slices.Concat(hello, nonce), old: true}, err
 }
 
 // acceptOld exchanges the nonces as the accepting side. It does so even if old peers are refused, so that the

@@ -15,9 +15,9 @@ import (
 )
 
 // callAsOld dials as 1.4.0 does without certificates. test/e2e has the real one.
-func callAsOld(t *testing.T, to *Mux, secret []byte, self Identity) (net.Conn, error) {
+func callAsOld(t *testing.T, address string, secret []byte, self Identity) (net.Conn, error) {
 	t.Helper()
-	c, err := network.Dial(t.Context(), to.address())
+	c, err := network.Dial(t.Context(), address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,12 +61,12 @@ func TestOldPeers_PassOnlyWhileAMemberMayBeOld(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		calling, err := callAsOld(t, m, secret, Identity{Node: "old"})
+		calling, err := callAsOld(t, m.address(), secret, Identity{Node: "old"})
 		if err != nil {
 			t.Fatal(err)
 		}
 		send(t, calling, m, "hello")
-		if _, err := callAsOld(t, m, []byte("another-secret-of-the-test"), Identity{Node: "old"}); !errors.Is(err, errSecret) {
+		if _, err := callAsOld(t, m.address(), []byte("another-secret-of-the-test"), Identity{Node: "old"}); !errors.Is(err, errSecret) {
 			t.Errorf("an old peer with another secret: %v", err)
 		}
 
@@ -81,7 +81,7 @@ func TestOldPeers_PassOnlyWhileAMemberMayBeOld(t *testing.T) {
 		if _, err := m.Dial(t.Context(), RPC, old, Identity{}); !errors.Is(err, errHungUp) || greeted.Load() != 1 {
 			t.Errorf("a dial to an old peer: %v, after %d greetings", err, greeted.Load())
 		}
-		_, err = callAsOld(t, m, secret, Identity{Node: "old"})
+		_, err = callAsOld(t, m.address(), secret, Identity{Node: "old"})
 		if refusal, is := errors.AsType[*RefusedError](err); !is || refusal.Reason != errOldPeer.Error() {
 			t.Errorf("the call of an old peer: %v", err)
 		}
@@ -107,8 +107,8 @@ func TestOldPeers_BlockingTLSDoesNotYieldPlainText(t *testing.T) {
 			}
 			return begun, far
 		})
-		if _, err := a.Dial(t.Context(), RPC, address, Identity{}); err == nil {
-			t.Error("two new nodes speak plain text")
+		if _, err := a.Dial(t.Context(), RPC, address, Identity{}); !errors.Is(err, errHungUp) {
+			t.Errorf("error %v", err)
 		}
 		synctest.Wait()
 		if !seen.has(magic) || seen.has("the-caller") || !log.has("may block TLS") {
@@ -125,9 +125,31 @@ func (notices) Refusal(Identity) error { return errors.New("replaced") }
 func TestOldPeers_StillHearOfARecovery(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := open(t, Identity{Node: "new"}, func(o *Options) { o.Referee = notices{} })
-		_, err := callAsOld(t, m, secret, Identity{Node: "old"})
+		_, err := callAsOld(t, m.address(), secret, Identity{Node: "old"})
 		if refusal, is := errors.AsType[*RefusedError](err); !is || refusal.Reason != "replaced" {
 			t.Errorf("error %v", err)
+		}
+	})
+}
+
+func TestOldPeers_ReplayedHandshakeFails(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var said tape
+		m := open(t, Identity{Node: "new"}, func(o *Options) { o.AdmitsOld = always })
+		address := relay(t, m, new(tape), func(near, far net.Conn) (net.Conn, net.Conn) {
+			return scripted{Conn: near, input: io.TeeReader(near, &said), output: near}, far
+		})
+		if _, err := callAsOld(t, address, secret, Identity{Node: "old"}); err != nil {
+			t.Fatal(err)
+		}
+		again, err := network.Dial(t.Context(), m.address())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer again.Close()
+		again.Write(said.b.Bytes())
+		if response, _ := io.ReadAll(again); len(response) != nonceSize {
+			t.Errorf("the response has %d bytes, more than a nonce", len(response))
 		}
 	})
 }

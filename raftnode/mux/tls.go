@@ -6,13 +6,10 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
-	"errors"
 	"fmt"
-	"io"
 	"math/big"
 	"net"
-	"strings"
-	"syscall"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
 )
@@ -44,7 +41,8 @@ func newThrowaway() (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	template := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: throwawayName}}
+	never := time.Date(9999, time.December, 31, 0, 0, 0, 0, time.UTC) // a node that verifies it must not blame a clock
+	template := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: throwawayName}, NotAfter: never}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
 	if err != nil {
 		return nil, err
@@ -66,11 +64,13 @@ func peerTLS(base *tls.Config) *tls.Config {
 func (m *Mux) dialTLS(raw net.Conn, own Credentials, address string) (channel, error) {
 	secured := tls.Client(raw, clientTLS(own.TLS, address))
 	if err := secured.Handshake(); err != nil {
-		return channel{}, explainDial(err, own)
+		return channel{}, explainDial(err)
 	}
 	switch {
 	case secured.ConnectionState().NegotiatedProtocol == protocol:
 		return bind(secured)
+	case own.TLS == nil:
+		return channel{}, errUnbound
 	case m.admitsOld():
 		return dialOld(secured)
 	}
@@ -112,12 +112,15 @@ func (m *Mux) acceptChannel(raw net.Conn, own Credentials) (channel, error) {
 	}
 	secured := tls.Server(begun, config)
 	if err := secured.Handshake(); err != nil {
-		return channel{}, &tlsError{err}
+		return channel{}, &tlsError{err: err, certified: own.TLS != nil}
 	}
-	if secured.ConnectionState().NegotiatedProtocol != protocol {
-		return acceptOld(secured)
+	switch {
+	case secured.ConnectionState().NegotiatedProtocol == protocol:
+		return bind(secured)
+	case own.TLS == nil:
+		return channel{}, errUnbound
 	}
-	return bind(secured)
+	return acceptOld(secured)
 }
 
 func (m *Mux) serverTLS(own *tls.Config) (*tls.Config, error) {
@@ -138,41 +141,3 @@ func bind(secured *tls.Conn) (channel, error) {
 	binding, err := state.ExportKeyingMaterial(bindingLabel, nil, bindingSize)
 	return channel{Conn: secured, binding: binding}, err
 }
-
-// Package bootstrap looks for phrases of these errors, because gRPC passes it only their text.
-var (
-	errNotTLS        = errors.New("TLS handshake: the other side does not speak TLS")
-	errNoPeerPort    = errors.New("the address is not a peer port")
-	errNoCertificate = errors.New("TLS handshake: this node has --tls-cert-file, and the other node has none")
-	errHungUp        = errors.New("closed by peer before the handshake: the node is stopping, or runs 1.4.0 or older and does not encrypt")
-)
-
-// explainDial names the cause of a dialling side's failed TLS handshake.
-func explainDial(err error, own Credentials) error {
-	hungUp := errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
-	_, otherProtocol := errors.AsType[tls.RecordHeaderError](err)
-	unverified, isUnverified := errors.AsType[*tls.CertificateVerificationError](err)
-	switch {
-	case hungUp && own.TLS != nil:
-		return errNotTLS
-	case hungUp:
-		return errHungUp
-	case otherProtocol, strings.HasSuffix(err.Error(), "no application protocol"): // the library does not export an alert's type
-		return errNoPeerPort
-	case isUnverified && unverified.UnverifiedCertificates[0].Subject.CommonName == throwawayName:
-		return errNoCertificate
-	}
-	if timeout, is := errors.AsType[net.Error](err); is && timeout.Timeout() {
-		return err // says nothing about TLS
-	}
-	return &tlsError{err}
-}
-
-// tlsError is a TLS handshake that failed, on either side.
-type tlsError struct{ err error }
-
-// Error is the library's text.
-func (e *tlsError) Error() string { return fmt.Sprintf("TLS handshake: %v", e.err) }
-
-// Unwrap is the error of the TLS library.
-func (e *tlsError) Unwrap() error { return e.err }

@@ -122,23 +122,21 @@ func TestTLS_SecretAloneEncrypts(t *testing.T) {
 	}
 }
 
-// Without the protocol's name, the relay makes each node take the other for one of 1.4.0 with certificates.
+// Most proxies negotiate no application protocol.
 func TestTLS_RelayThatEndsItFailsTheHandshake(t *testing.T) {
 	for name, row := range map[string]struct {
 		near, far []string
-		inLog     string
+		want      error
 	}{
-		"as a new node":      {[]string{protocol}, []string{protocol}, "a proxy between the nodes that ends TLS"},
-		"as an old node":     {nil, nil, "fell back"},
-		"old for the caller": {nil, []string{protocol}, "peer connection refused"},
-		"old for the other":  {[]string{protocol}, nil, "peer connection refused"},
+		"with the protocol's name": {[]string{protocol}, []string{protocol}, errSecret},
+		"without it":               {nil, nil, errUnbound},
+		"only towards the caller":  {[]string{protocol}, nil, errSecret},
+		"only towards the other":   {nil, []string{protocol}, errUnbound},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				var log tape
 				a := open(t, Identity{Node: "a"}, func(o *Options) { o.AdmitsOld = always })
 				b := open(t, Identity{Node: "b"}, func(o *Options) {
-					logTo(&log)(o)
 					o.AdmitsOld = always
 					o.Greeted = func(_, _ Identity) { t.Error("the relay has authenticated") }
 				})
@@ -148,14 +146,14 @@ func TestTLS_RelayThatEndsItFailsTheHandshake(t *testing.T) {
 				}
 				server.NextProtos = row.near
 				address := relay(t, b, new(tape), func(near, far net.Conn) (net.Conn, net.Conn) {
-					return tls.Server(near, server), tls.Client(far, &tls.Config{InsecureSkipVerify: true, NextProtos: row.far})
+					ended := tls.Server(near, server)
+					if err := ended.Handshake(); err != nil {
+						t.Error(err)
+					}
+					return ended, tls.Client(far, &tls.Config{InsecureSkipVerify: true, NextProtos: row.far})
 				})
-				if _, err := a.Dial(t.Context(), RPC, address, Identity{}); err == nil {
-					t.Error("the dial has succeeded")
-				}
-				synctest.Wait()
-				if !log.has(row.inLog) {
-					t.Errorf("the log lacks %q:\n%s", row.inLog, log.b.String())
+				if _, err := a.Dial(t.Context(), RPC, address, Identity{}); !errors.Is(err, row.want) {
+					t.Errorf("error %v, want %v", err, row.want)
 				}
 			})
 		})
@@ -196,6 +194,25 @@ func TestTLS_NodeWithoutCertificatesIsNamed(t *testing.T) {
 		b := open(t, Identity{Node: "b"}, nil)
 		if _, err := a.Dial(t.Context(), RPC, b.address(), Identity{}); !errors.Is(err, errNoCertificate) {
 			t.Errorf("error %v", err)
+		}
+	})
+}
+
+func TestTLS_LongHandshakeIsCutShort(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log tape
+		m := open(t, Identity{Node: "a"}, logTo(&log))
+		c, err := network.Dial(t.Context(), m.address())
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer c.Close()
+		// A ClientHello of 60 KiB, of which two full records arrive.
+		record := append([]byte{0x16, 3, 1, 0x40, 0, 1, 0, 0xf0, 0}, make([]byte, 16<<10-4)...)
+		go c.Write(bytes.Repeat(record, 2))
+		synctest.Wait()
+		if !log.has(errLongHandshake.Error()) {
+			t.Errorf("the node goes on reading:\n%s", log.b.String())
 		}
 	})
 }

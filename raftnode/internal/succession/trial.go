@@ -17,7 +17,7 @@ const (
 	trialTimeout = time.Second
 )
 
-// Peers calls other nodes as a node of no cluster, which members of every cluster and version admit.
+// Peers calls other nodes as a node of no cluster, which members of every cluster admit.
 type Peers interface {
 	Client(address string) (peerpb.PeerClient, error)
 }

@@ -17,11 +17,17 @@ type certificates struct {
 func (n *Node) newCertificates() certificates {
 	o, w := n.opts, certwatch.New(n.log.Named("tls"))
 	peer := tlsconf.Files{Cert: o.TLSCertFile, Key: o.TLSKeyFile, ClientCA: o.TLSCAFile}
+	addClientPort := func(name string, own, inForce tlsconf.Files) tlsconf.Files {
+		if own == (tlsconf.Files{}) {
+			return w.AddShared(name, o.clientAddress(), inForce)
+		}
+		return w.Add(name, o.clientAddress(), inForce)
+	}
 	c := certificates{
 		Watch: w,
 		peer:  w.Add(certwatch.Peer, cmp.Or(o.Advertise, o.PeerAddr), peer),
-		http:  w.Add(certwatch.HTTP, o.clientAddress(), o.HTTPS.Files),
-		grpc:  w.Add(certwatch.GRPC, o.clientAddress(), o.grpcSettings().TLS),
+		http:  addClientPort(certwatch.HTTP, o.HTTPS.Files, o.httpsSettings().Files),
+		grpc:  addClientPort(certwatch.GRPC, o.ownGRPCFiles(), o.grpcSettings().TLS),
 	}
 	n.metrics.MustRegister(w)
 	return c

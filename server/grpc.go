@@ -14,7 +14,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/push"
 	"github.com/rollcall-io/rollcall/internal/security/auth"
-	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
 )
 
 // drainTime bounds how long a node that stops lets its gRPC clients move away one after
@@ -24,7 +23,7 @@ const drainTime = 3 * time.Second
 // grpcSettings are those of the gRPC port.
 func (o Options) grpcSettings() grpcport.Settings {
 	return grpcport.Settings{Addr: o.GRPCAddr, HTTPAddr: o.HTTPAddr,
-		TLS: tlsconf.Files{Cert: o.GRPCTLSCertFile, Key: o.GRPCTLSKeyFile, ClientCA: o.GRPCTLSClientCAFile}}
+		TLS: o.ownGRPCFiles().OrCertificateOf(o.HTTPS.Files), Required: o.TLSRequired}
 }
 
 // pushBudget is in bytes a second.

@@ -42,7 +42,7 @@ func (n *Node) listenHTTP() error {
 		fastPaths = n.api.FastPaths()
 	}
 	n.general, n.server = general, fastpath.New(general, fastPaths, n.metrics)
-	secure := n.opts.HTTPS
+	secure := n.opts.httpsSettings()
 	secure.Files = n.certs.http
 	n.listener, err = secure.Secure(n.listener, general, probePaths, n.log)
 	return err

@@ -62,7 +62,7 @@ func (o Options) effective() []any {
 		"grpc_addr", o.grpcSettings().Address(), "max_connections", o.MaxConnections, "peer_addr", o.PeerAddr, "push_addr", o.PushAddr, "advertise", o.Advertise,
 		"bootstrap_expect", o.BootstrapExpect, "join", strings.Join(o.Join, ","),
 		"http_tls_cert_file", o.HTTPS.Cert, "http_tls_client_ca_file", o.HTTPS.ClientCA, "http_tls_required", o.HTTPS.Required,
-		"grpc_tls_cert_file", o.GRPCTLSCertFile, "grpc_tls_client_ca_file", o.GRPCTLSClientCAFile,
+		"grpc_tls_cert_file", o.GRPCTLSCertFile, "grpc_tls_client_ca_file", o.GRPCTLSClientCAFile, "tls_required", o.TLSRequired,
 		"cluster_secret_file", o.ClusterSecretFile, "tls_cert_file", o.TLSCertFile, "tls_ca_file", o.TLSCAFile,
 		"election_timeout", o.ElectionTimeout, "snapshot_interval", o.SnapshotInterval,
 		"snapshot_entries", o.SnapshotEntries, "trailing_logs", o.TrailingLogs,

@@ -38,8 +38,10 @@ type Options struct {
 	// HTTPAddr and PeerAddr are what the node listens on, host:port.
 	HTTPAddr string
 	PeerAddr string
-	// HTTPS adds TLS to HTTPAddr.
+	// HTTPS adds TLS to HTTPAddr. A client port without a certificate of its own takes that of the other.
 	HTTPS https.Settings
+	// TLSRequired closes both client ports to plain text, except for /livez and /readyz.
+	TLSRequired bool
 	// HTTPFastPath serves registrations, beats and lists without net/http; see package fastpath.
 	HTTPFastPath bool
 	// PlainSockets leaves the reads and writes of the HTTP and gRPC ports to package net. Otherwise they are
@@ -74,7 +76,7 @@ type Options struct {
 	BootstrapExpect int
 	Join            []string
 	// ClusterSecretFile holds the secret that every node of a cluster must know. The TLS
-	// files, all or none, replace it by certificates.
+	// files, all or none, are optional: with them the peer port demands certificates.
 	ClusterSecretFile string
 	TLSCertFile       string
 	TLSKeyFile        string

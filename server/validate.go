@@ -39,8 +39,9 @@ func (o Options) Validate() error {
 		add("--node-id %q: must be 1 to 64 letters, digits and . _ -", o.NodeID)
 	}
 	o.validateAddresses(add)
-	bad = append(bad, o.DNS.Validate(), o.HTTPS.Validate(), o.Audit.Validate(), o.Backup.Validate(), o.Trace.Validate(), o.Webhooks.Validate())
+	bad = append(bad, o.DNS.Validate(), o.Audit.Validate(), o.Backup.Validate(), o.Trace.Validate(), o.Webhooks.Validate())
 	bad = append(bad, o.LDAP.Validate(), o.OIDC.Validate(), o.Links.Validate())
+	o.validateHTTPS(add)
 	o.validateSignIn(add)
 	o.validateCluster(add)
 	o.validateNumbers(add)
@@ -119,7 +120,7 @@ func (o Options) validateCluster(add complain) {
 	if tls := []string{o.TLSCertFile, o.TLSKeyFile, o.TLSCAFile}; strings.Join(tls, "") != "" {
 		for i, name := range []string{"cert", "key", "ca"} {
 			if tls[i] == "" {
-				add("--tls-%s-file: all three TLS files are needed together", name)
+				add("--tls-%s-file: all three TLS files are needed together. They are optional, and only for the peer port; clients get --http-tls-cert-file", name)
 			}
 		}
 	}

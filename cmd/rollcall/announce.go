@@ -53,7 +53,7 @@ func logReady(log hclog.Logger, o server.Options) nodeStep {
 // consoleURL is the console of a node that listens on bound.
 func consoleURL(o server.Options, bound string) string {
 	scheme := "http://"
-	if o.HTTPS.Cert != "" {
+	if o.PrefersHTTPS() {
 		scheme = "https://"
 	}
 	return scheme + localAddress(o, bound) + console.Path

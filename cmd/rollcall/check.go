@@ -68,14 +68,25 @@ func shownValue(f *pflag.Flag) string {
 func checkFiles(o server.Options) error {
 	peer := tlsconf.Files{Cert: o.TLSCertFile, Key: o.TLSKeyFile, ClientCA: o.TLSCAFile}
 	_, peerErr := peerauth.Load(o.ClusterSecretFile, peer, func(error) {})
-	grpc := tlsconf.Files{Cert: o.GRPCTLSCertFile, Key: o.GRPCTLSKeyFile, ClientCA: o.GRPCTLSClientCAFile}
 	id, found, idErr := identity.Load(o.DataDir)
 	if found && o.NodeID != "" && o.NodeID != id.Node {
 		idErr = fmt.Errorf("data directory %s belongs to node %s, not to %s", o.DataDir, id.Node, o.NodeID)
 	}
 	_, passwordErr := o.AdminPassword()
-	return errors.Join(peerErr, passwordErr, checkTLS("--http-tls", o.HTTPS.Files), checkTLS("--grpc-tls", grpc),
-		idErr, checkSignInFiles(o), o.Webhooks.CheckFiles(), o.Links.CheckFiles())
+	return errors.Join(peerErr, passwordErr, checkClientTLS(o), idErr, checkSignInFiles(o), o.Webhooks.CheckFiles(), o.Links.CheckFiles())
+}
+
+// checkClientTLS names a file that both ports use only once, with the flag that gave it.
+func checkClientTLS(o server.Options) error {
+	http, grpc := o.ClientTLSFiles()
+	httpErr, grpcErr := checkTLS("--http-tls", http), checkTLS("--grpc-tls", grpc)
+	switch {
+	case httpErr != nil && o.GRPCTLSCertFile == "":
+		return httpErr
+	case grpcErr != nil && o.HTTPS.Cert == "":
+		return grpcErr
+	}
+	return errors.Join(httpErr, grpcErr)
 }
 
 func checkTLS(prefix string, files tlsconf.Files) error {

@@ -44,7 +44,7 @@ of Nacos' image, such as NACOS_AUTH_ENABLE. --check, --dev and --seed are flags 
 		RunE: s.run,
 	}
 	addServeFlags(cmd.Flags(), &s.opts)
-	addHTTPSFlags(cmd.Flags(), &s.opts)
+	addTLSFlags(cmd.Flags(), &s.opts)
 	addBackupFlags(cmd.Flags(), &s.opts)
 	addDNSFlags(cmd.Flags(), &s.opts)
 	addTraceFlags(cmd.Flags(), &s.opts)
@@ -66,9 +66,6 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.StringVar(&o.DataDir, "data-dir", o.DataDir, "`directory` of log and snapshots")
 	f.StringVar(&o.HTTPAddr, "http-addr", o.HTTPAddr, "`host:port` for clients")
 	f.StringVar(&o.GRPCAddr, "grpc-addr", o.GRPCAddr, "`host:port` for clients of Nacos 2.x and 3.x, off for none (default: --http-addr with its port plus 1000)")
-	f.StringVar(&o.GRPCTLSCertFile, "grpc-tls-cert-file", o.GRPCTLSCertFile, "PEM `file` with a certificate for gRPC clients; plain text is served beside TLS")
-	f.StringVar(&o.GRPCTLSKeyFile, "grpc-tls-key-file", o.GRPCTLSKeyFile, "PEM `file` with its key")
-	f.StringVar(&o.GRPCTLSClientCAFile, "grpc-tls-client-ca-file", o.GRPCTLSClientCAFile, "PEM `file` with the CA that signed gRPC clients' certificates; they must show one then, and plain text is refused")
 	f.BoolVar(&o.HTTPFastPath, "http-fast-path", o.HTTPFastPath, "serve registrations, heartbeats and lists with less CPU; false leaves them to Go's HTTP server")
 	f.BoolVar(&o.PlainSockets, "plain-sockets", o.PlainSockets, "read and write client connections through Go's standard library instead of raw system calls; takes more CPU")
 	f.StringVar(&o.ContextPath, "context-path", o.ContextPath, "URL `path` of the Nacos routes, as the clients' contextPath; / for none; the same on all nodes")
@@ -82,9 +79,6 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.IntVar(&o.BootstrapExpect, "bootstrap-expect", o.BootstrapExpect, "`number` of nodes that make a new cluster together; ignored once there is one")
 	f.StringSliceVar(&o.Join, "join", o.Join, "peer `addresses` of the cluster's nodes, comma separated; the own one may be among them")
 	f.StringVar(&o.ClusterSecretFile, "cluster-secret-file", o.ClusterSecretFile, "`file` with the secret that all nodes share, at least 16 bytes")
-	f.StringVar(&o.TLSCertFile, "tls-cert-file", o.TLSCertFile, "PEM `file` with this node's certificate for the peer port")
-	f.StringVar(&o.TLSKeyFile, "tls-key-file", o.TLSKeyFile, "PEM `file` with its key")
-	f.StringVar(&o.TLSCAFile, "tls-ca-file", o.TLSCAFile, "PEM `file` with the CA that signed all nodes' certificates")
 	f.DurationVar(&o.ElectionTimeout, "election-timeout", o.ElectionTimeout, "Raft heartbeat, election and leader lease timeout")
 	f.DurationVar(&o.SnapshotInterval, "snapshot-interval", o.SnapshotInterval, "how often to check whether a snapshot is due")
 	f.Uint64Var(&o.SnapshotEntries, "snapshot-entries", o.SnapshotEntries, "log `entries` after which a snapshot is due")
@@ -133,13 +127,23 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.StringVar(&o.LogFormat, "log-format", o.LogFormat, "text or json")
 }
 
-func addHTTPSFlags(f *pflag.FlagSet, o *server.Options) {
+func addTLSFlags(f *pflag.FlagSet, o *server.Options) {
 	s := &o.HTTPS
-	f.StringVar(&s.Cert, "http-tls-cert-file", s.Cert, "PEM `file` with a certificate: --http-addr serves HTTPS too")
+	f.StringVar(&s.Cert, "http-tls-cert-file", s.Cert, "PEM `file` with the certificate of both client ports, HTTP and gRPC; plain text is served beside TLS")
 	f.StringVar(&s.Key, "http-tls-key-file", s.Key, "PEM `file` with its key")
+	f.BoolVar(&o.TLSRequired, "tls-required", o.TLSRequired,
+		"refuse plain text on both client ports, except for /livez and /readyz; rollcall doctor names the clients that this would cut off")
+	f.BoolVar(&s.Required, "http-tls-required", s.Required, "refuse plain HTTP, except for /livez and /readyz; unlike --tls-required, it leaves gRPC open")
 	f.StringVar(&s.ClientCA, "http-tls-client-ca-file", s.ClientCA,
 		"PEM `file` with the CA whose certificates HTTP clients must show; implies --http-tls-required")
-	f.BoolVar(&s.Required, "http-tls-required", s.Required, "refuse plain HTTP, except for /livez and /readyz")
+	f.StringVar(&o.GRPCTLSCertFile, "grpc-tls-cert-file", o.GRPCTLSCertFile, "PEM `file` with another certificate for the gRPC port; it serves HTTP too if that has none")
+	f.StringVar(&o.GRPCTLSKeyFile, "grpc-tls-key-file", o.GRPCTLSKeyFile, "PEM `file` with its key")
+	f.StringVar(&o.GRPCTLSClientCAFile, "grpc-tls-client-ca-file", o.GRPCTLSClientCAFile,
+		"PEM `file` with the CA that signed gRPC clients' certificates; they must show one then, and plain text is refused")
+	f.StringVar(&o.TLSCertFile, "tls-cert-file", o.TLSCertFile,
+		"optional, for the peer port only: PEM `file` with this node's certificate; nodes encrypt without one")
+	f.StringVar(&o.TLSKeyFile, "tls-key-file", o.TLSKeyFile, "optional, for the peer port only: PEM `file` with the key of --tls-cert-file")
+	f.StringVar(&o.TLSCAFile, "tls-ca-file", o.TLSCAFile, "optional, for the peer port only: PEM `file` with the CA that signed all nodes' certificates")
 }
 
 func addBackupFlags(f *pflag.FlagSet, o *server.Options) {

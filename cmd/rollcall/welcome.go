@@ -47,7 +47,7 @@ func welcome(to io.Writer, o server.Options) nodeStep {
 		if node.AuthMode() == account.AuthOn {
 			next = "login --user admin"
 		}
-		if o.HTTPS.Cert != "" {
+		if o.PrefersHTTPS() {
 			target = strings.TrimSuffix(url, console.Path)
 		}
 		fmt.Fprintf(to, `

@@ -23,6 +23,8 @@ type Settings struct {
 	Addr     string
 	HTTPAddr string
 	TLS      tlsconf.Files
+	// Required refuses plain text. A client CA implies it.
+	Required bool
 }
 
 // Address is what to listen on, "" for no port. A port of 0 stays 0, any.
@@ -44,9 +46,8 @@ func (s Settings) Address() string {
 	return net.JoinHostPort(host, strconv.Itoa(port+offset))
 }
 
-// Strict tells whether plain text is refused: it is where clients must show a certificate,
-// which would mean nothing otherwise.
-func (s Settings) Strict() bool { return s.TLS.ClientCA != "" }
+// Strict tells whether plain text is refused. A demand for client certificates would mean nothing otherwise.
+func (s Settings) Strict() bool { return s.Required || s.TLS.ClientCA != "" }
 
 // Validate returns all that cannot work, joined. It opens no file.
 func (s Settings) Validate() error {

@@ -36,6 +36,15 @@ func Load(f Files, report func(error), protocols ...string) (*Certificates, erro
 	return certs, err
 }
 
+// OrCertificateOf returns f, with the certificate and key of other if f has none. The client CA stays that of f.
+func (f Files) OrCertificateOf(other Files) Files {
+	hasNone := f.Cert == "" && f.Key == ""
+	if hasNone && other.Cert != "" && other.Key != "" {
+		f.Cert, f.Key = other.Cert, other.Key
+	}
+	return f
+}
+
 // Validate checks that the files go together. prefix begins their flags, as "--http-tls".
 func (f Files) Validate(prefix string) error {
 	switch {

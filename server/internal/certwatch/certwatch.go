@@ -37,6 +37,7 @@ var (
 type port struct {
 	name, file string
 	inspector  *tlsconf.Inspector
+	shared     bool
 }
 
 // Watch follows the certificates of all ports. It is a prometheus.Collector.
@@ -51,6 +52,15 @@ func New(log hclog.Logger) *Watch { return &Watch{log: log} }
 // Add returns files that are checked whenever they are read. address is the advertised
 // host:port. Call it before any other method.
 func (w *Watch) Add(name, address string, files tlsconf.Files) tlsconf.Files {
+	return w.add(port{name: name}, address, files)
+}
+
+// AddShared is Add for a port that has only the files of another. They are reported once, for that other port.
+func (w *Watch) AddShared(name, address string, files tlsconf.Files) tlsconf.Files {
+	return w.add(port{name: name, shared: true}, address, files)
+}
+
+func (w *Watch) add(p port, address string, files tlsconf.Files) tlsconf.Files {
 	if files.Cert == "" {
 		return files
 	}
@@ -58,15 +68,16 @@ func (w *Watch) Add(name, address string, files tlsconf.Files) tlsconf.Files {
 	if net.ParseIP(host).IsUnspecified() {
 		host = ""
 	}
-	files.Inspector = tlsconf.NewInspector(tlsconf.Port{Peer: name == Peer, Host: host})
-	w.ports = append(w.ports, port{name, files.Cert, files.Inspector})
+	files.Inspector = tlsconf.NewInspector(tlsconf.Port{Peer: p.name == Peer, Host: host})
+	p.file, p.inspector = files.Cert, files.Inspector
+	w.ports = append(w.ports, p)
 	return files
 }
 
-// each visits the ports whose files have been read.
+// each lets all ports look for changed files, and visits those whose own files have been read.
 func (w *Watch) each(visit func(port, tlsconf.Status)) {
 	for _, p := range w.ports {
-		if s, ok := p.inspector.Status(); ok {
+		if s, ok := p.inspector.Status(); ok && !p.shared {
 			visit(p, s)
 		}
 	}

@@ -3,7 +3,6 @@
 package https
 
 import (
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -21,13 +20,8 @@ type Settings struct {
 	Required bool
 }
 
-// Validate reports settings that cannot work. It opens no file.
-func (s Settings) Validate() error {
-	if s.Required && s.Cert == "" {
-		return errors.New("--http-tls-required: needs --http-tls-cert-file and --http-tls-key-file")
-	}
-	return s.Files.Validate("--http-tls")
-}
+// Strict tells whether plain HTTP is refused.
+func (s Settings) Strict() bool { return s.Required || s.ClientCA != "" }
 
 // Secure returns the listener that server must serve, and makes server refuse plain HTTP
 // where the settings say so, except on the paths of probes. Without a certificate, and after
@@ -41,7 +35,7 @@ func (s Settings) Secure(l net.Listener, server *http.Server, probes []string, l
 	if err != nil {
 		return l, fmt.Errorf("TLS of the HTTP port: %w", err)
 	}
-	if s.Required || s.ClientCA != "" {
+	if s.Strict() {
 		server.Handler = requireTLS(server.Handler, probes)
 	}
 	return tlsconf.NewListener(l, certs, server.ReadHeaderTimeout), nil

@@ -16,7 +16,11 @@ const maxPEM = 16 << 20
 // blockEdge matches the first or last line of a block, also a misplaced one, unless it is a comment.
 var blockEdge = regexp.MustCompile(`(?m)^[^#\n]*-----(BEGIN|END) `)
 
-// PEM returns the text of a PEM file that has at least one block, and none whose lines are incomplete. Its errors name the file.
+// otherLabel matches the labels under which OpenSSL also reads a certificate. Go would pass over such a block.
+var otherLabel = regexp.MustCompile(`(-----(?:BEGIN|END)) (?:TRUSTED|X509) CERTIFICATE-----`)
+
+// PEM returns the text of a PEM file that has at least one block, and none whose lines are incomplete. Every
+// certificate in it has the label CERTIFICATE. Its errors name the file.
 func PEM(path string) ([]byte, error) {
 	raw, err := ReadFile(path, maxPEM)
 	if err != nil {
@@ -31,7 +35,13 @@ func PEM(path string) ([]byte, error) {
 	blocks := 0
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
 		blocks++
-		if block.Type == "CERTIFICATE" && !isOneValue(block.Bytes) {
+		// Trust settings follow the certificate. They can forbid its use, so they must not be dropped.
+		if block.Type == "TRUSTED CERTIFICATE" && !isOneValue(block.Bytes) {
+			return nil, fmt.Errorf("%s: block number %d is a TRUSTED CERTIFICATE with OpenSSL's trust settings, which cannot be applied: "+
+				"remove it, or convert it with openssl x509 -in FILE", path, blocks)
+		}
+		isCertificate := block.Type == "CERTIFICATE" || block.Type == "X509 CERTIFICATE"
+		if isCertificate && !isOneValue(block.Bytes) {
 			return nil, fmt.Errorf("%s: has a damaged PEM block: in number %d, a line is missing or repeated", path, blocks)
 		}
 	}
@@ -46,7 +56,7 @@ func PEM(path string) ([]byte, error) {
 	if isMixed(raw) {
 		return nil, fmt.Errorf("%s: is partly UTF-16 or binary, as after >> in PowerShell: save all of it as UTF-8", path)
 	}
-	return text, nil
+	return otherLabel.ReplaceAll(text, []byte("$1 CERTIFICATE-----")), nil
 }
 
 // isMixed reports whether a file joins UTF-8 with UTF-16, in either order. Decoding makes one of the parts unreadable.
@@ -87,8 +97,11 @@ func KeyPair(certFile, keyFile string) (tls.Certificate, error) {
 		return tls.Certificate{}, err
 	}
 	pair, err := tls.X509KeyPair(chain, key)
-	if err != nil {
-		return pair, fmt.Errorf("the key must have no passphrase (openssl pkey removes one), and its certificate must come first: %w", err)
+	if err == nil {
+		return pair, nil
 	}
-	return pair, nil
+	if bytes.Contains(key, []byte("BEGIN ENCRYPTED PRIVATE KEY")) || bytes.Contains(key, []byte("Proc-Type: 4,ENCRYPTED")) {
+		return pair, fmt.Errorf("%s: the key is encrypted: remove the passphrase with openssl pkey -in FILE", keyFile)
+	}
+	return pair, fmt.Errorf("the key must be that of the certificate, which must come first: %w", err)
 }

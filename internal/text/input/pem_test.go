@@ -52,8 +52,8 @@ func TestKeyPair_NamesTheCause(t *testing.T) {
 	issuer, otherKey := newPair(t)
 	der, _ := pem.Decode([]byte(cert))
 	for _, c := range []struct{ cert, key, says string }{
-		{cert, "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n", "no passphrase"},
-		{cert, "-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\n\nAAAA\n-----END RSA PRIVATE KEY-----\n", "no passphrase"},
+		{cert, "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n", "the key is encrypted: remove the passphrase"},
+		{cert, "-----BEGIN RSA PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\n\nAAAA\n-----END RSA PRIVATE KEY-----\n", "the key is encrypted: remove the passphrase"},
 		{"\x30\x10\x02\x01\x03\x30\x0b\x06\x09\x2a\x86\x48\x86\xf7\x0d\x01\x07\x01", key, "PKCS #12"},
 		{string(der.Bytes), key, "DER"},
 		{"\xfe\xed\xfe\xed\x00\x00\x00\x02", key, "Java key store"},
@@ -86,5 +86,28 @@ func TestCertPool_RefusesACertificateWithALineMissingOrRepeated(t *testing.T) {
 				t.Errorf("line %d, in %d of %d lines: %v", i+1, len(damaged), len(lines), err)
 			}
 		}
+	}
+}
+
+func TestCertPool_SkipsNoCertificateForItsLabel(t *testing.T) {
+	first, _ := newPair(t)
+	second, _ := newPair(t)
+	want, err := CertPool(fileOf(t, first+second))
+	if err != nil {
+		t.Fatal(err)
+	}
+	block, _ := pem.Decode([]byte(second))
+	bundle := func(label string, der []byte) string {
+		return fileOf(t, first+string(pem.EncodeToMemory(&pem.Block{Type: label, Bytes: der})))
+	}
+	for _, label := range []string{"X509 CERTIFICATE", "TRUSTED CERTIFICATE"} {
+		if got, err := CertPool(bundle(label, block.Bytes)); err != nil || !got.Equal(want) {
+			t.Errorf("%s is not read: %v", label, err)
+		}
+	}
+	const rejectsServers = "\x30\x0c\xa0\x0a\x06\x08\x2b\x06\x01\x05\x05\x07\x03\x01"
+	_, err = CertPool(bundle("TRUSTED CERTIFICATE", append(block.Bytes, rejectsServers...)))
+	if err == nil || !strings.Contains(err.Error(), "block number 2 is a TRUSTED CERTIFICATE") {
+		t.Errorf("with trust settings: %v", err)
 	}
 }

@@ -276,6 +276,10 @@ class Upgrades(unittest.TestCase):
         self.install()
         self.allowed("args={--http-tls-client-ca-file=/a}", "--ca-file ca.pem --cert-file client.pem --key-file client-key.pem\n")
 
+    def test_the_notes_follow_tls_required(self):
+        self.install("clientTLSSecret=clients")
+        self.allowed("args={--tls-required}", "Clients use https://", "--user admin --ca-file ca.pem\n")
+
     def test_an_installation_names_both_ways_in(self):
         notes = self.helm("install", "rollcall", CHART).stdout
         self.assertIn("Clients use rollcall.default.svc:8848.", notes)

@@ -107,11 +107,13 @@ networkPolicy:
   # Who else may reach port 8848. Name Prometheus here if clients leaves it out. That port serves the whole HTTP API.
   monitoring: []
 
-# Mutual TLS between the pods: a CA issuer of cert-manager that signs nothing else, as {name: ..., kind: Issuer}.
+# Optional, since pods encrypt without it: also demand certificates between them.
+# A CA issuer of cert-manager that signs nothing else, as {name: ..., kind: Issuer}.
 # Turning it on or off restarts all pods together, which needs a pause; see the README.
 peerIssuer: {}
 
-# TLS on the client ports: an existing Secret with the keys tls.crt and tls.key. Plain text is still served.
+# TLS on the client ports: an existing Secret with the keys tls.crt and tls.key. Plain text is still served,
+# unless args has --tls-required.
 clientTLSSecret: ""
 
 serviceMonitor:

@@ -101,6 +101,30 @@ imagePullPolicy: {{ $policy | default "IfNotPresent" }}
 {{- if not (has (include "rollcall.setting" .) (list "" "false" "no" "off" "0")) }}true{{ end -}}
 {{- end }}
 
+{{/* "true" if args or extraEnv turn a setting on, also during a password reset. Takes a list of the root and the flag's name. */}}
+{{- define "rollcall.valuesSet" -}}
+{{- $container := dict "name" "rollcall" "args" (toStrings ((first .).Values.args | default list)) "env" (include "rollcall.extraEnv" (first .) | fromJsonArray) -}}
+{{- include "rollcall.sets" (list (dict "spec" (dict "containers" (list $container))) (last .)) -}}
+{{- end }}
+
+{{/* "true" if the pods refuse plain HTTP. */}}
+{{- define "rollcall.needsHTTPS" -}}
+{{- $needs := "" -}}
+{{- range list "tls-required" "http-tls-required" "http-tls-client-ca-file" -}}
+  {{- $needs = or $needs (include "rollcall.valuesSet" (list $ .)) -}}
+{{- end -}}
+{{- $needs -}}
+{{- end }}
+
+{{/*
+"true" if the image is known to have --tls-required, and to serve both client ports with one certificate.
+--reuse-values may keep an image of 1.4.0, and a tag that is no version says nothing.
+*/}}
+{{- define "rollcall.sharesCertificate" -}}
+{{- $version := regexFind `:v?\d+\.\d+\.\d+(@|$)` (include "rollcall.image" . | fromYaml).image | trimAll ":@" -}}
+{{- if or (include "rollcall.valuesSet" (list . "tls-required")) (and $version (semverCompare ">1.4.0" $version)) }}true{{ end -}}
+{{- end }}
+
 {{/* What a pod says about logins: "on", "off", "reset" for a lost password, or nothing, which leaves it to the cluster. */}}
 {{- define "rollcall.auth" -}}
 {{- if include "rollcall.sets" (list . "auth") }}on

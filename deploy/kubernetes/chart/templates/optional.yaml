@@ -26,6 +26,15 @@ spec:
     matchLabels: {{ include "rollcall.labels" . }}
   endpoints:
     - port: http
+      {{- if include "rollcall.needsHTTPS" . }}
+      scheme: https
+      tlsConfig:
+        # Prometheus dials the pods' IP addresses, which no certificate names.
+        serverName: {{ .Release.Name }}.{{ .Release.Namespace }}.svc
+        {{- with .Values.clientTLSSecret }}
+        ca: {secret: {name: {{ include "rollcall.text" . }}, key: ca.crt}}
+        {{- end }}
+      {{- end }}
       {{- with .Values.serviceMonitor.basicAuthSecret }}
       basicAuth:
         username: {name: {{ include "rollcall.text" . }}, key: username}

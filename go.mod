@@ -91,7 +91,7 @@ require (
 	golang.org/x/crypto/x509roots/fallback v0.0.0-20261222204925-9fdfd382df7f
 	// The SemVer order of the versions of MCP servers and agents.
 	golang.org/x/mod v0.44.0
-	// The connection limit of DNS, and the syntax of HTTP header fields.
+	// The connection limit of DNS, the syntax of HTTP header fields, and the frames that refuse gRPC in plain text.
 	golang.org/x/net v0.65.0
 	// Sign-in through OpenID Connect: the code flow with PKCE.
 	golang.org/x/oauth2 v0.38.0

@@ -44,7 +44,7 @@ func (n *Node) listenHTTP() error {
 	n.general, n.server = general, fastpath.New(general, fastPaths, n.metrics)
 	secure := n.opts.httpsSettings()
 	secure.Files = n.certs.http
-	n.listener, err = secure.Secure(n.listener, general, probePaths, n.log)
+	n.listener, err = secure.Secure(n.listener, general, probePaths, n.mistakes, n.log)
 	return err
 }
 

@@ -182,6 +182,7 @@ func (n *Node) assemble() (err error) {
 	metrics.MustRegister(n.tokens)
 	n.authority = auth.New(n.authOptions())
 	n.mistakes = mistakes.NewLog(mistakeAccounts{n.authority})
+	n.mistakes.WatchPlainText(n.log.Named("tls"), n.opts.AuthTokenTTL)
 	if err = n.newBackups(metrics); err != nil {
 		return err
 	}

@@ -48,7 +48,10 @@ func welcome(to io.Writer, o server.Options) nodeStep {
 			next = "login --user admin"
 		}
 		if o.PrefersHTTPS() {
-			target = strings.TrimSuffix(url, console.Path)
+			target = strings.TrimSuffix(url, console.Path) + "\nWith a private CA, as from rollcall tls init, add --ca-file with its ca.pem."
+		}
+		if o.TLSRequired {
+			address = "https://" + address + " (TLS only; see docs/tls-clients.md)"
 		}
 		fmt.Fprintf(to, `
 rollcall %s: the node is ready.

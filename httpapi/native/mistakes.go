@@ -17,7 +17,7 @@ type mistakeQuery struct {
 	Scope
 	DataID  string   `query:"dataId" maxLength:"512" doc:"Only about this configuration, and the listeners that probably mean it."`
 	Address string   `query:"address" maxLength:"256" doc:"Only the clients at this IP, as they give it or as they connect."`
-	Kinds   []string `query:"kind" enum:"refused,unprepared,missing_config,namespace_name,unconnected,unwatched" maxItems:"8" doc:"By default refused and namespace_name, and with dataId or address also missing_config and unwatched."`
+	Kinds   []string `query:"kind" enum:"refused,unprepared,missing_config,namespace_name,unconnected,unwatched,plain_text" maxItems:"8" doc:"By default refused and namespace_name, and with dataId or address also missing_config and unwatched."`
 }
 
 func (a *API) listMistakes(c *rest.Call, q *mistakeQuery) (apiv1.Mistakes, error) {

@@ -1,6 +1,7 @@
 package grpcapi
 
 import (
+	"net"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/grpcapi/conn"
@@ -43,6 +44,12 @@ func (c *call) Rehearse(s mistakes.Subject) {
 	}
 }
 
+// refusedPlain knows no application, since the client is refused before it names one.
+func (s *Server) refusedPlain(peer net.Addr, agent string) {
+	host, _, _ := net.SplitHostPort(peer.String())
+	s.opts.Mistakes.RefusePlain(mistakes.Client{Host: host, Agent: agent}, mistakes.OverGRPC)
+}
+
 // evidence is mistakes.Port.
 type evidence struct{ *Server }
 
@@ -71,9 +78,9 @@ func (e evidence) Claims(q mistakes.Claims, visit func(mistakes.Claim, registry.
 	}
 }
 
-func (e evidence) Connections(visit func(mistakes.Client, *mistakes.Rehearsal)) {
+func (e evidence) Connections(visit func(mistakes.Connection)) {
 	for _, c := range e.conns.All() {
-		visit(mistaken(c), &c.State().Rehearsal)
+		visit(mistakes.Connection{Client: mistaken(c), Rehearsal: &c.State().Rehearsal, Secure: c.Secure(), Opened: c.Opened()})
 	}
 }
 

@@ -86,7 +86,7 @@ func New(o Options) (*Server, error) {
 	s.backlog = backlog.New(s.conns)
 	s.grpc = transport.NewServer(transport.ServerOptions{
 		Certs: certs, Strict: o.Strict, Conns: s.conns, PingTimeout: o.PingTimeout, MaxMessage: s.maxMessage(),
-		Hints: o.ProxyHints, Arrivals: s.backlog,
+		Hints: o.ProxyHints, Arrivals: s.backlog, RefusedPlain: s.refusedPlain,
 	})
 	wire.Register(s.grpc, port{s}, wire.Limits{Message: s.maxMessage(), Unzipped: transport.MaxUnzipped})
 	return s, nil

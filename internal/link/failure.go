@@ -104,7 +104,10 @@ func refusal(response *http.Response, hasToken bool, namespace string) *Failure 
 		f.Problem = "it runs a release without links: upgrade all members of that cluster"
 		f.NoMirror = true
 	case !native && response.TLS == nil && strings.Contains(strings.ToLower(string(body)), "https") && status/100 == 4:
-		f.Problem = "it requires TLS: use https://"
+		f.Problem = "it requires TLS: use https:// in servers, and ca-file for a private CA"
+		if hasToken {
+			f.Problem += "; the token has been sent unencrypted"
+		}
 	case !native:
 		f.Problem = fmt.Sprintf("the response (status %d) is not from rollcall: check the address, and any proxy in between", status)
 		f.silent = response.Header.Get(nodeHeader) == ""

@@ -2,8 +2,6 @@ package transport
 
 import (
 	"context"
-	"io"
-	"net"
 
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/peer"
@@ -24,12 +22,4 @@ func hintAtCallProxy(ctx context.Context, headers metadata.MD, hints *proxyhint.
 			return
 		}
 	}
-}
-
-// hintAtRefused looks at a connection that is refused for not being TLS: the PROXY protocol comes before TLS.
-func hintAtRefused(c net.Conn, hints *proxyhint.Log) {
-	var first [proxyhint.ProxyHeaderSize]byte
-	n, _ := io.ReadFull(c, first[:]) // the connection ends either way
-	opening := hints.GRPCOpening()
-	opening.Saw(c, first[:n])
 }

@@ -3,6 +3,7 @@ package transport
 import (
 	"cmp"
 	"context"
+	"net"
 	"time"
 
 	"google.golang.org/grpc"
@@ -41,6 +42,8 @@ type ServerOptions struct {
 	// Certs is nil without TLS. Strict refuses plain text beside TLS.
 	Certs  *tlsconf.Certificates
 	Strict bool
+	// RefusedPlain hears of each client that Strict refuses. It may be nil, and must not block.
+	RefusedPlain func(peer net.Addr, agent string)
 	// Conns hears of the connections of a Listener. It may be nil.
 	Conns ConnWatcher
 	// PingTimeout is how long a client has to respond to a ping; 0 means the default.
@@ -73,7 +76,7 @@ func (o ServerOptions) tap() tap.ServerInHandle {
 // ends what its client publishes.
 func NewServer(o ServerOptions) *grpc.Server {
 	return grpc.NewServer(
-		grpc.Creds(sniffing{o.Certs, o.Strict, o.Hints, o.Conns}),
+		grpc.Creds(sniffing{o.Certs, o.Strict, o.RefusedPlain, o.Hints, o.Conns}),
 		grpc.ForceServerCodecV2(payload.Codec{}),
 		boundUnzipped(),
 		grpc.InTapHandle(o.tap()),

@@ -16,10 +16,11 @@ import (
 // sniffing is gRPC's view of a port on which TLS and plain text meet. Without certificates
 // it takes plain text alone; strict takes TLS alone.
 type sniffing struct {
-	certs  *tlsconf.Certificates // nil: plain text only
-	strict bool
-	hints  *proxyhint.Log
-	conns  ConnWatcher // may be nil
+	certs   *tlsconf.Certificates // nil: plain text only
+	strict  bool
+	refused func(peer net.Addr, agent string) // may be nil
+	hints   *proxyhint.Log
+	conns   ConnWatcher // may be nil
 }
 
 var errPlain = errors.New("plain text on a port that takes TLS only")
@@ -47,7 +48,7 @@ func (s sniffing) handshake(raw net.Conn) (net.Conn, credentials.AuthInfo, error
 	}
 	if !isTLS {
 		if s.strict {
-			hintAtRefused(begun, s.hints)
+			refusePlain(begun, s.hints, s.refused)
 			return nil, nil, errPlain
 		}
 		return begun, plainInfo(), nil

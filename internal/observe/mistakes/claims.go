@@ -55,7 +55,7 @@ func (l *Log) Claims(q Claims, isProxy func(host string) bool) (claims []Claim) 
 	// Workers that share a port may reach the nodes through different gateways, and then look like the first containers
 	// of different hosts. A gateway also carries other clients.
 	first, carriesOthers := map[string]string{}, map[string]bool{}
-	l.port.Connections(func(c Client, _ *Rehearsal) {
+	l.port.Connections(func(c Connection) {
 		first[c.Host] = cmp.Or(first[c.Host], c.Reported)
 		carriesOthers[c.Host] = carriesOthers[c.Host] || first[c.Host] != c.Reported
 	})

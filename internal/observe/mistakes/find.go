@@ -35,6 +35,8 @@ type Search struct {
 // Question is what the members must be asked.
 func (s *Search) Question() Question {
 	q := Question{Rehearsal: s.wants(apiv1.MistakeUnprepared), Watches: s.watches(), Logins: s.wants(apiv1.MistakeUnconnected) && s.Admin}
+	q.PlainServed = s.seesPlainText() && s.wants(apiv1.MistakePlainText)
+	q.PlainRefused = s.seesPlainText() && s.wants(apiv1.MistakeRefused)
 	if s.Configs != nil && (s.wants(apiv1.MistakeMissing) || s.wants(apiv1.MistakeUnwatched)) {
 		q.Reads = &Watches{Stem: config.Stem(s.DataID), Address: s.Address}
 	}
@@ -66,7 +68,7 @@ func (s *Search) Find(r Report) (out apiv1.Mistakes) {
 	if s.wants(apiv1.MistakeMissing) {
 		absent = slices.Concat(absent, absentReads(r.Readers))
 	}
-	all := slices.Concat(s.refused(r.Refusals), s.missing(absent), s.unwatched(r.Readers), s.unconnected(r))
+	all := slices.Concat(s.refused(r.Refusals), s.missing(absent), s.unwatched(r.Readers), s.unconnected(r), s.plainText(r))
 	sortFairly(all)
 	out.Items = append([]apiv1.Mistake{}, all[:min(len(all), maxListed)]...)
 	if s.Address != "" && s.Question().Reads != nil {

@@ -52,6 +52,8 @@ type Log struct {
 	logins, reads    *table
 	// rehearsed are the requests that needed no login, and that --auth would refuse.
 	rehearsed *table
+	// plain is nil until WatchPlainText.
+	plain *plainText
 	// sampled has the last anonymous request that was rehearsed, by its hash.
 	sampled [sampleSlots]atomic.Uint64
 	// heard is the second in which a host was last heard, by its hash.
@@ -133,11 +135,12 @@ func (l *Log) Report(q Question) (out Report) {
 		out.Cut = out.Cut || cut && t != l.tokens
 	}
 	if q.Rehearsal && l.port != nil {
-		l.port.Connections(func(c Client, r *Rehearsal) { l.judge(c, r, &out) })
+		l.port.Connections(func(c Connection) { l.judge(c.Client, c.Rehearsal, &out) })
 	}
 	if q.Reads != nil {
 		out.Readers = l.readers(*q.Reads)
 	}
 	l.addLogins(q, &out)
+	l.addPlainUses(q, &out)
 	return out
 }

@@ -57,26 +57,35 @@ func (l *Log) addLogins(q Question, out *Report) {
 	if len(q.Hosts) == 0 {
 		return
 	}
-	connected := map[string]bool{}
+	connected := map[string]time.Duration{}
 	if l.port != nil {
-		l.port.Connections(func(c Client, _ *Rehearsal) {
-			connected[c.Host] = true
-			connected[c.Reported] = true
+		l.port.Connections(func(c Connection) {
+			age := time.Since(c.Opened)
+			connected[c.Host] = max(connected[c.Host], age)
+			connected[c.Reported] = max(connected[c.Reported], age)
 		})
 	}
 	out.Silences = map[string]time.Duration{}
+	out.ConnectedFor = map[string]time.Duration{}
 	for _, host := range q.Hosts {
 		out.Silences[host] = time.Since(time.Unix(int64(l.heard[maphash.String(l.seed, host)%heardSlots].Load()), 0))
-		if connected[host] {
+		if age, found := connected[host]; found {
 			out.Silences[host] = 0
+			out.ConnectedFor[host] = age
 		}
 	}
 }
 
-// FollowUp is the question whose reports tell which of the Logins nothing has followed. Its Hosts are empty if there is none.
+// FollowUp is the question whose reports tell which of the Logins nothing has followed, and which old logins
+// in plain text are of a client that still runs. Its Hosts are empty if there is none.
 func (r *Report) FollowUp() (q Question) {
 	for _, login := range r.Logins {
 		q.Hosts = append(q.Hosts, login.hosts()...)
+	}
+	for _, use := range r.Plain {
+		if use.isOld() {
+			q.Hosts = append(q.Hosts, use.Host)
+		}
 	}
 	return q
 }

@@ -24,7 +24,10 @@ type Question struct {
 	Reads *Watches `json:",omitempty"`
 	// Claims, unless nil, also asks for the Windows of its service.
 	Claims *Claims `json:",omitempty"`
-	// Logins asks for them, and Hosts for their Silences.
+	// PlainServed and PlainRefused ask for the clients without TLS.
+	PlainServed  bool `json:",omitempty"`
+	PlainRefused bool `json:",omitempty"`
+	// Logins asks for them, and Hosts for their Silences and ConnectedFor.
 	Logins bool     `json:",omitempty"`
 	Hosts  []string `json:",omitempty"`
 }
@@ -40,6 +43,9 @@ type Report struct {
 	Logins  []Login           `json:",omitempty"`
 	// Silences are for how long nothing has come from some hosts.
 	Silences map[string]time.Duration `json:",omitempty"`
+	// ConnectedFor is the age of the oldest gRPC connection of some hosts.
+	ConnectedFor map[string]time.Duration `json:",omitempty"`
+	Plain        []PlainUse               `json:",omitempty"`
 	// Cut says that there was more than a member keeps or reports.
 	Cut bool `json:",omitempty"`
 	// Unheard are the members that have not responded.
@@ -62,10 +68,15 @@ func (r *Report) Add(other Report) {
 	r.Readers = append(r.Readers, other.Readers...)
 	r.Claims = append(r.Claims, other.Claims...)
 	r.Logins = append(r.Logins, other.Logins...)
+	r.Plain = append(r.Plain, other.Plain...)
 	r.Cut = r.Cut || other.Cut
 	if r.Windows == nil {
 		r.Windows = map[string]Window{}
 		r.Silences = map[string]time.Duration{}
+		r.ConnectedFor = map[string]time.Duration{}
+	}
+	for host, age := range other.ConnectedFor {
+		r.ConnectedFor[host] = max(r.ConnectedFor[host], age)
 	}
 	for id, w := range other.Windows {
 		known := r.Windows[id]
@@ -80,11 +91,19 @@ func (r *Report) Add(other Report) {
 
 // Port is what a node's gRPC port knows of its connections. No method blocks.
 type Port interface {
-	Connections(visit func(Client, *Rehearsal))
+	Connections(visit func(Connection))
 	Readers(visit func(Client, *Reads))
 	IsOpen(connection string) bool
 	// Claims calls visit, which must not block, for those that a question selects.
 	Claims(q Claims, visit func(Claim, registry.Metadata))
+}
+
+// Connection is an open one of the gRPC port.
+type Connection struct {
+	Client
+	Rehearsal *Rehearsal
+	Secure    bool
+	Opened    time.Time
 }
 
 // Client is who makes a request. Only Host, the other end of the connection, is not the client's own word.

@@ -17,6 +17,8 @@ type record struct {
 	token uint64
 	// found says that a read has got a content.
 	found bool
+	// channel is set for a client without TLS.
+	channel Channel
 }
 
 type span struct{ first, last time.Time }
@@ -35,7 +37,8 @@ func newTable(keep time.Duration) *table {
 	return &table{keep: keep, records: map[record]span{}, ofHost: map[string]int{}}
 }
 
-func (t *table) add(r record) {
+// add reports whether the record is kept and was not before.
+func (t *table) add(r record) (isNew bool) {
 	now := time.Now()
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -44,13 +47,14 @@ func (t *table) add(r record) {
 	if !known {
 		if len(t.records) >= maxRecords || t.ofHost[r.Host] >= maxOfHost {
 			t.lacked = now
-			return
+			return false
 		}
 		t.ofHost[r.Host]++
 		seen.first = now
 	}
 	seen.last = now
 	t.records[r] = seen
+	return !known
 }
 
 // sweep drops old records, at most once a second. It needs mu.

@@ -10,6 +10,7 @@ const (
 	MistakeUnconnected = "unconnected"
 	MistakeNamespace   = "namespace_name"
 	MistakeUnwatched   = "unwatched"
+	MistakePlainText   = "plain_text"
 )
 
 // What the client of a Mistake asks for.
@@ -19,6 +20,7 @@ const (
 	ActionReadConfig  = "read_config"
 	ActionWriteConfig = "write_config"
 	ActionLogin       = "login"
+	ActionConnect     = "connect"
 )
 
 // Why a client is refused.
@@ -29,12 +31,20 @@ const (
 	CauseExpired        = "expired"
 	CauseClock          = "clock"
 	CauseForbidden      = "forbidden"
+	CausePlainText      = "plain_text"
+)
+
+const (
+	// RequiresTLS is the body of the 403 with which a node refuses plain HTTP.
+	RequiresTLS = "this port requires TLS: use https://"
+	// DoctorAgent is the User-Agent of rollcall doctor, which is not counted among the clients in plain text.
+	DoctorAgent = "rollcall-doctor"
 )
 
 // Mistake is a client that is set up wrongly.
 type Mistake struct {
-	Kind  string `json:"kind" enum:"refused,unprepared,missing_config,namespace_name,unconnected,unwatched" doc:"unconnected: it has logged in and done nothing since, as when its gRPC port is blocked; for administrators. unprepared: it needs no login now, but --auth would refuse it. missing_config: it listens to a configuration that does not exist, and a similar one does; with last, it has only read it. unwatched: it has read a configuration, and does not listen to it. namespace_name: it gives a namespace's name as an id; only this kind is a problem."`
-	Cause string `json:"cause,omitempty" doc:"no_credentials, login_refused, bad_credentials, expired, clock or forbidden."`
+	Kind  string `json:"kind" enum:"refused,unprepared,missing_config,namespace_name,unconnected,unwatched,plain_text" doc:"plain_text: it is served without TLS, and --tls-required would refuse it; for administrators. unconnected: it has logged in and done nothing since, as when its gRPC port is blocked; for administrators. unprepared: it needs no login now, but --auth would refuse it. missing_config: it listens to a configuration that does not exist, and a similar one does; with last, it has only read it. unwatched: it has read a configuration, and does not listen to it. namespace_name: it gives a namespace's name as an id; only this kind is a problem."`
+	Cause string `json:"cause,omitempty" doc:"no_credentials, login_refused, bad_credentials, expired, clock, forbidden or plain_text."`
 
 	Address string `json:"address" doc:"As the client gives it, or else that of its connection."`
 	Via     string `json:"via,omitempty" doc:"The address of the connection, if it differs."`
@@ -42,7 +52,7 @@ type Mistake struct {
 	Agent   string `json:"agent,omitempty"`
 	User    string `json:"user,omitempty" doc:"Its account. Only administrators see one that the client has not proved."`
 
-	Action    string `json:"action" enum:"register,discover,read_config,write_config,login"`
+	Action    string `json:"action" enum:"register,discover,read_config,write_config,login,connect"`
 	Namespace string `json:"namespace,omitempty"`
 	Group     string `json:"group,omitempty"`
 	Name      string `json:"name,omitempty" doc:"The service or dataId that it asks for."`

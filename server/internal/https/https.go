@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"slices"
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/security/tlsconf"
 )
 
@@ -24,9 +24,9 @@ type Settings struct {
 func (s Settings) Strict() bool { return s.Required || s.ClientCA != "" }
 
 // Secure returns the listener that server must serve, and makes server refuse plain HTTP
-// where the settings say so, except on the paths of probes. Without a certificate, and after
-// an error, it returns l and leaves server as it is.
-func (s Settings) Secure(l net.Listener, server *http.Server, probes []string, log hclog.Logger) (net.Listener, error) {
+// where the settings say so, except on the paths of probes. clients hears who sends it. Without a
+// certificate, and after an error, it returns l and leaves server as it is.
+func (s Settings) Secure(l net.Listener, server *http.Server, probes []string, clients *mistakes.Log, log hclog.Logger) (net.Listener, error) {
 	if s.Cert == "" {
 		return l, nil
 	}
@@ -35,19 +35,6 @@ func (s Settings) Secure(l net.Listener, server *http.Server, probes []string, l
 	if err != nil {
 		return l, fmt.Errorf("TLS of the HTTP port: %w", err)
 	}
-	if s.Strict() {
-		server.Handler = requireTLS(server.Handler, probes)
-	}
+	server.Handler = &plainGate{next: server.Handler, strict: s.Strict(), probes: probes, clients: clients}
 	return tlsconf.NewListener(l, certs, server.ReadHeaderTimeout), nil
-}
-
-func requireTLS(next http.Handler, probes []string) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.TLS == nil && !slices.Contains(probes, r.URL.Path) {
-			w.Header().Set("Connection", "close")
-			http.Error(w, "this port requires TLS: use https://", http.StatusForbidden)
-			return
-		}
-		next.ServeHTTP(w, r)
-	})
 }

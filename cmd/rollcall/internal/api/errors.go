@@ -77,8 +77,12 @@ func (e *Error) temporary() bool {
 // notApplied reports whether the node guarantees that it proposed nothing.
 func (e *Error) notApplied() bool { return (&apiv1.Error{Code: e.Code}).Retryable() }
 
-func readError(resp *http.Response) *Error {
+// readError returns an *Error, or one that matches ErrPlainText.
+func readError(resp *http.Response) error {
 	raw, _ := io.ReadAll(io.LimitReader(resp.Body, 64<<10)) // the status counts even without a body
+	if resp.StatusCode == http.StatusForbidden && strings.HasPrefix(string(raw), apiv1.RequiresTLS) {
+		return plainTextError(resp)
+	}
 	var body struct{ Error Error }
 	if json.Unmarshal(raw, &body) != nil || body.Error.Code == "" {
 		return &Error{Status: resp.StatusCode, Message: fmt.Sprintf("%s answered %s: %.120q (is it a rollcall node?)",

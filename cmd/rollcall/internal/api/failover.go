@@ -65,7 +65,7 @@ func (c *Client) share(timeout time.Duration) time.Duration {
 func finalError(err error, written bool) error {
 	refusal, answered := errors.AsType[*Error](err)
 	switch {
-	case answered && !refusal.temporary():
+	case answered && !refusal.temporary(), errors.Is(err, ErrPlainText):
 		return err
 	case rejectedByTLS(err):
 		return fmt.Errorf("%w: check the scheme of --addr, --ca-file, --cert-file and --key-file", err)

@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"io"
 	"net/http"
 	"slices"
@@ -56,7 +57,11 @@ func (c *Client) servesAPI(ctx context.Context, root string) (bool, error) {
 		var identity struct{ Auth *bool }
 		return json.NewDecoder(io.LimitReader(resp.Body, 1<<20)).Decode(&identity) == nil && identity.Auth != nil, nil
 	}
-	refusal := readError(resp)
+	err = readError(resp)
+	refusal, answered := errors.AsType[*Error](err)
+	if !answered {
+		return false, err
+	}
 	if refusal.Code == "" && refusal.temporary() {
 		return false, refusal // a proxy without its node tells nothing
 	}

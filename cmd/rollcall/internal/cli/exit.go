@@ -95,7 +95,7 @@ func classify(err error) (code int, advice string) {
 		return ExitNotFound, ""
 	case status == http.StatusBadRequest || status == http.StatusUnprocessableEntity:
 		return ExitUsage, ""
-	case api.HasCause(err, apiv1.CauseAdminLogin): // the node has given the advice
+	case api.HasCause(err, apiv1.CauseAdminLogin), errors.Is(err, api.ErrPlainText): // these have their own advice
 		return ExitDenied, ""
 	case status == http.StatusUnauthorized:
 		return ExitDenied, "\nRun rollcall login, or pass --user with the password in ROLLCALL_PASSWORD"

@@ -35,6 +35,22 @@ func compareSettings(nodes []apiv1.NodeDiagnostics) (findings []finding) {
 	return findings
 }
 
+// reportsOf returns what each member has reported, by its id. Either certificate counts for both client ports.
+// While a member runs 1.4.0 it does not, so that an upgrade with equal flags raises no warning.
+func reportsOf(nodes []apiv1.NodeDiagnostics) map[string]map[string]string {
+	allShare := idsWithTLS(nodes, func(c clientTLS) bool { return !c.shares }) == ""
+	reports := map[string]map[string]string{}
+	for _, n := range nodes {
+		all := reported(n)
+		if allShare && clientTLSOf(n).hasCertificate {
+			all["http_tls_cert_file"] = "set"
+			all["grpc_tls_cert_file"] = "set"
+		}
+		reports[n.ID] = all
+	}
+	return reports
+}
+
 // reported returns a member's settings, and what follows from them and from the rest of its report.
 func reported(n apiv1.NodeDiagnostics) map[string]string {
 	all := map[string]string{}
@@ -50,6 +66,8 @@ func reported(n apiv1.NodeDiagnostics) map[string]string {
 	if all["http_tls_client_ca_file"] != "" {
 		all["http_tls_required"] = "true"
 	}
+	all["tls_required"] = cmp.Or(all["tls_required"], "false") // 1.4.0 lacks it
+	all["tls_optional"] = strconv.FormatBool(all["tls_required"] == "false")
 	return all
 }
 
@@ -58,8 +76,9 @@ func reported(n apiv1.NodeDiagnostics) map[string]string {
 func (s equalSetting) holders(nodes []apiv1.NodeDiagnostics) (holders map[string][]string, complete bool) {
 	holders = map[string][]string{}
 	complete = true
+	reports := reportsOf(nodes)
 	for _, n := range nodes {
-		all := reported(n)
+		all := reports[n.ID]
 		if s.needs != "" && all[s.needs] != "true" {
 			continue
 		}

@@ -56,6 +56,7 @@ warnings do not count. From another machine, an open cluster needs a login only 
 some checks, which doctor names.`,
 		Example: "  rollcall doctor\n  rollcall doctor --addr n4 -o json",
 	}, func(ctx context.Context, s *cli.Session, _ []string) error {
+		s.API = s.API.As(apiv1.DoctorAgent)
 		st, err := readStatus(ctx, s.API)
 		if err != nil {
 			return nameGRPCPort(ctx, s.API, err)
@@ -70,7 +71,7 @@ some checks, which doctor names.`,
 		findings := slices.Concat(examine(st, d), checkAuthMode(d), checkCredentials(d.Nodes, time.Now()), checkFounding(d.Nodes),
 			checkOldMembers(d.Nodes), checkNacosImage(d.Nodes), checkRecoveredVoters(st))
 		if admin {
-			findings = append(findings, checkAsAdmin(ctx, s, st, d.Nodes)...)
+			findings = append(findings, checkAsAdmin(ctx, s, st, d)...)
 		} else {
 			findings = append(findings, withoutAdmin)
 		}
@@ -98,14 +99,15 @@ func readDiagnostics(ctx context.Context, c *api.Client) (d apiv1.Diagnostics, a
 }
 
 // checkAsAdmin has the checks whose requests are administration.
-func checkAsAdmin(ctx context.Context, s *cli.Session, st status, nodes []apiv1.NodeDiagnostics) []finding {
+func checkAsAdmin(ctx context.Context, s *cli.Session, st status, d apiv1.Diagnostics) []finding {
+	nodes := d.Nodes
 	return slices.Concat(checkTokens(nodes, time.Now()), checkSigningKey(ctx, s), compareSettings(nodes), checkBackups(nodes),
-		checkSignIn(ctx, s.API, nodes), checkPermissions(ctx, s.API, st, nodes))
+		checkSignIn(ctx, s.API, nodes), checkPermissions(ctx, s.API, st, nodes), checkPlainText(ctx, s.API, d))
 }
 
 // withoutAdmin stands in for checkAsAdmin.
 var withoutAdmin = finding{"login", "", warned, "not checked without an administrator's login (rollcall login --user admin): " +
-	"settings, backups, signing key, tokens, sign-in, permissions, and what each client lacks for --auth", ""}
+	"settings, backups, signing key, tokens, sign-in, permissions, and what each client lacks for --auth or --tls-required", ""}
 
 func renderFindings(t *output.Text, findings []finding) {
 	t.Row("CHECK", "NODE", "RESULT", "DETAIL")

@@ -17,38 +17,36 @@ const clientsCheck = "clients"
 
 // checkClients names those that are set up wrongly. It only warns, since strangers can cause its findings.
 func checkClients(ctx context.Context, c *api.Client) []finding {
-	found := readMistakes(ctx, c, apiv1.MistakeRefused, apiv1.MistakeNamespace, apiv1.MistakeUnconnected)
+	// After an error there are none, and checkServices reports it.
+	found, _ := readMistakes(ctx, c, apiv1.MistakeRefused, apiv1.MistakeNamespace, apiv1.MistakeUnconnected)
 	// A list of its own, because all clients of an open cluster are in it, and would push the others out.
-	unprepared := readMistakes(ctx, c, apiv1.MistakeUnprepared)
+	unprepared, _ := readMistakes(ctx, c, apiv1.MistakeUnprepared)
 	unprepared.Notes = slices.DeleteFunc(unprepared.Notes, func(note string) bool { return slices.Contains(found.Notes, note) })
-	findings := listMistakes(found)
+	findings := listMistakes(clientsCheck, found)
 	switch {
 	case len(unprepared.Items) == 0:
 		return findings
 	case hasMadeAccounts(ctx, c):
-		return append(findings, listMistakes(unprepared)...)
+		return append(findings, listMistakes(clientsCheck, unprepared)...)
 	}
 	return append(findings, summarizeUnprepared(unprepared))
 }
 
-// readMistakes finds none after an error, which checkServices reports.
-func readMistakes(ctx context.Context, c *api.Client, kinds ...string) (found apiv1.Mistakes) {
-	if err := c.Do(ctx, local("mistakes", "kind", strings.Join(kinds, ",")), &found); err != nil {
-		return apiv1.Mistakes{}
-	}
-	return found
+func readMistakes(ctx context.Context, c *api.Client, kinds ...string) (found apiv1.Mistakes, err error) {
+	err = c.Do(ctx, local("mistakes", "kind", strings.Join(kinds, ",")), &found)
+	return found, err
 }
 
-func listMistakes(found apiv1.Mistakes) (findings []finding) {
+func listMistakes(check string, found apiv1.Mistakes) (findings []finding) {
 	for _, m := range found.Items {
 		detail := m.Sentence()
 		if m.Namespace != "" {
 			detail = "in " + m.Namespace + ", " + detail
 		}
-		findings = append(findings, finding{clientsCheck, "", warned, detail, m.Advice})
+		findings = append(findings, finding{check, "", warned, detail, m.Advice})
 	}
 	for _, note := range found.Notes {
-		findings = append(findings, finding{clientsCheck, "", warned, note, ""})
+		findings = append(findings, finding{check, "", warned, note, ""})
 	}
 	return findings
 }

@@ -161,14 +161,14 @@ func (e *entrance) finding() finding {
 }
 
 // nameGRPCPort replaces the error of a failed request if the command's first address is a gRPC port. It sends no
-// greeting, which an HTTP port would note as a proxy's mistake: a node's gRPC port speaks first.
+// greeting, which an HTTP port would note as a proxy's mistake. One byte is enough to tell a port that this is not TLS.
 func nameGRPCPort(ctx context.Context, c *api.Client, err error) error {
 	given := givenEntrances(c.Config().Addrs, nil)
 	if !errors.Is(err, api.ErrUnavailable) || len(given) == 0 {
 		return err
 	}
 	address := net.JoinHostPort(given[0].host, given[0].port)
-	if reachGRPC(ctx, address, "") != nil {
+	if reachGRPC(ctx, address, greeting[:1]) != nil {
 		return err
 	}
 	return fmt.Errorf("%w: %s is a gRPC port; give SDKs and commands the HTTP port, to which SDKs add %d", api.ErrUnavailable, address, grpcOffset)

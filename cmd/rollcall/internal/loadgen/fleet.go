@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // answerTimeout is above the server's own deadline of a write.
@@ -130,6 +132,9 @@ func (f *fleet) login(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("log in at %s: %w", f.opts.Addrs[0], err)
 	}
+	if strings.HasPrefix(string(body), apiv1.RequiresTLS) {
+		return fmt.Errorf("%w. The password has already been sent unencrypted", requiresTLS(f.opts.Addrs[0]))
+	}
 	var answer struct{ AccessToken string }
 	if err := json.Unmarshal(body, &answer); err != nil || answer.AccessToken == "" {
 		return fmt.Errorf("log in at %s as %s: answered %d %.120s", f.opts.Addrs[0], f.opts.User, resp.StatusCode, body)
@@ -138,12 +143,18 @@ func (f *fleet) login(ctx context.Context) error {
 	return nil
 }
 
+func requiresTLS(addr string) error {
+	return fmt.Errorf("%s requires TLS, but bench speaks only plain text: run it against nodes without --tls-required and --http-tls-required", addr)
+}
+
 // ask lists a service at a node. It fails if the node does not respond or refuses the account.
 func (f *fleet) ask(ctx context.Context, node int) (int, string, http.Header, error) {
 	status, body, header, err := f.call(ctx, http.MethodGet, node, "/instance/list?serviceName="+f.service(0))
 	switch {
 	case err != nil:
 		err = fmt.Errorf("ask %s: %w (is a node running there?)", f.opts.Addrs[node], err)
+	case strings.HasPrefix(body, apiv1.RequiresTLS):
+		err = requiresTLS(f.opts.Addrs[node])
 	case status == http.StatusForbidden:
 		err = fmt.Errorf("%s wants an account with the permission for this: name one with --user and put its password into ROLLCALL_PASSWORD", f.opts.Addrs[node])
 	}

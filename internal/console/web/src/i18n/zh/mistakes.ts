@@ -9,6 +9,7 @@ const actions = {
   read_config: '读取配置',
   write_config: '修改配置',
   login: '登录',
+  connect: '连接',
 };
 
 const dubboRegistry = 'dubbo.registry.address';
@@ -43,6 +44,7 @@ function refusal({ cause, action, user, namespace, group, name, dubbo }: Mistake
     ['login_refused', [user ? `它以 ${user} 登录时被拒绝` : '它的登录被拒绝', `请更正 ${credentials}，或创建该账号`]],
     ['bad_credentials', ['它的凭据未被接受', restart]],
     ['expired', ['它的令牌已过期且没有续期', restart]],
+    ['plain_text', ['它使用明文，而该端口要求 TLS', '请为它配置 https:// 地址和 CA，并在 SDK 中为 gRPC 启用 TLS']],
     ['clock', ['它的签名已过期', '请同步客户端的时钟']],
     [
       'forbidden',
@@ -82,7 +84,8 @@ export function mistakeInChinese(mistake: Mistake): Pick<Mistake, 'summary' | 'a
   }
   const [why, advice] = (kind === 'refused' && refusal(mistake)) || [];
   if (!why || !advice) return mistake;
-  const what = action === 'login' ? '' : ` ${label(group, name)}${more ? ` 等 ${more + 1} 项` : ''}`;
+  const what =
+    action === 'login' || action === 'connect' ? '' : ` ${label(group, name)}${more ? ` 等 ${more + 1} 项` : ''}`;
   const mayUseSpring = mistake.advice.includes('if it uses Spring Cloud too');
   const ofSpring = mayUseSpring ? `；如果它也使用 Spring Cloud，${refusal({ ...mistake, dubbo: false })?.[1]}` : '';
   return { summary: `无法${actions[action]}${what}：${why}`, advice: advice + ofSpring };

@@ -6,6 +6,7 @@ import (
 	"net"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"google.golang.org/grpc/metadata"
@@ -31,14 +32,16 @@ func TestHandshake_HintsAtTheProxyProtocol(t *testing.T) {
 	}
 }
 
-// replayed is a connection that can only be read.
+// replayed is a connection that gives a text, and drops what is written.
 type replayed struct {
 	net.Conn
 	from io.Reader
 }
 
-func (r *replayed) Read(b []byte) (int, error) { return r.from.Read(b) }
-func (*replayed) RemoteAddr() net.Addr         { return &net.TCPAddr{} }
+func (r *replayed) Read(b []byte) (int, error)    { return r.from.Read(b) }
+func (*replayed) Write(b []byte) (int, error)     { return len(b), nil }
+func (*replayed) SetReadDeadline(time.Time) error { return nil }
+func (*replayed) RemoteAddr() net.Addr            { return &net.TCPAddr{} }
 
 func TestStream_HintsAtAProxyThatAddsHeaders(t *testing.T) {
 	for header, want := range map[string]bool{"x-forwarded-for": true, "user-agent": false} {

@@ -1,4 +1,5 @@
-// Package certs is `rollcall tls`: a certificate authority for clusters that have no other.
+// Package certs is `rollcall tls`: a certificate authority for clusters that have no other, and the files with
+// which their nodes start.
 package certs
 
 import (
@@ -23,65 +24,109 @@ func Command() *cobra.Command {
 	}
 	cmd.AddCommand(
 		issuing(&cobra.Command{
-			Use: "init DIR", Short: "Make a CA and a certificate for each node",
-			Example: `  rollcall tls init certs --nodes n1,n2,n3 --hosts registry.example.com
-  rollcall serve --http-tls-cert-file certs/n1.pem --http-tls-key-file certs/n1-key.pem`,
-		}, []string{"n1", "n2", "n3"}, pki.Dir.Init),
+			Use: "init DIR", Short: "Make a CA, and a certificate and settings for each node",
+			Long: `Make a CA, and for each node a certificate, DIR/NODE.pem and DIR/NODE-key.pem. The folder DIR/NODE
+has all that the node needs to form a new cluster with accounts and required TLS: its settings, its
+certificate, the cluster secret and the first password of admin. A cluster that already runs takes
+only the certificates.`,
+			Example: "  rollcall tls init certs --nodes n1,n2,n3 --hosts registry.example.com",
+		}, []string{"n1", "n2", "n3"}, initialize),
 		issuing(&cobra.Command{
 			Use: "renew DIR", Short: "Make new keys and certificates for all nodes, or for --nodes",
+			Long: `Make new keys and certificates for all nodes, or for --nodes. Settings, the cluster secret and the
+password stay as they are. A new node gets a folder like the others', with which it joins their cluster.`,
 			Example: "  rollcall tls renew certs\n  rollcall tls renew certs --nodes n4",
-		}, nil, pki.Dir.Renew),
+		}, nil, renew),
 		changing(&cobra.Command{
 			Use: "add-ca DIR", Short: "Begin a CA rotation: sign with a new CA, trust old and new",
 			Example: "  rollcall tls add-ca certs   # then deploy ca.pem everywhere, and renew",
-		}, pki.Dir.AddCA),
+		}, func(dir pki.Dir) ([]string, error) { return nil, dir.AddCA() }),
 		changing(&cobra.Command{
 			Use: "drop-old-ca DIR", Short: "End a CA rotation: trust only the newest CA",
 			Example: "  rollcall tls drop-old-ca certs   # then deploy ca.pem everywhere",
-		}, pki.Dir.DropOldCAs),
+		}, func(dir pki.Dir) ([]string, error) { return nil, dir.DropOldCAs() }),
 	)
 	return cmd
 }
 
-// issuing makes a command that issues certificates; no nodes means all of the directory.
-func issuing(cmd *cobra.Command, nodes []string, issue func(pki.Dir, []string, []string, time.Duration) error,
-) *cobra.Command {
+// An issuer makes certificates, and returns the lines that say what to do next.
+type issuer func(dir pki.Dir, nodes, hosts []string, validity time.Duration) (steps []string, err error)
+
+func initialize(dir pki.Dir, nodes, hosts []string, validity time.Duration) ([]string, error) {
+	if len(nodes) == 0 {
+		return nil, cli.Usagef("--nodes is empty: give the host of each node")
+	}
+	if err := checkFolderNames(nodes); err != nil {
+		return nil, err
+	}
+	if err := dir.Init(nodes, hosts, validity); err != nil {
+		return nil, err
+	}
+	return foundingSteps(dir, nodes), writeFounders(dir, nodes)
+}
+
+func renew(dir pki.Dir, nodes, hosts []string, validity time.Duration) (steps []string, err error) {
+	if len(nodes) == 0 {
+		if nodes, err = dir.Nodes(); err != nil {
+			return nil, err
+		}
+	}
+	joiners, err := joinerFolders(dir, nodes)
+	if err != nil {
+		return nil, err
+	}
+	if err := dir.Renew(nodes, hosts, validity); err != nil {
+		return nil, err
+	}
+	for node, files := range joiners {
+		if err := files.create(folderPath(dir, node)); err != nil {
+			return nil, err
+		}
+	}
+	return renewalSteps(dir, nodes, joiners), nil
+}
+
+// issuing makes a command that issues certificates, by default for nodes.
+func issuing(cmd *cobra.Command, nodes []string, issue issuer) *cobra.Command {
 	cmd.Flags().StringSliceVar(&nodes, "nodes", nodes, "host `names` of the nodes, as in their --advertise")
 	hosts := cmd.Flags().StringSlice("hosts", nil, "further `names` and addresses for each certificate")
 	days := cmd.Flags().Int("days", 365, "how long the certificates are valid")
-	return changing(cmd, func(dir pki.Dir) (err error) {
+	return changing(cmd, func(dir pki.Dir) ([]string, error) {
 		if *days < 1 || *days > maxDays {
-			return cli.Usagef("--days %d: must be 1 to %d", *days, maxDays)
-		}
-		if len(nodes) == 0 {
-			if nodes, err = dir.Nodes(); err != nil {
-				return err
-			}
+			return nil, cli.Usagef("--days %d: must be 1 to %d", *days, maxDays)
 		}
 		return issue(dir, nodes, *hosts, time.Duration(*days)*24*time.Hour)
 	})
 }
 
-// changing makes a command that changes the directory and then lists its certificates.
-func changing(cmd *cobra.Command, change func(pki.Dir) error) *cobra.Command {
+// changing makes a command that changes the directory, and then lists its certificates and the next steps.
+func changing(cmd *cobra.Command, change func(pki.Dir) (steps []string, err error)) *cobra.Command {
 	cmd.ValidArgsFunction = cobra.FixedCompletions(nil, cobra.ShellCompDirectiveFilterDirs)
 	return cli.Local(cmd, func(_ context.Context, s *cli.Session, args []string) error {
 		dir := pki.Dir(args[0])
-		if err := change(dir); errors.Is(err, pki.ErrRotating) {
+		steps, err := change(dir)
+		if errors.Is(err, pki.ErrRotating) {
 			s.Note("%v", err)
 		} else if err != nil {
+			return err
+		}
+		if err := copyCertificates(dir); err != nil {
 			return err
 		}
 		all, err := list(dir)
 		if err != nil {
 			return err
 		}
-		return s.Print(all, func(t *output.Text) {
+		err = s.Print(all, func(t *output.Text) {
 			t.Row("FILE", "ISSUER", "EXPIRES", "HOSTS")
 			for _, c := range all {
 				t.Row(c.File, c.Issuer, c.Expires, c.Hosts)
 			}
 		})
+		for _, step := range steps {
+			s.Note("%s", step)
+		}
+		return err
 	})
 }
 

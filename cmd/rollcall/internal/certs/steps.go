@@ -1,0 +1,46 @@
+package certs
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"github.com/rollcall-io/rollcall/internal/security/pki"
+)
+
+// foundingSteps say what init has written, and how to go on.
+func foundingSteps(dir pki.Dir, nodes []string) []string {
+	folders := folderPath(dir, "NODE")
+	steps := []string{
+		fmt.Sprintf("Each folder %s has that node's settings and certificate, the cluster secret and the first password of admin.", folders),
+		"For a new cluster, install each folder's files in /etc/rollcall on its own node, start the nodes, and log in:",
+		fmt.Sprintf("  rollcall login prod --addr %s --ca-file %s --user admin < %s",
+			strings.Join(nodes, ","), dir.CA(), filepath.Join(string(dir), passwordFile)),
+		fmt.Sprintf("For a cluster that already runs, delete the folders, and give each node only %s and %s.", dir.Cert("NODE"), dir.Key("NODE")),
+		fmt.Sprintf("Keep %s for renewals, and keep %s off the nodes.", dir, dir.Key("ca")),
+	}
+	if len(nodes) < 3 {
+		steps = append(steps, "Warning: a cluster of fewer than three nodes takes no writes while one is down.")
+	}
+	return steps
+}
+
+// renewalSteps name only the certificate's files for a member, whose settings may have been edited on its machine.
+func renewalSteps(dir pki.Dir, nodes []string, joiners map[string]folder) []string {
+	var steps []string
+	for _, node := range nodes {
+		path := folderPath(dir, node)
+		switch {
+		case joiners[node] != nil:
+			steps = append(steps, fmt.Sprintf("%s joins the cluster: install the files of %s in its /etc/rollcall, and start it.", node, path))
+		case hasFolder(dir, node):
+			steps = append(steps, fmt.Sprintf("Install %s in /etc/rollcall on %s.", filepath.Join(path, "*.pem"), node))
+		default:
+			steps = append(steps, fmt.Sprintf("Install %s and %s on %s.", dir.Cert(node), dir.Key(node), node))
+		}
+	}
+	if len(joiners) < len(nodes) {
+		steps = append(steps, "A node that gets these files as systemd's credentials needs a restart, one node at a time. Check with rollcall doctor.")
+	}
+	return steps
+}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/plans"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
@@ -87,16 +88,27 @@ func roleNames() cobra.CompletionFunc {
 
 func newUserCreate() *cobra.Command {
 	return cli.Remote(cli.AddReason(&cobra.Command{
-		Use:     "create USER",
-		Short:   "Create a user; the password comes from a prompt or standard input",
-		Example: "  rollcall accounts create ann\n  rollcall accounts create deploy < password.txt",
+		Use:               "create USER [ROLE]",
+		Short:             "Create a user; the password comes from a prompt or standard input",
+		Example:           "  rollcall accounts create ann shop\n  rollcall accounts create deploy < password.txt",
+		ValidArgsFunction: cli.Positional(cli.Words(), roleNames()),
 	}), func(ctx context.Context, s *cli.Session, args []string) error {
 		password, err := askNewPassword(s)
 		if err != nil {
 			return err
 		}
 		create := write(http.MethodPost, "users", apiv1.Credentials{User: args[0], Password: password})
-		return s.Change(ctx, create, "Created user %s", args[0])
+		if len(args) == 1 {
+			return s.Change(ctx, create, "Created user %s", args[0])
+		}
+		if _, err := s.Write(ctx, create); err != nil {
+			return err
+		}
+		s.Note("Created user %s", args[0])
+		if err := bind(ctx, s, args[0], args[1], ""); err != nil {
+			return fmt.Errorf("%w\nThe user has no role yet. Give it one with: %s", err, s.CommandLine("accounts", "bind", args[0], "ROLE"))
+		}
+		return nil
 	})
 }
 
@@ -295,7 +307,7 @@ func newPermission(verb, method, short, done, unchanged string) *cobra.Command {
 	if method == http.MethodDelete {
 		cli.AddYes(cmd)
 	}
-	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
+	change := func(ctx context.Context, s *cli.Session, args []string) error {
 		namespace, _, _ := strings.Cut(args[1], ":")
 		if method == http.MethodPut && !strings.Contains(namespace, "*") {
 			if err := s.NoteNamespaceNames(ctx, namespace); err != nil {
@@ -328,6 +340,34 @@ func newPermission(verb, method, short, done, unchanged string) *cobra.Command {
 			return s.Done(result, unchanged+" (no change)", args[2], args[1], args[0])
 		}
 		return s.Done(result, done, args[2], args[1], args[0])
+	}
+	if method == http.MethodDelete {
+		return cli.Remote(cmd, change)
+	}
+	return forEachPermission(cmd, change)
+}
+
+// forEachPermission lets further pairs of a resource and an action follow the three arguments of change.
+func forEachPermission(cmd *cobra.Command, change cli.Action) *cobra.Command {
+	cmd.Long += "\nFurther pairs of a resource and an action may follow. They are granted in turn, up to the first error."
+	cmd.Example += "\n  rollcall accounts grant shop 'prod:*:naming/*' rw 'prod:*:config/*' r"
+	cmd.Args = func(cmd *cobra.Command, args []string) error {
+		names := strings.Fields(cmd.Use)[1:]
+		for len(names) < len(args) {
+			names = append(names, names[1], names[2])
+		}
+		return cli.Args(names...)(cmd, args)
+	}
+	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
+		if len(args) > 3 && s.Format != output.Table {
+			return cli.Usagef("-o %s prints one result: grant one permission at a time", s.Format)
+		}
+		for pair := range slices.Chunk(args[1:], 2) {
+			if err := change(ctx, s, []string{args[0], pair[0], pair[1]}); err != nil {
+				return err
+			}
+		}
+		return nil
 	})
 }
 

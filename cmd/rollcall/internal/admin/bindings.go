@@ -28,20 +28,24 @@ func newBind() *cobra.Command {
 	})
 	subject := cmd.Flags().String("subject", "", "the `id` of the person at the OpenID Connect provider (the claim sub)")
 	return cli.Remote(cmd, func(ctx context.Context, s *cli.Session, args []string) error {
-		r := write(http.MethodPut, "role", nil, "user", args[0], "role", args[1], "subject", *subject)
-		err := s.Change(ctx, r, "%s has the role %s", args[0], args[1])
-		if api.IsNotFound(err) {
-			return fmt.Errorf("bind %q: %w; rollcall accounts lists the users", args[0], err)
-		}
-		if err == nil {
-			noteSimilarRole(ctx, s, args[1])
-		}
-		if err == nil && resemblesAdmin(args[1]) {
-			s.Note("Warning: %s is an ordinary role and makes nobody an administrator. If you meant %s, run: %s && %s", args[1], account.RoleAdmin,
-				s.CommandLine("accounts", "bind", args[0], account.RoleAdmin), s.CommandLine("accounts", "unbind", args[0], args[1]))
-		}
-		return err
+		return bind(ctx, s, args[0], args[1], *subject)
 	})
+}
+
+func bind(ctx context.Context, s *cli.Session, user, role, subject string) error {
+	r := write(http.MethodPut, "role", nil, "user", user, "role", role, "subject", subject)
+	err := s.Change(ctx, r, "%s has the role %s", user, role)
+	if api.IsNotFound(err) {
+		return fmt.Errorf("bind %q: %w; rollcall accounts lists the users", user, err)
+	}
+	if err == nil {
+		noteSimilarRole(ctx, s, role)
+	}
+	if err == nil && resemblesAdmin(role) {
+		s.Note("Warning: %s is an ordinary role and makes nobody an administrator. If you meant %s, run: %s && %s", role, account.RoleAdmin,
+			s.CommandLine("accounts", "bind", user, account.RoleAdmin), s.CommandLine("accounts", "unbind", user, role))
+	}
+	return err
 }
 
 func resemblesAdmin(role string) bool {

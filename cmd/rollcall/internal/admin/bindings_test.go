@@ -35,3 +35,31 @@ func TestGrant_NamesBindForAnUnknownRole(t *testing.T) {
 		s.Fails("accounts grant leads public:*:config/* rw", cli.ExitUsage, "rollcall accounts bind USER leads")
 	})
 }
+
+func TestCreate_BindsARole(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		s, _ := clitest.Live(t, Commands, nil)
+		s.Stdin = "a password for tests\n"
+		s.Must("accounts create orders shop")
+		if roles := s.Must("accounts roles"); !strings.Contains(roles, "shop") || !strings.Contains(roles, "orders") {
+			t.Errorf("roles:\n%s", roles)
+		}
+		s.Stdin = "a password for tests\n"
+		s.Fails("accounts create ann "+strings.Repeat("x", 2000), cli.ExitUsage, "rollcall accounts bind ann ROLE")
+	})
+}
+
+func TestGrant_TakesSeveralPermissions(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		s, _ := clitest.Live(t, Commands, nil)
+		s.Stdin = "a password for tests\n"
+		s.Must("accounts create orders shop")
+		s.Fails("accounts grant shop prod:*:naming/* rw prod:*:config/*", cli.ExitUsage, "grant needs r|w")
+		s.Fails("accounts grant shop prod:*:naming/* rw prod:*:config/* r -o json", cli.ExitUsage, "one permission at a time")
+		s.Must("accounts grant shop public:*:naming/* rw public:*:config/* r")
+		roles := s.Must("accounts roles")
+		if !strings.Contains(roles, "public:*:naming/*=rw") || !strings.Contains(roles, "public:*:config/*=r") || strings.Contains(roles, "prod") {
+			t.Errorf("roles:\n%s", roles)
+		}
+	})
+}

@@ -3,14 +3,15 @@
 # its reader has or does, and the commands after its last line are typed too. If a command lacks anything else, correct the page.
 
 password= # that of admin, and of each account that a page creates
+survivor= # the id of the node that is recovered
 declare -A nodes # process ids by address
 
 answers() { # command
   case $1 in
     'rollcall accounts password') printf '%s\n' "$password" second-password ;;
-    'rollcall login prod --addr 10.0.0.1,10.0.0.2,10.0.0.3') printf '%s\n' admin "$password" ;;
-    'rollcall login'* | 'rollcall accounts create'*) echo "$password" ;;
-    'rollcall members recover'*) echo n1 ;;
+    'rollcall login prod --addr 10.0.0.1,10.0.0.2,10.0.0.3 --ca-file certs/ca.pem') printf '%s\n' admin "$password" ;;
+    'rollcall login'* | *'rollcall accounts create'*) echo "$password" ;;
+    'rollcall members recover'*) echo "$survivor" ;;
     *) echo y ;;
   esac
 }
@@ -19,11 +20,20 @@ answers() { # command
 
 installed() { cp "$binary" /usr/local/bin/rollcall; }
 
-# start_node does what the systemd unit does. The pages give the settings of n1 at 10.0.0.1, so it puts in the node's own number and network.
+# install_folder gives a machine the files of a folder from rollcall tls init.
+install_folder() { install -D -m 0600 -t "$HOME/etc-${1##*/}" "$1"/*; }
+
+# start_node does what the systemd unit does, but reads the files in place. All machines share rollcall.env. The pages give
+# its settings for n1 at 10.0.0.1, so this puts in the node's own number and network.
 start_node() { # address
   local net=${1%.*} n=${1##*.} settings
-  mapfile -t settings < <(sed "s/=n1$/=n$n/; /JOIN/!s/10.0.0.1/10.0.0.$n/; s/10\.0\.0\./$net./g" /etc/rollcall/rollcall.env)
-  env ROLLCALL_DATA_DIR="$HOME/$1" ROLLCALL_CLUSTER_SECRET_FILE=/etc/rollcall/secret ROLLCALL_HTTP_ADDR="$1:8848" \
+  mkdir -p "$HOME/etc-$1" /etc/rollcall
+  touch "$HOME/etc-$1/node.env" /etc/rollcall/rollcall.env
+  mapfile -t settings < <(
+    sed "s/=n1$/=n$n/; /JOIN/!s/10.0.0.1/10.0.0.$n/; s/10\.0\.0\./$net./g; s|/run/credentials/rollcall.service/etc_|/etc/rollcall/|" /etc/rollcall/rollcall.env
+    cat "$HOME/etc-$1/node.env"
+  )
+  env -C "$HOME/etc-$1" ROLLCALL_DATA_DIR="$HOME/$1" ROLLCALL_CLUSTER_SECRET_FILE=/etc/rollcall/secret ROLLCALL_HTTP_ADDR="$1:8848" \
     ROLLCALL_PEER_ADDR="$1:7848" "${settings[@]}" rollcall serve >>"$HOME/$1.log" 2>&1 &
   nodes[$1]=$!
 }
@@ -46,11 +56,38 @@ stop_nodes() {
 
 add_settings() { cat >>/etc/rollcall/rollcall.env; }
 
-prepare_machines() {
+restart_in_turn() {
+  local n
+  for n in 1 2 3; do
+    stop_node "10.0.0.$n"
+    start_node "10.0.0.$n"
+    ready '10.0.0.[1-3]:8848'
+  done
+}
+
+member_at() { rollcall members | awk -v peer="$1:7848" 'index($0, peer) { print $1 }'; } # address
+
+# start_site starts three nodes from the folders of rollcall tls init.
+start_site() { # directory, the first three bytes of their addresses
+  local n
+  for n in 1 2 3; do install_folder "$1/$2.$n"; done
+  password=$(<"$1/admin-password")
+  start_nodes "$2"
+}
+
+# secure_nodes are those of production.md, before anybody has logged in.
+secure_nodes() {
   installed
-  mkdir /etc/rollcall
-  rollcall secret --file /etc/rollcall/secret >/dev/null 2>&1
-  block production ROLLCALL_JOIN | add_settings
+  as_in production 'tls init certs' >/dev/null
+  start_site certs 10.0.0
+  export CURL_CA_BUNDLE=$PWD/certs/ca.pem
+}
+
+# open_settings are those of the nodes in migrate.md.
+open_settings() {
+  mkdir -p /etc/rollcall
+  printf 'ROLLCALL_%s\n' NODE_ID=n1 ADVERTISE=10.0.0.1:7848 BOOTSTRAP_EXPECT=3 JOIN=10.0.0.1:7848,10.0.0.2:7848,10.0.0.3:7848 AUTH=false |
+    add_settings
 }
 
 # read_password takes the password that one of the nodes has printed.
@@ -61,16 +98,19 @@ read_password() { # the first three bytes of their addresses
 
 # production_cluster is what the reader has after the first section of production.md.
 production_cluster() {
-  prepare_machines
-  start_nodes 10.0.0
-  read_password 10.0.0
+  secure_nodes
   as_in production 'rollcall login'
 }
 
 # anonymous_gets fails unless each node gives that status to a client without credentials.
-anonymous_gets() { # status, addresses with a range of curl, address of the client
+anonymous_gets() { # status, scheme and addresses with a range of curl, address of the client
   soon sh -c "! curl -s -o /dev/null -w '%{http_code}\n' --interface ${3:-10.0.1.9} '$2:8848/nacos/v1/ns/instance/list?serviceName=a' | grep -vx $1"
-  echo "ok    $page.md: a client without credentials gets $1"
+  echo "ok    $page.md: a client without credentials gets $1 from $2"
+}
+
+refuses_plain_text() { # address
+  soon sh -c "curl -s '$1:8848/nacos/v1/ns/instance/list?serviceName=a' | grep -E 'HTTPS|TLS'"
+  echo "ok    $page.md: $1 refuses plain text"
 }
 
 # as_in types a block of another page, which the reader has followed before.
@@ -88,12 +128,12 @@ provider() { # service, address, namespace, flags...
 }
 
 access_token() { # user
-  curl -fsS 10.0.0.1:8848/nacos/v1/auth/login -d "username=$1&password=$password" | grep -oP 'accessToken":"\K[^"]+'
+  curl -fsS https://10.0.0.1:8848/nacos/v1/auth/login -d "username=$1&password=$password" | grep -oP 'accessToken":"\K[^"]+'
 }
 
 # listener follows orders.yaml in prod as a Nacos 1 SDK does.
 listener() { # address, access token
-  local url=10.0.0.1:8848/nacos/v1/cs/configs md5 curl=(curl -s --interface "$1" -H "Authorization: Bearer $2")
+  local url=https://10.0.0.1:8848/nacos/v1/cs/configs md5 curl=(curl -s --interface "$1" -H "Authorization: Bearer $2")
   while :; do
     md5=$("${curl[@]}" "$url?dataId=orders.yaml&group=DEFAULT_GROUP&tenant=prod" | md5sum)
     "${curl[@]}" "$url/listener" -H 'Long-Pulling-Timeout: 30000' -d "Listening-Configs=orders.yaml%02DEFAULT_GROUP%02${md5%% *}%02prod%01"
@@ -117,18 +157,16 @@ page_connect() {
   provider greeter 127.0.0.1:8081 public
   omit "$spring" 'curl 127.0.0.1:8081/motto'
   inline '../../scripts/cluster.sh down'
-  prepare_machines
-  start_nodes 10.0.0
-  read_password 10.0.0
+  cd ../..
+  secure_nodes
   through 'rollcall login prod'
   provider orders 10.0.1.5:8080 prod
 }
 
 page_develop() {
-  prepare_machines
-  start_nodes 10.0.0 # the team's cluster
-  read_password 10.0.0
-  echo a=1 | ROLLCALL_PASSWORD=$password rollcall configs set team.properties -f - -n dev --addr 10.0.0.1 --user admin >/dev/null
+  secure_nodes # the team's cluster
+  echo a=1 | ROLLCALL_PASSWORD=$password rollcall configs set team.properties -f - -n dev --addr 10.0.0.1 --ca-file certs/ca.pem --user admin >/dev/null
+  replace certs/ca.pem "$PWD/certs/ca.pem"
   disown -a
   replace 'sleep 4' 'sleep 0'
   replace 'dev=./configs' 'dev=./configs &'
@@ -164,60 +202,82 @@ page_deploy() {
 
 page_production() {
   up_to 'install rollcall'
-  cp deploy/systemd/rollcall.service .
-  omit 'needs systemd' 'systemctl '
-  block production ROLLCALL_JOIN | add_settings
+  cp -r deploy/systemd/rollcall.service certs/10.0.0.1 .
+  omit 'needs systemd, as in test/deploy/systemd' 'systemctl '
+  ln -s /etc/rollcall "$HOME/etc-10.0.0.1"
+  install_folder certs/10.0.0.2
+  install_folder certs/10.0.0.3
+  password=$(<certs/admin-password)
+  export CURL_CA_BUNDLE=$PWD/certs/ca.pem
   start_nodes 10.0.0
-  anonymous_gets 403 '10.0.0.[1-3]'
-  read_password 10.0.0
-  through 'for i in'
-  ready '127.0.0.1:[8848-8850]'
+  anonymous_gets 403 'https://10.0.0.[1-3]'
+  refuses_plain_text 10.0.0.1
+  omit "$spring" 'keytool ' 'java '
+  ROLLCALL_USER=orders ROLLCALL_PASSWORD=$password provider orders 10.0.1.5:8080 public
+  through 'for host in'
+  ready '127.0.0.[1-3]:8848'
+  enter 'rollcall login trial --addr 127.0.0.1,127.0.0.2,127.0.0.3 --ca-file trial/ca.pem --user admin < trial/admin-password' 0
+  as_in production 'rollcall login'
   inline 'rollcall doctor'
-  stop_node 10.0.0.3
-  start_node 10.0.0.3
-  ready 10.0.0.3:8848
+  restart_in_turn
   inline 'rollcall health --context prod'
-  sed -i '/BOOTSTRAP/d' /etc/rollcall/rollcall.env
+  as_in recover 'tls renew'
+  install_folder certs/10.0.0.4
   start_node 10.0.0.4
   soon sh -c "rollcall members | grep '4 of 4'"
   inline 'rollcall clients rebalance'
+  replace node-4f1c09b2e7 "$(member_at 10.0.0.4)"
   through 'rollcall clients'
   inline 'rollcall backup save before.rcbak'
   inline 'rollcall login'
   stop_nodes
-  echo ROLLCALL_AUTH=false | add_settings
+  sed -i s/ROLLCALL_TLS_REQUIRED=true/ROLLCALL_AUTH=false/ "$HOME"/etc-10.0.0.?/node.env
   start_nodes 10.0.0
-  anonymous_gets 200 '10.0.0.[1-3]'
+  anonymous_gets 200 'http://10.0.0.[1-3]'
 }
 
 page_secure() {
   production_cluster
-  through 'rollcall tls init'
-  cp certs/ca.pem certs/10.* /etc/rollcall
-  block secure ROLLCALL_TLS_CA_FILE | add_settings
-  stop_nodes
-  start_nodes 10.0.0
-  through 'rollcall doctor'
-  inline 'rollcall tls renew certs'
+  as_in production 'accounts create orders'
   through 'rollcall accounts password'
   password='second-password'
-  omit "$spring" 'keytool ' 'java '
-  block secure ROLLCALL_AUTH= | add_settings
-  stop_nodes
-  start_nodes 10.0.0
-  anonymous_gets 403 '10.0.0.[1-3]' 127.0.0.1
-  inline 'rollcall audit --action auth'
+  echo ROLLCALL_AUTH=true | add_settings
+  restart_in_turn
+  anonymous_gets 403 'https://10.0.0.[1-3]' 127.0.0.1
   through 'rollcall tokens create'
-  enter 'curl -fsS -o /dev/null -H "Authorization: Bearer $(<prometheus.token)" 10.0.0.1:8848/metrics' 0
+  enter 'curl -fsS -o /dev/null -H "Authorization: Bearer $(<prometheus.token)" https://10.0.0.1:8848/metrics' 0
+  through 'tls renew'
+  cp -r certs/10.0.0.1 .
+  replace '-t /etc/rollcall' '-t "$HOME/etc-10.0.0.1"'
+  next
+  soon sh -c "curl -sS -o /dev/null -w '%{certs}' https://10.0.0.1:8848/livez | grep -F -- '$(sed -n 2p certs/10.0.0.1.pem)'"
+
+  # The next section begins with an open cluster.
+  stop_nodes
+  rm -r certs /etc/rollcall "$HOME"/etc-* "$HOME"/10.0.0.? "$HOME"/10.0.0.?.log
+  open_settings
+  rollcall secret --file /etc/rollcall/secret >/dev/null
+  start_nodes 10.0.0
+  read_password 10.0.0
+  through 'rm -r certs'
+  cp certs/10.* /etc/rollcall
+  block secure ROLLCALL_HTTP_TLS_CERT_FILE | add_settings
+  restart_in_turn
+  anonymous_gets 200 'http://10.0.0.[1-3]'
+  enter 'rollcall login prod --addr 10.0.0.1,10.0.0.2,10.0.0.3 --ca-file certs/ca.pem --user admin' 0
+  as_in production 'accounts create orders'
+  inline 'rollcall doctor'
+  printf 'ROLLCALL_%s=true\n' AUTH TLS_REQUIRED | add_settings
+  restart_in_turn
+  anonymous_gets 403 'https://10.0.0.[1-3]'
+  refuses_plain_text 10.0.0.1
 }
 
 page_configs() {
   local n token
-  prepare_machines
-  start_nodes 10.0.0
-  read_password 10.0.0
+  secure_nodes
   next
-  as_in secure 'accounts create orders'
+  as_in production 'accounts create orders'
   as_in secure ROLE_ADMIN
   enter "rollcall accounts grant shop 'prod:*:config/*' r" 0
   token=$(access_token orders)
@@ -239,19 +299,22 @@ page_configs() {
   through 'configs approve'
   inline 'rollcall login --user admin'
   omit 'needs a Java application with labels' --gray-labels
+  through 'tokens create'
+  ROLLCALL_TOKEN=$(<configs-ci.token) ROLLCALL_ADDR=10.0.0.1 ROLLCALL_CA_FILE=certs/ca.pem through --dry-run
 }
 
 page_recover() {
   production_cluster
-  as_in secure 'accounts create orders'
+  as_in production 'accounts create orders'
   echo 'a: 1' | rollcall configs set orders.yaml -f - >/dev/null
   stop_node 10.0.0.3
-  replace 'rollcall serve' 'ROLLCALL_HTTP_ADDR=10.0.0.4:8848 ROLLCALL_PEER_ADDR=10.0.0.4:7848 rollcall serve'
-  replace /etc/rollcall/secret '/etc/rollcall/secret &'
-  through 'rollcall serve'
-  nodes[10.0.0.4]=$!
+  replace node-93d07a5c1e "$(member_at 10.0.0.3)"
+  survivor=$(member_at 10.0.0.1)
+  through 'tls renew'
+  install_folder certs/10.0.0.4
+  start_node 10.0.0.4
   soon sh -c "rollcall members | grep '3 of 3'"
-  anonymous_gets 403 10.0.0.4
+  anonymous_gets 403 https://10.0.0.4
   inline 'rollcall doctor'
   through age-keygen
   replace age1... "$(age-keygen -y key.txt)"
@@ -269,46 +332,40 @@ page_recover() {
   start_node 10.0.0.1
   ready 10.0.0.1:8848
   inline 'rollcall health --addr 10.0.0.1:8848'
-  anonymous_gets 403 10.0.0.1
+  anonymous_gets 403 https://10.0.0.1
 
   echo ROLLCALL_AWAIT_IMPORT=true | add_settings
   rebuild_cluster
-  anonymous_gets 403 '10.0.0.[1-3]'
+  enter 'rollcall accounts   # shows orders' 0
+  anonymous_gets 403 'https://10.0.0.[1-3]'
   echo ROLLCALL_AUTH=false | add_settings
   rebuild_cluster
-  anonymous_gets 200 '10.0.0.[1-3]'
+  anonymous_gets 200 'https://10.0.0.[1-3]'
 }
 
 # rebuild_cluster follows "All nodes lost".
 rebuild_cluster() {
-  local old=$password
   stop_nodes
   rm -rf "$HOME"/10.0.0.?/* "$HOME"/10.0.0.?.log
   start_nodes 10.0.0
-  read_password 10.0.0
   inline 'rollcall login --user admin'
   inline 'rollcall configs hold'
   cp last.rcbak FILE
   inline 'rollcall backup restore FILE'
-  password=$old
   inline 'rollcall login --user admin'
   inline 'rollcall backup verify --live FILE'
 }
 
 page_sites() {
-  prepare_machines
-  block secure ROLLCALL_TLS_CA_FILE | add_settings
-  rollcall tls init certs --nodes "$(echo 10.{1,2}.0.{1,2,3} | tr ' ' ,)" >/dev/null
-  cp certs/ca.pem certs/10.* /etc/rollcall
-  tee {.,/etc/rollcall}/{east,west}-ca.pem <certs/ca.pem >/dev/null
-  rollcall secret --file /etc/rollcall/10.1.0.secret
-  rollcall secret --file /etc/rollcall/10.2.0.secret
-  echo ROLLCALL_CLUSTER_SECRET_FILE=/etc/rollcall/10.0.0.secret | add_settings
-  start_nodes 10.1.0
-  start_nodes 10.2.0
-  read_password 10.1.0
+  installed
+  rollcall tls init east --nodes 10.1.0.1,10.1.0.2,10.1.0.3 &>/dev/null
+  rollcall tls init west --nodes 10.2.0.1,10.2.0.2,10.2.0.3 &>/dev/null
+  mkdir /etc/rollcall
+  tee {.,/etc/rollcall}/east-ca.pem <east/ca.pem >/dev/null
+  tee {.,/etc/rollcall}/west-ca.pem <west/ca.pem >/dev/null
+  start_site east 10.1.0
   through 'login east'
-  read_password 10.2.0
+  start_site west 10.2.0
   through '> west.token'
   cp east.token west.token /etc/rollcall
   block sites links: >/etc/rollcall/10.1.0.yaml
@@ -327,16 +384,14 @@ page_sites() {
 
 page_troubleshoot() {
   local token
-  prepare_machines
-  start_nodes 10.0.0
-  read_password 10.0.0
-  inline 'rollcall login prod --addr 10.0.0.1,10.0.0.2,10.0.0.3 --user admin'
+  secure_nodes
+  inline 'rollcall login prod --addr 10.0.0.1,10.0.0.2,10.0.0.3 --ca-file certs/ca.pem --user admin'
   token=$(access_token admin)
   echo 'a: 1' | rollcall configs set orders.yaml -f - -n prod >/dev/null
   provider orders 10.0.1.5:8080 prod
   provider providers:rpc.Orders:1.0.0: 10.0.1.5:20880 prod
   listener 10.0.1.5 "$token"
-  curl -fsS -o /dev/null --interface 10.0.1.7 -H "Authorization: Bearer $token" '10.0.0.1:8848/nacos/v1/ns/instance/list?serviceName=orders&namespaceId=prod'
+  curl -fsS -o /dev/null --interface 10.0.1.7 -H "Authorization: Bearer $token" 'https://10.0.0.1:8848/nacos/v1/ns/instance/list?serviceName=orders&namespaceId=prod'
   replace 10.0.0.9:18848 10.0.0.1:8848
   exits 7 --dial
   omit "needs a chat's robot" 'webhooks test'
@@ -344,9 +399,8 @@ page_troubleshoot() {
 
 page_migrate() {
   installed
-  mkdir /etc/rollcall /var/lib/rollcall
-  block production ROLLCALL_JOIN | add_settings
-  echo ROLLCALL_AUTH=false | add_settings
+  mkdir /var/lib/rollcall
+  open_settings
   next
   replace 'rollcall serve' 'ROLLCALL_HTTP_ADDR=10.0.0.1:8848 ROLLCALL_PEER_ADDR=10.0.0.1:7848 rollcall serve'
   replace '/secret --auth=false' '/secret --auth=false &'
@@ -354,7 +408,7 @@ page_migrate() {
   start_node 10.0.0.3
   next
   ready '10.0.0.[1-3]:8848'
-  anonymous_gets 200 '10.0.0.[1-3]'
+  anonymous_gets 200 'http://10.0.0.[1-3]'
   omit 'needs a Nacos' 'rollcall import' '/nacos/v3/'
 }
 

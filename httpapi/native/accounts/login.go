@@ -3,12 +3,14 @@
 package accounts
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/security/auth"
 	"github.com/rollcall-io/rollcall/internal/security/signin"
@@ -58,6 +60,9 @@ func (a *API) Endpoints() []rest.Endpoint {
 type credentials struct{ Body apiv1.Credentials }
 
 func (a *API) login(c *rest.Call, in *credentials) (apiv1.Token, error) {
+	if c.Enforced() && a.Accounts().Key == "" { // a new cluster has a leader a moment before it has admin
+		return apiv1.Token{}, fmt.Errorf("%w: the cluster is making its first account", registry.ErrNotReady)
+	}
 	id, err := c.Authenticate(in.Body.User, in.Body.Password)
 	if auth.Refused(err) && !c.Enforced() { // wrong credentials count as none, so there is no token
 		return apiv1.Token{Identity: a.identity(c, auth.Identity{})}, nil

@@ -127,6 +127,9 @@ func (a *Agent) read(out io.Reader, ready chan<- []string) {
 	_ = a.cmd.Wait()
 }
 
+// Dir is the program's working directory.
+func (a *Agent) Dir() string { return a.cmd.Dir }
+
 // Has tells whether the client can do something beyond what all of them can: "batch",
 // "unbatch", "persistent", "fuzzy", "swap" or "supervise".
 func (a *Agent) Has(ability string) bool { return slices.Contains(a.abilities, ability) }

@@ -121,9 +121,10 @@ func (c *Client) List(ctx context.Context, namespace, group string, page, size i
 	return l.Names, l.Count, err
 }
 
-// OpenTLS is Open with TLS. The directory holds ca.pem, localhost.pem and localhost-key.pem.
-func (a *Agent) OpenTLS(ctx context.Context, name, servers, dir string) (*Client, error) {
-	return a.open(ctx, Request{Client: name, Servers: servers, TLS: dir})
+// OpenTLS is OpenAs with the settings of docs/tls-clients.md. The files that those name must be in Dir.
+// A gRPC SDK logs in over HTTPS only if its servers begin with https://.
+func (a *Agent) OpenTLS(ctx context.Context, name, servers string, as Account) (*Client, error) {
+	return a.open(ctx, Request{Client: name, Servers: servers, User: as.User, Password: as.Password, TLS: true})
 }
 
 // Once makes a request, "register" or "deregister", and never repeats it.

@@ -32,6 +32,12 @@ func (a *Agent) OpenConfigs(ctx context.Context, name, servers, namespace string
 	return &Configs{agent: a, name: name}, err
 }
 
+// OpenConfigsTLS is OpenTLS for a configuration client.
+func (a *Agent) OpenConfigsTLS(ctx context.Context, name, servers string, as Account) (*Configs, error) {
+	_, err := a.call(ctx, Request{Do: "config-open", Client: name, Servers: servers, User: as.User, Password: as.Password, TLS: true})
+	return &Configs{agent: a, name: name}, err
+}
+
 func (c *Configs) do(ctx context.Context, r Request) (Line, error) {
 	r.Client, r.Group = c.name, ConfigGroup
 	return c.agent.call(ctx, r)

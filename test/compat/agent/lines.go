@@ -28,7 +28,7 @@ type Request struct {
 	Client    string `json:"client"`
 	Servers   string `json:"servers,omitempty"`
 	Namespace string `json:"namespace,omitempty"`
-	TLS       string `json:"tls,omitempty"`
+	TLS       bool   `json:"tls,omitempty"`
 	Service   string `json:"service,omitempty"`
 	Group     string `json:"group,omitempty"`
 	Hosts     []Host `json:"hosts,omitempty"`

@@ -50,6 +50,8 @@ type Cluster struct {
 	Nodes []*Node
 	Flags []string // more flags of `serve`; set them before the nodes start
 	Token string   // with which a cluster with accounts is asked; set it while no other method runs
+	// HTTPS, if set, asks the nodes for their status and lists, which they may refuse in plain text. Set it before they start.
+	HTTPS *http.Client
 
 	binary  string
 	ports   ports.Set

@@ -48,5 +48,8 @@ func (n *Node) get(path string) ([]byte, error) {
 	if token := n.cluster.Token; token != "" {
 		headers = []string{"Authorization", "Bearer " + token}
 	}
+	if web := n.cluster.HTTPS; web != nil {
+		return harness.Fetch(context.Background(), web, http.MethodGet, "https://"+n.HTTP+path, "", headers...)
+	}
 	return harness.Fetch(context.Background(), client, http.MethodGet, "http://"+n.HTTP+path, "", headers...)
 }

@@ -80,7 +80,11 @@ func (a *agent) do(r request) (line, error) {
 func clientParams(r request) (vo.NacosClientParam, error) {
 	var servers []constant.ServerConfig
 	for at := range strings.SplitSeq(r.Servers, ",") {
-		ip, text, err := net.SplitHostPort(at)
+		scheme, address, hasScheme := strings.Cut(at, "://")
+		if !hasScheme {
+			scheme, address = "http", at
+		}
+		ip, text, err := net.SplitHostPort(address)
 		if err != nil {
 			return vo.NacosClientParam{}, err
 		}
@@ -88,14 +92,17 @@ func clientParams(r request) (vo.NacosClientParam, error) {
 		if err != nil {
 			return vo.NacosClientParam{}, err
 		}
-		servers = append(servers, constant.ServerConfig{IpAddr: ip, Port: port, ContextPath: "/nacos", Scheme: "http"})
+		servers = append(servers, constant.ServerConfig{IpAddr: ip, Port: port, ContextPath: "/nacos", Scheme: scheme})
 	}
-	return vo.NacosClientParam{ServerConfigs: servers, ClientConfig: &constant.ClientConfig{
+	config := constant.ClientConfig{
 		NamespaceId: r.Namespace, TimeoutMs: callTimeout, UpdateCacheWhenEmpty: true, NotLoadCacheAtStart: true,
 		AccessKey: os.Getenv("AGENT_ACCESS_KEY"), SecretKey: os.Getenv("AGENT_SECRET_KEY"), Username: r.User, Password: r.Password,
 		CacheDir: filepath.Join("cache", r.Client), LogDir: "log", LogLevel: "warn",
-		TLSCfg: constant.TLSConfig{Appointed: true, Enable: r.TLS != "", CaFile: filepath.Join(r.TLS, "ca.pem")},
-	}}, nil
+	}
+	if r.TLS {
+		config.TLSCfg = constant.TLSConfig{Appointed: true, Enable: true, CaFile: "ca.pem"}
+	}
+	return vo.NacosClientParam{ServerConfigs: servers, ClientConfig: &config}, nil
 }
 
 func (a *agent) open(r request) error {

@@ -37,7 +37,7 @@ type request struct {
 	Client    string `json:"client"`
 	Servers   string `json:"servers"`
 	Namespace string `json:"namespace"`
-	TLS       string `json:"tls"`
+	TLS       bool   `json:"tls"`
 	Service   string `json:"service"`
 	Group     string `json:"group"`
 	Hosts     []host `json:"hosts"`

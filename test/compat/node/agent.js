@@ -1,19 +1,37 @@
 'use strict';
-// Lets the runner use the configuration client of the npm package nacos. The README of test/compat has the requests.
+// Lets the runner use the naming and configuration clients of the npm package nacos. The README of test/compat has the requests.
 
 const path = require('node:path');
 const readline = require('node:readline');
 // NacosConfigClient wraps DataClient so that all clients on a host, in any process, use the first one and its
 // settings through port 7777.
-const { DataClient } = require('nacos');
+const { DataClient, NacosNamingClient } = require('nacos');
 
 const clients = new Map();
+const logger = { debug() {}, info() {}, warn: console.error, error: console.error };
 
 const write = line => process.stdout.write(JSON.stringify({ began: Date.now() * 1000, ...line }) + '\n');
 
-function connect(r) {
+function transport(r) {
+  if (!r.tls) return {};
+  const ca = require('node:fs').readFileSync('ca.pem');
+  const request = (url, options) => require('urllib').request(url, { ...options, ca, rejectUnauthorized: true });
+  const tls = { ssl: true, httpclient: { request } };
+  return tls;
+}
+
+async function connectNaming(r) {
+  const client = new NacosNamingClient({
+    serverList: r.servers, namespace: r.namespace || 'public', username: r.user, password: r.password, logger, ...transport(r),
+  });
+  await client.ready();
+  return client;
+}
+
+function connectConfigs(r) {
   const client = new DataClient({
     serverAddr: r.servers, namespace: r.namespace, username: r.user, password: r.password, cacheDir: path.resolve('cache', r.client),
+    ...transport(r),
   });
   client.on('error', err => console.error(r.client, err.message));
   return client;
@@ -22,8 +40,18 @@ function connect(r) {
 async function call(r) {
   const client = clients.get(r.client);
   switch (r.do) {
+    case 'open':
+      clients.set(r.client, await connectNaming(r));
+      return {};
+    case 'register':
+      await client.registerInstance(r.service, r.hosts[0], r.group);
+      return {};
+    case 'subscribe':
+      client.subscribe({ serviceName: r.service, groupName: r.group },
+        hosts => write({ event: 'push', client: r.client, group: r.group, service: r.service, hosts }));
+      return {};
     case 'config-open':
-      clients.set(r.client, connect(r));
+      clients.set(r.client, connectConfigs(r));
       return {};
     case 'config-publish':
       await client.publishSingle(r.dataId, r.group, r.content);

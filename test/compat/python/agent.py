@@ -75,7 +75,7 @@ def to_params(request):
 
 
 def settings(request):
-    config = (
+    builder = (
         ClientConfigBuilder()
         .server_address(request["servers"])
         .access_key(os.getenv("AGENT_ACCESS_KEY", ""))
@@ -87,15 +87,10 @@ def settings(request):
         .cache_dir(os.path.join(os.getcwd(), "cache", request["client"]))
         .log_level(logging.WARNING)
         .load_cache_at_start(False)
-        .build()
     )
-    if folder := request.get("tls"):
-        config.tls_config = TLSConfig(
-            enabled=True,
-            ca_file=f"{folder}/ca.pem",
-            cert_file=f"{folder}/localhost.pem",
-            key_file=f"{folder}/localhost-key.pem",
-        )
+    if request.get("tls"):
+        builder.tls_config(TLSConfig(enabled=True, ca_file="ca.pem", cert_file="unused.pem", key_file="unused-key.pem"))
+    config = builder.build()
     config.set_update_cache_when_empty(True)
     return config
 

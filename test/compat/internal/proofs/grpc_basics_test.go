@@ -122,7 +122,8 @@ func grpcTLS(k *grpcTrial) {
 	at := k.cluster.Nodes[0]
 	service := k.name("tls")
 	plain := k.open(at)
-	encrypted, err := k.agent.OpenTLS(k.ctx, "tls", at.HTTP, k.certificates)
+	tlsProvideFiles(k.t, k.agent.Dir(), k.certificates)
+	encrypted, err := k.agent.OpenTLS(k.ctx, "tls", at.HTTP, agent.Account{})
 	must(k.t, err)
 	hosts := grpcHosts(2)
 	var feeds []*agent.Feed

@@ -41,7 +41,7 @@ public final class Agent {
         public String client;
         public String servers;
         public String namespace;
-        public String tls;
+        public boolean tls;
         public String service;
         public String group;
         public List<Host> hosts = new ArrayList<>();

@@ -87,29 +87,29 @@ final class Clients {
     }
 
     static Properties properties(Agent.Request r) {
-        Properties p = new Properties();
+        Properties properties = new Properties();
         if (System.getenv("AGENT_ACCESS_KEY") != null) {
-            p.put(PropertyKeyConst.ACCESS_KEY, System.getenv("AGENT_ACCESS_KEY"));
-            p.put(PropertyKeyConst.SECRET_KEY, System.getenv("AGENT_SECRET_KEY"));
+            properties.put(PropertyKeyConst.ACCESS_KEY, System.getenv("AGENT_ACCESS_KEY"));
+            properties.put(PropertyKeyConst.SECRET_KEY, System.getenv("AGENT_SECRET_KEY"));
         }
         if (r.servers.startsWith("endpoint=")) {
-            p.put(PropertyKeyConst.ENDPOINT, r.servers.substring("endpoint=".length()));
+            properties.put(PropertyKeyConst.ENDPOINT, r.servers.substring("endpoint=".length()));
         } else {
-            p.put(PropertyKeyConst.SERVER_ADDR, r.servers);
+            properties.put(PropertyKeyConst.SERVER_ADDR, r.servers);
         }
         if (r.namespace != null) {
-            p.put(PropertyKeyConst.NAMESPACE, r.namespace);
+            properties.put(PropertyKeyConst.NAMESPACE, r.namespace);
         }
         if (r.user != null) {
-            p.put(PropertyKeyConst.USERNAME, r.user);
-            p.put(PropertyKeyConst.PASSWORD, r.password);
+            properties.put(PropertyKeyConst.USERNAME, r.user);
+            properties.put(PropertyKeyConst.PASSWORD, r.password);
         }
-        if (r.tls != null) {
-            p.put("nacos.remote.client.rpc.tls.enable", "true");
-            p.put("nacos.remote.client.rpc.tls.provider", "JDK");
-            p.put("nacos.remote.client.rpc.tls.trustCollectionChainPath", "file:" + r.tls + "/ca.pem");
+        if (r.tls) {
+            properties.put("nacos.remote.client.rpc.tls.enable", "true");
+            properties.put("nacos.remote.client.rpc.tls.trustAll", "false");
+            properties.put("nacos.remote.client.rpc.tls.trustCollectionChainPath", "file:ca.pem");
         }
-        return p;
+        return properties;
     }
 
     private EventListener listener(Agent.Request r) {

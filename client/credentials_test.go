@@ -46,6 +46,14 @@ func TestCredentials_OverTLSOnBothProtocols(t *testing.T) {
 	})
 	key, token := issueCredentials(t, nodes.Members()[0], out)
 	at := targetOf(nodes)
+	t.Run("plain text", func(t *testing.T) {
+		at.protocol = client.GRPC
+		plain := at.client(t, func(o *client.Options) { o.Timeout = 2 * time.Second })
+		_, err := plain.GetConfig(t.Context(), client.ConfigName{DataID: "any"})
+		if err == nil || !strings.Contains(err.Error(), "if the server requires TLS, use https://") {
+			t.Errorf("got %v, want the advice to use TLS", err)
+		}
+	})
 	at.servers[0] = strings.Replace(at.servers[0], "http:", "https:", 1)
 	for _, at.protocol = range []client.Protocol{client.HTTP, client.GRPC} {
 		for name, with := range map[string]client.Options{

@@ -12,7 +12,7 @@ import (
 // tlsPage has the recipes. The tests run its commands, and the agents repeat its settings word for word.
 const tlsPage = "../../../../docs/tls-clients.md"
 
-// tlsBlock returns the page's first block of code whose language and text begin like this, as one text without line continuations.
+// tlsBlock returns the page's first code block in that language that begins with start. Continued lines are joined.
 func tlsBlock(t *testing.T, language, start string) string {
 	t.Helper()
 	page, err := os.ReadFile(tlsPage)

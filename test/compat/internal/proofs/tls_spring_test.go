@@ -57,12 +57,14 @@ func (a *tlsApp) springWorks() {
 	must(t, process.Kill())
 }
 
-// springIsRefused expects a start to fail at the registration, since Spring goes on without its configuration.
+// springIsRefused expects each start to fail, with the cause in the log.
 func (a *tlsApp) springIsRefused() {
 	t := a.t
 	for _, attempt := range a.attempts() {
 		flags := []string{"-Dspring.cloud.nacos.server-addr=" + attempt.server}
+		cause := "Client not connected"
 		if attempt.recipe {
+			cause = "PKIX path building failed"
 			flags = tlsSpringFlags(t, a.home, strings.TrimPrefix(attempt.server, "https://"))
 		}
 		process, _ := a.startSpring(attempt.name, tlsDenied, flags...)
@@ -72,8 +74,8 @@ func (a *tlsApp) springIsRefused() {
 		}
 		log, err := os.ReadFile(filepath.Join(a.home, attempt.name, "output.log"))
 		must(t, err)
-		if !strings.Contains(string(log), "register failed") {
-			t.Errorf("%s: the application fails for another reason", attempt.name)
+		if !strings.Contains(string(log), cause) {
+			t.Errorf("%s: the application fails without %q", attempt.name, cause)
 		}
 	}
 }

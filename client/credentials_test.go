@@ -50,11 +50,19 @@ func TestCredentials_OverTLSOnBothProtocols(t *testing.T) {
 		at.protocol = client.GRPC
 		plain := at.client(t, func(o *client.Options) { o.Timeout = 2 * time.Second })
 		_, err := plain.GetConfig(t.Context(), client.ConfigName{DataID: "any"})
-		if err == nil || !strings.Contains(err.Error(), "if the server requires TLS, use https://") {
+		if err == nil || !strings.Contains(err.Error(), "requires TLS") {
 			t.Errorf("got %v, want the advice to use TLS", err)
 		}
 	})
-	at.servers[0] = strings.Replace(at.servers[0], "http:", "https:", 1)
+	address := strings.TrimPrefix(at.servers[0], "http://")
+	t.Run("no scheme", func(t *testing.T) {
+		at.protocol, at.servers[0] = client.GRPC, address
+		checkAccess(t, "no-scheme", true, at.client(t, func(o *client.Options) {
+			neverPoll(o)
+			o.TLS, o.Token = config, token.Secret
+		}))
+	})
+	at.servers[0] = "https://" + address
 	for _, at.protocol = range []client.Protocol{client.HTTP, client.GRPC} {
 		for name, with := range map[string]client.Options{
 			"key":         {AccessKey: key.Name, SecretKey: key.Secret},

@@ -51,7 +51,8 @@ type Options struct {
 	// AccessKey and SecretKey (AK/SK) sign every request as Nacos' clients do. The secret is never
 	// sent. A signature holds this host's time, so servers refuse it when the clock is far off.
 	AccessKey, SecretKey string
-	// TLS is for https servers, on both of their ports; nil takes Go's defaults. A Transport ignores it.
+	// TLS is for https servers, on both of their ports; nil takes Go's defaults. When it is set, Servers
+	// without a scheme are https servers. A Transport ignores its settings.
 	TLS *tls.Config
 	// UserAgent is put before the client's own; it names the application.
 	UserAgent string

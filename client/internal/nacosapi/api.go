@@ -17,7 +17,7 @@ import (
 type Options struct {
 	Servers                 []string
 	Endpoint                string
-	Secure                  bool // the servers of the Endpoint speak TLS
+	Secure                  bool // the servers without a scheme, and those of the Endpoint, speak TLS
 	Token                   string
 	AccessKey, SecretKey    string
 	ContextPath, Namespace  string
@@ -45,7 +45,7 @@ type API struct {
 // New makes an API whose calls end with ctx. It sends nothing. Errors: *InvalidError for a
 // server's address.
 func New(ctx context.Context, o Options) (*API, error) {
-	servers, err := newServers(o.Servers)
+	servers, err := newServers(o.Servers, o.Secure)
 	if err != nil {
 		return nil, err
 	}

@@ -43,7 +43,14 @@ type servers struct {
 	turn atomic.Uint64
 }
 
-func newServers(addresses []string) (*servers, error) {
+// newServers gives the addresses without a scheme https if secure, so that a forgotten prefix leaks no password.
+func newServers(addresses []string, secure bool) (*servers, error) {
+	addresses = slices.Clone(addresses)
+	for i, address := range addresses {
+		if secure && !strings.Contains(address, "://") {
+			addresses[i] = "https://" + strings.TrimSpace(address)
+		}
+	}
 	s := &servers{}
 	s.all.Store(new([]*server))
 	s.turn.Store(uint64(rand.Uint32())) // not every process starts at the first

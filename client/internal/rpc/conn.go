@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"regexp"
 	"strings"
 	"sync"
 	"time"
@@ -100,17 +99,10 @@ func Dial(ctx context.Context, server string, o Options) (*Conn, error) {
 	defer context.AfterFunc(ctx, func() { _ = channel.Close() })() // the stream has no deadline of its own
 	if err := c.handshake(ctx); err != nil {
 		c.Close()
-		if scheme != "https" && hungUp.MatchString(err.Error()) {
-			return nil, fmt.Errorf("%w; if the server requires TLS, use https://", err)
-		}
 		return nil, err
 	}
 	return c, nil
 }
-
-// hungUp matches gRPC's errors for a server that closes a new connection without a word, as a port that
-// requires TLS does on plain text. gRPC keeps only the text of the cause.
-var hungUp = regexp.MustCompile(`server preface|connection reset by peer|broken pipe`)
 
 // Retire marks the connection as one to replace. It stays open, and its instances stay listed, until Close.
 func (c *Conn) Retire(why error) { c.retire(why) }

@@ -45,7 +45,7 @@ func checkCertificates(n apiv1.NodeDiagnostics, now time.Time) (findings []findi
 			f.Detail += "; changed files are not in use: " + c.Refused
 			f.Advice = "correct the changed files before the next restart, which would use them"
 		case end.Sub(now) < expiryWarning:
-			f.Advice = "renew it (rollcall tls renew); changed files are read without a restart"
+			f.Advice = "renew it (rollcall tls renew); changed files are read without a restart, unless they are systemd's credentials"
 		default:
 			f.Result = passed
 		}

@@ -70,7 +70,7 @@ func (n *Node) gatherMistakes(ctx context.Context, q mistakes.Question) (all mis
 	if next := all.FollowUp(); len(next.Hosts) > 0 && len(unheard) == 0 {
 		reports, unheard = n.mistakesTopic().From(ctx, next, n.otherMembers())
 		for _, r := range reports {
-			all.Add(mistakes.Report{Silences: r.Silences, ConnectedFor: r.ConnectedFor})
+			all.Add(mistakes.Report{Silences: r.Silences})
 		}
 	}
 	all.Unheard = unheard

@@ -14,6 +14,10 @@ import (
 
 func mistaken(c *conn.Conn) mistakes.Client {
 	info, _ := c.Info()
+	return mistakenAs(c, info)
+}
+
+func mistakenAs(c *conn.Conn, info conn.Info) mistakes.Client {
 	return mistakes.Client{Host: c.Addr().Addr().Unmap().String(), Reported: info.ClientIP, App: info.App, Agent: info.Version}
 }
 
@@ -80,7 +84,7 @@ func (e evidence) Claims(q mistakes.Claims, visit func(mistakes.Claim, registry.
 
 func (e evidence) Connections(visit func(mistakes.Connection)) {
 	for _, c := range e.conns.All() {
-		visit(mistakes.Connection{Client: mistaken(c), Rehearsal: &c.State().Rehearsal, Secure: c.Secure(), Opened: c.Opened()})
+		visit(mistakes.Connection{Client: mistaken(c), Rehearsal: &c.State().Rehearsal, Secure: c.Secure()})
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/grpcapi/message"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
+	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 )
 
 // Abilities of a node, by the names that clients look for.
@@ -65,6 +66,9 @@ func (s *Server) serveStream(stream conn.Stream, loan *inflight.Loan) error {
 	}
 	s.accessFor(stream.Context(), c) // an idle connection that needs no login must not count against Conn.MaxAnonymous
 	info := conn.NewInfo(setup, first.ClientIP)
+	if !c.Secure() {
+		s.opts.Mistakes.ServePlain(mistakenAs(c, info), mistakes.OverGRPC)
+	}
 	if s.configs != nil {
 		defer s.configs.Join(c, info, setup.Labels)()
 	}

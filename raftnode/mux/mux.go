@@ -186,7 +186,8 @@ func (m *Mux) welcome(raw net.Conn, held *list.Element) {
 
 func (m *Mux) authenticate(raw net.Conn) (greeting, channel, error) {
 	raw.SetDeadline(time.Now().Add(proofTimeout))
-	own, limited := m.opts.credentials(), &budgeted{Conn: raw}
+	own := m.opts.credentials()
+	limited := newBudgeted(raw, own)
 	c, err := m.acceptChannel(limited, own)
 	if err != nil {
 		return greeting{}, c, err

@@ -64,7 +64,7 @@ func peerTLS(base *tls.Config) *tls.Config {
 func (m *Mux) dialTLS(raw net.Conn, own Credentials, address string) (channel, error) {
 	secured := tls.Client(raw, clientTLS(own.TLS, address))
 	if err := secured.Handshake(); err != nil {
-		return channel{}, explainDial(err)
+		return channel{}, explainDial(err, own.TLS != nil)
 	}
 	switch {
 	case secured.ConnectionState().NegotiatedProtocol == protocol:

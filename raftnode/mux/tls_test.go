@@ -127,16 +127,19 @@ func TestTLS_RelayThatEndsItFailsTheHandshake(t *testing.T) {
 	for name, row := range map[string]struct {
 		near, far []string
 		want      error
+		inLog     string
 	}{
-		"with the protocol's name": {[]string{protocol}, []string{protocol}, errSecret},
-		"without it":               {nil, nil, errUnbound},
-		"only towards the caller":  {[]string{protocol}, nil, errSecret},
-		"only towards the other":   {nil, []string{protocol}, errUnbound},
+		"with the protocol's name": {[]string{protocol}, []string{protocol}, errSecret, "reason=secret"},
+		"without it":               {nil, nil, errUnbound, "reason=tls"},
+		"only towards the caller":  {[]string{protocol}, nil, errSecret, "reason=tls"},
+		"only towards the other":   {nil, []string{protocol}, errUnbound, "reason=closed"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
+				var log tape
 				a := open(t, Identity{Node: "a"}, func(o *Options) { o.AdmitsOld = always })
 				b := open(t, Identity{Node: "b"}, func(o *Options) {
+					logTo(&log)(o)
 					o.AdmitsOld = always
 					o.Greeted = func(_, _ Identity) { t.Error("the relay has authenticated") }
 				})
@@ -150,10 +153,18 @@ func TestTLS_RelayThatEndsItFailsTheHandshake(t *testing.T) {
 					if err := ended.Handshake(); err != nil {
 						t.Error(err)
 					}
-					return ended, tls.Client(far, &tls.Config{InsecureSkipVerify: true, NextProtos: row.far})
+					begun := tls.Client(far, &tls.Config{InsecureSkipVerify: true, NextProtos: row.far})
+					if err := begun.Handshake(); err != nil {
+						t.Error(err)
+					}
+					return ended, begun
 				})
 				if _, err := a.Dial(t.Context(), RPC, address, Identity{}); !errors.Is(err, row.want) {
 					t.Errorf("error %v, want %v", err, row.want)
+				}
+				synctest.Wait()
+				if !log.has(row.inLog) {
+					t.Errorf("the log lacks %q:\n%s", row.inLog, log.b.String())
 				}
 			})
 		})

@@ -19,11 +19,13 @@ var (
 		"or runs 1.4.0 and does not encrypt, or a firewall blocks encrypted connections")
 )
 
-// explainDial names the cause of a dialling side's failed TLS handshake.
-func explainDial(err error) error {
+// explainDial names the cause of a dialling side's failed TLS handshake. certified says that this node has a certificate.
+func explainDial(err error, certified bool) error {
 	_, otherProtocol := errors.AsType[tls.RecordHeaderError](err)
 	unverified, isUnverified := errors.AsType[*tls.CertificateVerificationError](err)
 	switch {
+	case isHangUp(err) && certified:
+		return errors.New("TLS handshake: closed by peer: the node is stopping, or runs 1.4.0 without --tls-cert-file")
 	case isHangUp(err):
 		return errHungUp
 	case isTimeout(err): // says nothing about TLS

@@ -74,7 +74,7 @@ func (s *Search) Find(r Report) (out apiv1.Mistakes) {
 	if s.Address != "" && s.Question().Reads != nil {
 		out.Reads = s.reads(r.Readers)
 	}
-	if len(all) > maxListed || r.Cut && len(all) > 0 {
+	if len(all) > maxListed || r.Cut && len(all) > 0 || r.PlainCut {
 		out.Notes = append(out.Notes, "more clients or names are affected than are listed")
 	}
 	if len(r.Unheard) > 0 {

@@ -57,21 +57,18 @@ func (l *Log) addLogins(q Question, out *Report) {
 	if len(q.Hosts) == 0 {
 		return
 	}
-	connected := map[string]time.Duration{}
+	connected := map[string]bool{}
 	if l.port != nil {
 		l.port.Connections(func(c Connection) {
-			age := time.Since(c.Opened)
-			connected[c.Host] = max(connected[c.Host], age)
-			connected[c.Reported] = max(connected[c.Reported], age)
+			connected[c.Host] = true
+			connected[c.Reported] = true
 		})
 	}
 	out.Silences = map[string]time.Duration{}
-	out.ConnectedFor = map[string]time.Duration{}
 	for _, host := range q.Hosts {
 		out.Silences[host] = time.Since(time.Unix(int64(l.heard[maphash.String(l.seed, host)%heardSlots].Load()), 0))
-		if age, found := connected[host]; found {
+		if connected[host] {
 			out.Silences[host] = 0
-			out.ConnectedFor[host] = age
 		}
 	}
 }

@@ -27,7 +27,7 @@ type Question struct {
 	// PlainServed and PlainRefused ask for the clients without TLS.
 	PlainServed  bool `json:",omitempty"`
 	PlainRefused bool `json:",omitempty"`
-	// Logins asks for them, and Hosts for their Silences and ConnectedFor.
+	// Logins asks for them, and Hosts for their Silences.
 	Logins bool     `json:",omitempty"`
 	Hosts  []string `json:",omitempty"`
 }
@@ -43,9 +43,9 @@ type Report struct {
 	Logins  []Login           `json:",omitempty"`
 	// Silences are for how long nothing has come from some hosts.
 	Silences map[string]time.Duration `json:",omitempty"`
-	// ConnectedFor is the age of the oldest gRPC connection of some hosts.
-	ConnectedFor map[string]time.Duration `json:",omitempty"`
-	Plain        []PlainUse               `json:",omitempty"`
+	Plain    []PlainUse               `json:",omitempty"`
+	// PlainCut says that a member had no room for some client in plain text.
+	PlainCut bool `json:",omitempty"`
 	// Cut says that there was more than a member keeps or reports.
 	Cut bool `json:",omitempty"`
 	// Unheard are the members that have not responded.
@@ -69,14 +69,11 @@ func (r *Report) Add(other Report) {
 	r.Claims = append(r.Claims, other.Claims...)
 	r.Logins = append(r.Logins, other.Logins...)
 	r.Plain = append(r.Plain, other.Plain...)
+	r.PlainCut = r.PlainCut || other.PlainCut
 	r.Cut = r.Cut || other.Cut
 	if r.Windows == nil {
 		r.Windows = map[string]Window{}
 		r.Silences = map[string]time.Duration{}
-		r.ConnectedFor = map[string]time.Duration{}
-	}
-	for host, age := range other.ConnectedFor {
-		r.ConnectedFor[host] = max(r.ConnectedFor[host], age)
 	}
 	for id, w := range other.Windows {
 		known := r.Windows[id]
@@ -103,7 +100,6 @@ type Connection struct {
 	Client
 	Rehearsal *Rehearsal
 	Secure    bool
-	Opened    time.Time
 }
 
 // Client is who makes a request. Only Host, the other end of the connection, is not the client's own word.

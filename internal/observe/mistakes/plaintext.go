@@ -21,9 +21,6 @@ const (
 	OverLogin Channel = "login"
 )
 
-// connectsWithin is how long after its first login an SDK has opened a connection.
-const connectsWithin = 30 * time.Second
-
 // PlainUse is the use of one channel by one client, without TLS.
 type PlainUse struct {
 	Client
@@ -33,7 +30,7 @@ type PlainUse struct {
 	Age time.Duration `json:",omitempty"`
 }
 
-// plainText is one node's memory of plain text. Open gRPC connections need none.
+// plainText is one node's memory of plain text. A gRPC connection is recorded when it opens, and also counts while it lasts.
 type plainText struct {
 	log                     hclog.Logger
 	served, logins, refused *table
@@ -44,7 +41,7 @@ func (l *Log) WatchPlainText(log hclog.Logger, tokenTTL time.Duration) {
 	l.plain = &plainText{log: log, served: newTable(keepRefused), logins: newTable(max(tokenTTL, keepRefused)), refused: newTable(keepRefused)}
 }
 
-// ServePlain records a request over plain HTTP. For all but a sample it takes no lock and allocates nothing.
+// ServePlain records a request over plain HTTP, or a new gRPC connection without TLS. For all but a sample it takes no lock and allocates nothing.
 func (l *Log) ServePlain(c Client, over Channel) {
 	if l == nil || l.plain == nil || !l.Samples(c, string(over), "", time.Now()) {
 		return
@@ -54,6 +51,13 @@ func (l *Log) ServePlain(c Client, over Channel) {
 		t = l.plain.logins
 	}
 	t.add(record{Client: c.kept(), channel: over})
+}
+
+// SecureLogin forgets a client's login in plain text, which would otherwise be named for the lifetime of its token.
+func (l *Log) SecureLogin(c Client) {
+	if l != nil && l.plain != nil {
+		l.plain.logins.remove(record{Client: c.kept(), channel: OverLogin})
+	}
 }
 
 // RefusePlain records a client that is refused for plain text, and logs it unless it is remembered already.
@@ -83,7 +87,7 @@ func (l *Log) addPlainUses(q Question, out *Report) {
 		cut := t.each(func(r record, seen span) {
 			out.Plain = append(out.Plain, PlainUse{r.Client, r.channel, t == l.plain.refused, time.Since(seen.last)})
 		})
-		out.Cut = out.Cut || cut
+		out.PlainCut = out.PlainCut || cut
 	}
 	if !q.PlainServed || l.port == nil {
 		return
@@ -93,7 +97,7 @@ func (l *Log) addPlainUses(q Question, out *Report) {
 		switch {
 		case c.Secure || listed[c.Client]:
 		case len(listed) >= maxRecords:
-			out.Cut = true
+			out.PlainCut = true
 		default:
 			listed[c.Client] = true
 			out.Plain = append(out.Plain, PlainUse{Client: c.kept(), Channel: OverGRPC})
@@ -109,8 +113,8 @@ func (u PlainUse) isOld() bool { return u.Channel == OverLogin && !u.Refused && 
 func (s *Search) plainText(r Report) (found []apiv1.Mistake) {
 	newest := map[PlainUse]PlainUse{}
 	for _, use := range r.Plain {
-		// If all connections of a host are younger than its login, the application has restarted since.
-		gone := use.isOld() && r.ConnectedFor[use.Host] < use.Age-connectsWithin
+		// An SDK reconnects without a new login, so any connection of the host may still rest on this one.
+		gone := use.isOld() && r.Silences[use.Host] > keepRefused
 		if gone || !use.isAt(s.Address) {
 			continue
 		}
@@ -148,8 +152,11 @@ func (u PlainUse) mistake() apiv1.Mistake {
 	case u.Refused:
 		m.Kind = apiv1.MistakeRefused
 		m.Summary = "is refused, because TLS is required: it " + m.Summary
-	case u.Channel != OverGRPC:
+	case u.Age > 0 || u.Channel != OverGRPC:
 		m.Summary += fmt.Sprintf(", last seen %s ago", u.Age.Truncate(time.Second))
+	}
+	if u.isOld() {
+		m.Advice = "unless it has been restarted with TLS since, " + m.Advice
 	}
 	return m
 }

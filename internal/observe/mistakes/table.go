@@ -64,14 +64,27 @@ func (t *table) sweep(now time.Time) {
 	}
 	t.swept = now
 	for r, seen := range t.records {
-		if now.Sub(seen.last) <= t.keep {
-			continue
+		if now.Sub(seen.last) > t.keep {
+			t.drop(r)
 		}
-		delete(t.records, r)
-		t.ofHost[r.Host]--
-		if t.ofHost[r.Host] == 0 {
-			delete(t.ofHost, r.Host)
-		}
+	}
+}
+
+// remove forgets a record, if it is there.
+func (t *table) remove(r record) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if _, known := t.records[r]; known {
+		t.drop(r)
+	}
+}
+
+// drop needs mu, and a record that is there.
+func (t *table) drop(r record) {
+	delete(t.records, r)
+	t.ofHost[r.Host]--
+	if t.ofHost[r.Host] == 0 {
+		delete(t.ofHost, r.Host)
 	}
 }
 

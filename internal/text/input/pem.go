@@ -16,11 +16,10 @@ const maxPEM = 16 << 20
 // blockEdge matches the first or last line of a block, also a misplaced one, unless it is a comment.
 var blockEdge = regexp.MustCompile(`(?m)^[^#\n]*-----(BEGIN|END) `)
 
-// otherLabel matches the labels under which OpenSSL also reads a certificate. Go would pass over such a block.
-var otherLabel = regexp.MustCompile(`(-----(?:BEGIN|END)) (?:TRUSTED|X509) CERTIFICATE-----`)
+// oldLabel matches a label under which OpenSSL also reads a certificate. Go would pass over such a block.
+var oldLabel = regexp.MustCompile(`(-----(?:BEGIN|END)) X509 CERTIFICATE-----`)
 
-// PEM returns the text of a PEM file that has at least one block, and none whose lines are incomplete. Every
-// certificate in it has the label CERTIFICATE. Its errors name the file.
+// PEM returns the text of a PEM file that has at least one block, and none whose lines are incomplete. Its errors name the file.
 func PEM(path string) ([]byte, error) {
 	raw, err := ReadFile(path, maxPEM)
 	if err != nil {
@@ -35,11 +34,6 @@ func PEM(path string) ([]byte, error) {
 	blocks := 0
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
 		blocks++
-		// Trust settings follow the certificate. They can forbid its use, so they must not be dropped.
-		if block.Type == "TRUSTED CERTIFICATE" && !isOneValue(block.Bytes) {
-			return nil, fmt.Errorf("%s: block number %d is a TRUSTED CERTIFICATE with OpenSSL's trust settings, which cannot be applied: "+
-				"remove it, or convert it with openssl x509 -in FILE", path, blocks)
-		}
 		isCertificate := block.Type == "CERTIFICATE" || block.Type == "X509 CERTIFICATE"
 		if isCertificate && !isOneValue(block.Bytes) {
 			return nil, fmt.Errorf("%s: has a damaged PEM block: in number %d, a line is missing or repeated", path, blocks)
@@ -56,7 +50,7 @@ func PEM(path string) ([]byte, error) {
 	if isMixed(raw) {
 		return nil, fmt.Errorf("%s: is partly UTF-16 or binary, as after >> in PowerShell: save all of it as UTF-8", path)
 	}
-	return otherLabel.ReplaceAll(text, []byte("$1 CERTIFICATE-----")), nil
+	return oldLabel.ReplaceAll(text, []byte("$1 CERTIFICATE-----")), nil
 }
 
 // isMixed reports whether a file joins UTF-8 with UTF-16, in either order. Decoding makes one of the parts unreadable.
@@ -80,10 +74,14 @@ func CertPool(path string) (*x509.CertPool, error) {
 		return nil, err
 	}
 	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM(text) {
-		return nil, fmt.Errorf("%s: holds no PEM certificate", path)
+	if pool.AppendCertsFromPEM(text) {
+		return pool, nil
 	}
-	return pool, nil
+	// Such a block can also forbid the use of its certificate, so it is never taken for a plain one.
+	if bytes.Contains(text, []byte("BEGIN TRUSTED CERTIFICATE")) {
+		return nil, fmt.Errorf("%s: holds only OpenSSL's TRUSTED CERTIFICATE blocks: convert each that you trust with openssl x509", path)
+	}
+	return nil, fmt.Errorf("%s: holds no PEM certificate", path)
 }
 
 // KeyPair reads a chain of certificates and its key.

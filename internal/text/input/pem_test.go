@@ -89,25 +89,17 @@ func TestCertPool_RefusesACertificateWithALineMissingOrRepeated(t *testing.T) {
 	}
 }
 
-func TestCertPool_SkipsNoCertificateForItsLabel(t *testing.T) {
-	first, _ := newPair(t)
-	second, _ := newPair(t)
-	want, err := CertPool(fileOf(t, first+second))
+func TestCertPool_KnowsOpenSSLsOtherLabels(t *testing.T) {
+	cert, _ := newPair(t)
+	want, err := CertPool(fileOf(t, cert))
 	if err != nil {
 		t.Fatal(err)
 	}
-	block, _ := pem.Decode([]byte(second))
-	bundle := func(label string, der []byte) string {
-		return fileOf(t, first+string(pem.EncodeToMemory(&pem.Block{Type: label, Bytes: der})))
+	labelled := func(label string) string { return fileOf(t, strings.ReplaceAll(cert, "CERTIFICATE-", label+"-")) }
+	if got, err := CertPool(labelled("X509 CERTIFICATE")); err != nil || !got.Equal(want) {
+		t.Errorf("X509 CERTIFICATE is not read: %v", err)
 	}
-	for _, label := range []string{"X509 CERTIFICATE", "TRUSTED CERTIFICATE"} {
-		if got, err := CertPool(bundle(label, block.Bytes)); err != nil || !got.Equal(want) {
-			t.Errorf("%s is not read: %v", label, err)
-		}
-	}
-	const rejectsServers = "\x30\x0c\xa0\x0a\x06\x08\x2b\x06\x01\x05\x05\x07\x03\x01"
-	_, err = CertPool(bundle("TRUSTED CERTIFICATE", append(block.Bytes, rejectsServers...)))
-	if err == nil || !strings.Contains(err.Error(), "block number 2 is a TRUSTED CERTIFICATE") {
-		t.Errorf("with trust settings: %v", err)
+	if _, err := CertPool(labelled("TRUSTED CERTIFICATE")); err == nil || !strings.Contains(err.Error(), "only OpenSSL's TRUSTED") {
+		t.Errorf("TRUSTED CERTIFICATE: %v", err)
 	}
 }

@@ -1,13 +1,16 @@
 package https
 
 import (
+	"context"
 	"net"
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
 
 // plainGate notes who sends plain HTTP to a port with a certificate, and refuses them if it is strict.
@@ -19,36 +22,55 @@ type plainGate struct {
 	clients *mistakes.Log
 }
 
+// streamNotice is how often a stream in plain text is noted again, since a caller is remembered only for some minutes.
+const streamNotice = time.Minute
+
 // ServeHTTP implements http.Handler.
 func (g *plainGate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if r.TLS != nil || slices.Contains(g.probes, r.URL.Path) {
-		g.next.ServeHTTP(w, r)
-		return
-	}
-	g.note(r)
-	if g.strict {
+	switch {
+	case r.TLS != nil:
+		if channelOf(r) == mistakes.OverLogin {
+			g.clients.SecureLogin(clientOf(r))
+		}
+	case slices.Contains(g.probes, r.URL.Path):
+	case g.strict:
+		note(r, g.clients.RefusePlain)
 		w.Header().Set("Connection", "close")
 		http.Error(w, apiv1.RequiresTLS, http.StatusForbidden)
 		return
+	default:
+		note(r, g.clients.ServePlain)
+		if strings.HasSuffix(r.URL.Path, "/api/v1/watch") {
+			go g.noteUntilDone(r.Context(), clientOf(r))
+		}
 	}
 	g.next.ServeHTTP(w, r)
 }
 
-func (g *plainGate) note(r *http.Request) {
-	// Behind a proxy it is the proxy that sends plain text, so X-Forwarded-For does not count.
+func (g *plainGate) noteUntilDone(ctx context.Context, client mistakes.Client) {
+	for clock.Sleep(ctx, streamNotice) {
+		g.clients.ServePlain(client, mistakes.OverHTTP)
+	}
+}
+
+// note leaves out doctor, which would otherwise report its own requests.
+func note(r *http.Request, record func(mistakes.Client, mistakes.Channel)) {
+	if client := clientOf(r); client.Agent != apiv1.DoctorAgent {
+		record(client, channelOf(r))
+	}
+}
+
+// clientOf ignores X-Forwarded-For, because behind a proxy it is the proxy that sends plain text.
+func clientOf(r *http.Request) mistakes.Client {
 	host, _, _ := net.SplitHostPort(r.RemoteAddr)
-	client := mistakes.Client{Host: host, App: appOf(r), Agent: first(r.Header["User-Agent"])}
-	over := mistakes.OverHTTP
+	return mistakes.Client{Host: host, App: appOf(r), Agent: first(r.Header["User-Agent"])}
+}
+
+func channelOf(r *http.Request) mistakes.Channel {
 	if strings.HasSuffix(r.URL.Path, "/login") && strings.Contains(r.URL.Path, "/auth/") { // the routes of Nacos
-		over = mistakes.OverLogin
+		return mistakes.OverLogin
 	}
-	switch {
-	case client.Agent == apiv1.DoctorAgent:
-	case g.strict:
-		g.clients.RefusePlain(client, over)
-	default:
-		g.clients.ServePlain(client, over)
-	}
+	return mistakes.OverHTTP
 }
 
 // appOf is the application's name as SDKs send it, still escaped. The body is left to the handler.

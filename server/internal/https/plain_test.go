@@ -1,9 +1,11 @@
 package https
 
 import (
+	"context"
 	"net/http"
 	"net/http/httptest"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -22,4 +24,21 @@ func TestPlainGate_NotesAHeartbeatWithoutAllocating(t *testing.T) {
 	if got := clients.Report(mistakes.Question{PlainServed: true}).Plain; len(got) != 1 || got[0].App != "shop" {
 		t.Errorf("noted %+v", got)
 	}
+}
+
+func TestPlainGate_RemembersAWatchWhileItLasts(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		clients := mistakes.NewLog(nil)
+		clients.WatchPlainText(hclog.NewNullLogger(), time.Hour)
+		gate := &plainGate{next: http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }), clients: clients}
+		ctx, hangUp := context.WithCancel(t.Context())
+		go gate.ServeHTTP(nil, httptest.NewRequestWithContext(ctx, http.MethodGet, "/api/v1/watch", nil))
+		for _, want := range []int{1, 0} {
+			time.Sleep(time.Hour)
+			if got := clients.Report(mistakes.Question{PlainServed: true}).Plain; len(got) != want {
+				t.Errorf("noted %+v, want %d", got, want)
+			}
+			hangUp()
+		}
+	})
 }

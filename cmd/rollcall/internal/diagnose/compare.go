@@ -67,6 +67,7 @@ func reported(n apiv1.NodeDiagnostics) map[string]string {
 		all["http_tls_required"] = "true"
 	}
 	all["tls_required"] = cmp.Or(all["tls_required"], "false") // 1.4.0 lacks it
+	// --http-tls-required has an effect only while this is true.
 	all["tls_optional"] = strconv.FormatBool(all["tls_required"] == "false")
 	return all
 }

@@ -160,8 +160,8 @@ func (e *entrance) finding() finding {
 	return finding{check, e.node, passed, "this machine reaches " + address, ""}
 }
 
-// nameGRPCPort replaces the error of a failed request if the command's first address is a gRPC port. It sends no
-// greeting, which an HTTP port would note as a proxy's mistake. One byte is enough to tell a port that this is not TLS.
+// nameGRPCPort replaces the error of a failed request if the command's first address is a gRPC port. It sends only
+// the greeting's first byte, which shows that this is not TLS. An HTTP port would note the whole as a proxy's mistake.
 func nameGRPCPort(ctx context.Context, c *api.Client, err error) error {
 	given := givenEntrances(c.Config().Addrs, nil)
 	if !errors.Is(err, api.ErrUnavailable) || len(given) == 0 {

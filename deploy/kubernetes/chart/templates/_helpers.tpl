@@ -116,15 +116,6 @@ imagePullPolicy: {{ $policy | default "IfNotPresent" }}
 {{- $needs -}}
 {{- end }}
 
-{{/*
-"true" if the image is known to have --tls-required, and to serve both client ports with one certificate.
---reuse-values may keep an image of 1.4.0, and a tag that is no version says nothing.
-*/}}
-{{- define "rollcall.sharesCertificate" -}}
-{{- $version := regexFind `:v?\d+\.\d+\.\d+(@|$)` (include "rollcall.image" . | fromYaml).image | trimAll ":@" -}}
-{{- if or (include "rollcall.valuesSet" (list . "tls-required")) (and $version (semverCompare ">1.4.0" $version)) }}true{{ end -}}
-{{- end }}
-
 {{/* What a pod says about logins: "on", "off", "reset" for a lost password, or nothing, which leaves it to the cluster. */}}
 {{- define "rollcall.auth" -}}
 {{- if include "rollcall.sets" (list . "auth") }}on

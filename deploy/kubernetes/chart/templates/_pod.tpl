@@ -78,10 +78,8 @@ spec:
         {{- if .Values.clientTLSSecret }}
         - --http-tls-cert-file=/client-tls/tls.crt
         - --http-tls-key-file=/client-tls/tls.key
-        {{- if not (include "rollcall.sharesCertificate" .) }}
         - --grpc-tls-cert-file=/client-tls/tls.crt
         - --grpc-tls-key-file=/client-tls/tls.key
-        {{- end }}
         {{- end }}
         {{- if $backup.s3URL }}
         - {{ print "--backup-s3-url=" $backup.s3URL | quote }}
@@ -117,7 +115,7 @@ spec:
         - --auth=false
         - --http-addr=127.0.0.1:8848
         - --grpc-addr=127.0.0.1:9848
-        {{- if include "rollcall.sharesCertificate" . }}
+        {{- if include "rollcall.valuesSet" (list . "tls-required") }}
         - --tls-required=false
         {{- end }}
         - --http-tls-required=false

@@ -97,19 +97,41 @@ func newUserCreate() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		create := write(http.MethodPost, "users", apiv1.Credentials{User: args[0], Password: password})
-		if len(args) == 1 {
-			return s.Change(ctx, create, "Created user %s", args[0])
+		user := apiv1.Credentials{User: args[0], Password: password}
+		if len(args) == 2 {
+			return createWithRole(ctx, s, user, args[1])
 		}
-		if _, err := s.Write(ctx, create); err != nil {
-			return err
-		}
-		s.Note("Created user %s", args[0])
-		if err := bind(ctx, s, args[0], args[1], ""); err != nil {
-			return fmt.Errorf("%w\nThe user has no role yet. Give it one with: %s", err, s.CommandLine("accounts", "bind", args[0], "ROLE"))
-		}
-		return nil
+		return s.Change(ctx, write(http.MethodPost, "users", user), "Created user %s", user.User)
 	})
+}
+
+// createWithRole takes two writes. A repeat fails at the first, so its errors name the command that finishes the job.
+func createWithRole(ctx context.Context, s *cli.Session, user apiv1.Credentials, role string) error {
+	if role == user.Password {
+		return cli.Usagef("ROLE is the same as the password. The second argument names a role, which others can see. Nothing was changed")
+	}
+	if err := account.ValidatePermission(account.Permission{Role: role, Resource: "*", Action: "r"}); err != nil { // only the role can be at fault
+		return cli.Usagef("%w. Nothing was changed", err)
+	}
+	bindLine := s.CommandLine("accounts", "bind", user.User, role)
+	_, err := s.Write(ctx, write(http.MethodPost, "users", user))
+	if api.Status(err) == http.StatusConflict {
+		return fmt.Errorf("%w\nTo give an existing user the role, run: %s", err, bindLine)
+	}
+	if err != nil {
+		return err
+	}
+	s.Note("Created user %s", user.User)
+
+	err = bind(ctx, s, user.User, role, "")
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, api.ErrOutcomeUnknown), errors.Is(err, context.Canceled):
+		return fmt.Errorf("%w\nThe user exists, but may lack the role. It is safe to run: %s", err, bindLine)
+	}
+	// The binding's own exit code would say that nothing has changed.
+	return cli.Exitf(cli.ExitFailure, "%w\nThe user exists, but has no role. Run: %s", err, bindLine)
 }
 
 func newUserDelete() *cobra.Command {

@@ -28,13 +28,14 @@ func Command() *cobra.Command {
 			Long: `Make a CA, and for each node a certificate, DIR/NODE.pem and DIR/NODE-key.pem. The folder DIR/NODE
 has all that the node needs to form a new cluster with accounts and required TLS: its settings, its
 certificate, the cluster secret and the first password of admin. A cluster that already runs takes
-only the certificates.`,
+only the folder's *.pem.`,
 			Example: "  rollcall tls init certs --nodes n1,n2,n3 --hosts registry.example.com",
 		}, []string{"n1", "n2", "n3"}, initialize),
 		issuing(&cobra.Command{
 			Use: "renew DIR", Short: "Make new keys and certificates for all nodes, or for --nodes",
 			Long: `Make new keys and certificates for all nodes, or for --nodes. Settings, the cluster secret and the
-password stay as they are. A new node gets a folder like the others', with which it joins their cluster.`,
+password stay as they are. A new node in --nodes gets a folder like the others', with which it joins their
+cluster, and the names that all their certificates have. It is added to their join lists in DIR.`,
 			Example: "  rollcall tls renew certs\n  rollcall tls renew certs --nodes n4",
 		}, nil, renew),
 		changing(&cobra.Command{
@@ -66,22 +67,28 @@ func initialize(dir pki.Dir, nodes, hosts []string, validity time.Duration) ([]s
 }
 
 func renew(dir pki.Dir, nodes, hosts []string, validity time.Duration) (steps []string, err error) {
+	// Only a node that is named can be new. Any other that lacks a folder has had it deleted.
+	joiners, err := joinerFolders(dir, nodes)
+	if err != nil {
+		return nil, err
+	}
 	if len(nodes) == 0 {
 		if nodes, err = dir.Nodes(); err != nil {
 			return nil, err
 		}
 	}
-	joiners, err := joinerFolders(dir, nodes)
-	if err != nil {
-		return nil, err
+	if len(joiners) > 0 {
+		shared, err := sharedNames(dir)
+		if err != nil {
+			return nil, err
+		}
+		hosts = append(shared, hosts...)
 	}
 	if err := dir.Renew(nodes, hosts, validity); err != nil {
 		return nil, err
 	}
-	for node, files := range joiners {
-		if err := files.create(folderPath(dir, node)); err != nil {
-			return nil, err
-		}
+	if err := writeJoiners(dir, joiners); err != nil {
+		return nil, err
 	}
 	return renewalSteps(dir, nodes, joiners), nil
 }

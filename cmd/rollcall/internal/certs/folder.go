@@ -1,8 +1,6 @@
 package certs
 
 import (
-	"bytes"
-	"cmp"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -18,8 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/system/atomicfile"
 )
 
-// The files of a node's folder, which is copied into /etc/rollcall. They are not named rollcall.env and secret, so that
-// a folder that lands on a node that was set up by hand overwrites neither its settings nor its secret.
+// The files of a node's folder, which is installed as /etc/rollcall/node.
 const (
 	settingsFile = "node.env"
 	systemdFile  = "systemd.env"
@@ -30,8 +27,12 @@ const (
 	caFile       = "ca.pem"
 )
 
-// credentials begins the paths under which deploy/systemd/rollcall.service shows a node the files of /etc/rollcall.
-const credentials = "/run/credentials/rollcall.service/etc_"
+const (
+	// installed is where deploy/systemd/rollcall.service expects a node's folder.
+	installed = "/etc/rollcall/node"
+	// credentials begins the paths under which that unit shows the node the folder's files.
+	credentials = "/run/credentials/rollcall.service/node_"
+)
 
 // folder holds the content of each file by its name.
 type folder map[string][]byte
@@ -95,56 +96,6 @@ func fileSettings(prefix string) string {
 	return s.text()
 }
 
-// joinerFolders returns a folder for each of the nodes that lacks one. Each is made from those of the members, and
-// joins their cluster without ever founding one. If no node has a folder, their secret is unknown and there are none.
-func joinerFolders(dir pki.Dir, nodes []string) (map[string]folder, error) {
-	members, err := nodesWithFolder(dir)
-	if err != nil {
-		return nil, err
-	}
-	nodes = slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return slices.Contains(members, node) })
-	if len(members) == 0 || len(nodes) == 0 {
-		return nil, nil
-	}
-	if err := checkFolderNames(slices.Concat(members, nodes)); err != nil {
-		return nil, err
-	}
-	joiners := map[string]folder{}
-	for _, node := range nodes {
-		if joiners[node], err = joinerFolder(dir, node, members); err != nil {
-			return nil, fmt.Errorf("settings of %s: %w", node, err)
-		}
-	}
-	return joiners, nil
-}
-
-func joinerFolder(dir pki.Dir, node string, members []string) (folder, error) {
-	files, err := readFolder(folderPath(dir, members[0]))
-	if err != nil {
-		return nil, err
-	}
-	var peers []string
-	for _, member := range members {
-		other, err := readFolder(folderPath(dir, member))
-		if err != nil {
-			return nil, err
-		}
-		if !bytes.Equal(other[secretFile], files[secretFile]) {
-			return nil, fmt.Errorf("%s and %s differ in their %s: put the cluster's present secret into both",
-				folderPath(dir, members[0]), folderPath(dir, member), secretFile)
-		}
-		advertised := parseSettings(other[settingsFile]).get("ROLLCALL_ADVERTISE")
-		peers = append(peers, cmp.Or(advertised, peerAddress(member)))
-	}
-	own := parseSettings(files[settingsFile])
-	own.remove("ROLLCALL_NODE_ID")
-	own.set("ROLLCALL_ADVERTISE", peerAddress(node))
-	own.set("ROLLCALL_BOOTSTRAP_EXPECT", "0")
-	own.set("ROLLCALL_JOIN", strings.Join(append(peers, peerAddress(node)), ","))
-	files[settingsFile] = []byte(own.text())
-	return files, nil
-}
-
 // nodesWithFolder leaves out the nodes that have only a certificate, as in a directory of 1.4.0.
 func nodesWithFolder(dir pki.Dir) ([]string, error) {
 	nodes, err := dir.Nodes()
@@ -178,7 +129,7 @@ func readFolder(path string) (folder, error) {
 
 // create writes the settings last, because a folder counts only once it has them.
 func (f folder) create(path string) error {
-	// Tools that copy the folder give its mode to /etc/rollcall, which a node's user must be able to enter.
+	// Tools that copy the folder keep its mode, and a node's user must be able to enter it.
 	if err := os.MkdirAll(path, 0o755); err != nil {
 		return err
 	}

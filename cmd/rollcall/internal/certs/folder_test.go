@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/security/pki"
 )
 
 // initialized returns a shell, and the directory that init has made there.
@@ -59,7 +60,9 @@ ROLLCALL_AUTH_ADMIN_PASSWORD_FILE=admin-password
 	if last["node.env"] != want {
 		t.Errorf("settings:\n%s", last["node.env"])
 	}
-	// Neither ca-key.pem, nor the rollcall.env and secret of a node that was set up by hand.
+	if !strings.Contains(last["systemd.env"], "=/run/credentials/rollcall.service/node_cluster-secret\n") {
+		t.Errorf("paths under systemd:\n%s", last["systemd.env"])
+	}
 	names := []string{"admin-password", "ca.pem", "cluster-secret", "node.env", "systemd.env", "tls-cert.pem", "tls-key.pem"}
 	if got := slices.Sorted(maps.Keys(last)); !slices.Equal(got, names) {
 		t.Errorf("files: %v", got)
@@ -128,6 +131,43 @@ func TestRenew_ANewNodeOnlyJoins(t *testing.T) {
 	}
 	if joiner["tls-key.pem"] != filesOf(t, dir)["c-key.pem"] {
 		t.Error("the folder lacks the node's key")
+	}
+}
+
+func TestRenew_EveryFolderJoinsTheNewNodes(t *testing.T) {
+	s, dir := initialized(t, "a")
+	s.Must("tls renew $DIR/certs --nodes b,c")
+	must(t, os.RemoveAll(filepath.Join(dir, "c")))
+	s.Must("tls renew $DIR/certs --nodes c")
+	for _, node := range []string{"a", "b", "c"} {
+		if join := parseSettings([]byte(filesOf(t, dir, node)["node.env"])).get("ROLLCALL_JOIN"); join != "a:7848,b:7848,c:7848" {
+			t.Errorf("%s joins %s", node, join)
+		}
+	}
+}
+
+func TestRenew_ANewNodeGetsTheNamesThatAllMembersShare(t *testing.T) {
+	s, dir := initialized(t, "A --hosts *.example.com,10.0.0.9")
+	s.Must("tls renew $DIR/certs --nodes b --hosts only-b")
+	s.Must("tls renew $DIR/certs --nodes c")
+	for node, want := range map[string]string{
+		"b": "*.example.com 10.0.0.9 127.0.0.1 ::1 b localhost only-b",
+		"c": "*.example.com 10.0.0.9 127.0.0.1 ::1 c localhost",
+	} {
+		certs, err := pki.Read(filepath.Join(dir, node, "tls-cert.pem"))
+		must(t, err)
+		if got := slices.Sorted(slices.Values(pki.Names(certs[0]))); strings.Join(got, " ") != want {
+			t.Errorf("%s has the names %v, want %s", node, got, want)
+		}
+	}
+}
+
+func TestRenew_OfAllNodesLeavesADeletedFolderDeleted(t *testing.T) {
+	s, dir := initialized(t, "a,b")
+	must(t, os.RemoveAll(filepath.Join(dir, "b")))
+	s.Must("tls renew $DIR/certs")
+	if _, err := os.Stat(filepath.Join(dir, "b")); err == nil {
+		t.Error("the folder is back")
 	}
 }
 

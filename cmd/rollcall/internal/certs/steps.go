@@ -13,10 +13,10 @@ func foundingSteps(dir pki.Dir, nodes []string) []string {
 	folders := folderPath(dir, "NODE")
 	steps := []string{
 		fmt.Sprintf("Each folder %s has that node's settings and certificate, the cluster secret and the first password of admin.", folders),
-		"For a new cluster, install each folder's files in /etc/rollcall on its own node, start the nodes, and log in:",
+		fmt.Sprintf("For a new cluster, install each folder as %s on its own node, start the nodes, and log in:", installed),
 		fmt.Sprintf("  rollcall login prod --addr %s --ca-file %s --user admin < %s",
 			strings.Join(nodes, ","), dir.CA(), filepath.Join(string(dir), passwordFile)),
-		fmt.Sprintf("For a cluster that already runs, delete the folders, and give each node only %s and %s.", dir.Cert("NODE"), dir.Key("NODE")),
+		fmt.Sprintf("For a cluster that already runs, install only %s there: a node cannot rejoin with the new secret.", filepath.Join(folders, "*.pem")),
 		fmt.Sprintf("Keep %s for renewals, and keep %s off the nodes.", dir, dir.Key("ca")),
 	}
 	if len(nodes) < 3 {
@@ -25,18 +25,18 @@ func foundingSteps(dir pki.Dir, nodes []string) []string {
 	return steps
 }
 
-// renewalSteps name only the certificate's files for a member, whose settings may have been edited on its machine.
+// renewalSteps name only the certificate's files for a member, which may have another secret than its folder.
 func renewalSteps(dir pki.Dir, nodes []string, joiners map[string]folder) []string {
 	var steps []string
 	for _, node := range nodes {
 		path := folderPath(dir, node)
 		switch {
 		case joiners[node] != nil:
-			steps = append(steps, fmt.Sprintf("%s joins the cluster: install the files of %s in its /etc/rollcall, and start it.", node, path))
+			steps = append(steps, fmt.Sprintf("%s joins the cluster of the other folders: install %s as its %s, and start it.", node, path, installed))
 		case hasFolder(dir, node):
-			steps = append(steps, fmt.Sprintf("Install %s in /etc/rollcall on %s.", filepath.Join(path, "*.pem"), node))
+			steps = append(steps, fmt.Sprintf("Install %s in %s on %s.", filepath.Join(path, "*.pem"), installed, node))
 		default:
-			steps = append(steps, fmt.Sprintf("Install %s and %s on %s.", dir.Cert(node), dir.Key(node), node))
+			steps = append(steps, fmt.Sprintf("Copy %s and %s to the files that the settings of %s name, and keep their owner, group and mode.", dir.Cert(node), dir.Key(node), node))
 		}
 	}
 	if len(joiners) < len(nodes) {

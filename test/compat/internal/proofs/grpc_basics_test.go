@@ -122,7 +122,7 @@ func grpcTLS(k *grpcTrial) {
 	at := k.cluster.Nodes[0]
 	service := k.name("tls")
 	plain := k.open(at)
-	tlsProvideFiles(k.t, k.agent.Dir(), k.certificates)
+	tlsProvideFiles(k.t, k.sdk, k.agent.Dir(), k.certificates)
 	encrypted, err := k.agent.OpenTLS(k.ctx, "tls", at.HTTP, agent.Account{})
 	must(k.t, err)
 	hosts := grpcHosts(2)

@@ -48,14 +48,28 @@ func TestTLSPage(t *testing.T) {
 	}
 }
 
-// tlsProvideFiles gives an application's directory the CA from that of `tls init`, and the certificate that Python wants.
-func tlsProvideFiles(t *testing.T, dir, certificates string) {
+func TestTLSPageQuotesTheErrors(t *testing.T) {
+	page, err := os.ReadFile(tlsPage)
+	must(t, err)
+	for sdk, byAttempt := range tlsErrors {
+		for attempt, text := range byAttempt {
+			if !strings.Contains(string(page), "`"+text+"`") {
+				t.Errorf("the page lacks %q, which %s says after %s", text, sdk, attempt)
+			}
+		}
+	}
+}
+
+// tlsProvideFiles gives an application's directory the CA from that of `tls init`, and Python the certificate that it wants.
+func tlsProvideFiles(t *testing.T, sdk, dir, certificates string) {
 	t.Helper()
 	ca, err := os.ReadFile(filepath.Join(certificates, "ca.pem"))
 	must(t, err)
 	must(t, os.MkdirAll(dir, 0o700))
 	must(t, os.WriteFile(filepath.Join(dir, "ca.pem"), ca, 0o600))
-	tlsType(t, dir, tlsBlock(t, "sh", "openssl"))
+	if strings.HasPrefix(sdk, "py-") {
+		tlsType(t, dir, tlsBlock(t, "sh", "openssl"))
+	}
 }
 
 // tlsTrustInJVM follows the page's advice for a JDK that must not change. It returns the java command with the trust store.

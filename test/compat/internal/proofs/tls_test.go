@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -117,7 +118,7 @@ func (a *tlsApp) isJava() bool { return strings.HasPrefix(a.command, "java ") }
 
 func (a *tlsApp) prepare(c *tlsCluster) {
 	a.cluster = c
-	tlsProvideFiles(a.t, a.home, filepath.Join(c.Dir, "certs"))
+	tlsProvideFiles(a.t, a.sdk, a.home, filepath.Join(c.Dir, "certs"))
 	if a.isJava() {
 		a.command = tlsTrustInJVM(a.t, a.home, a.command)
 	}
@@ -188,7 +189,24 @@ func (a *tlsApp) attempts() []tlsAttempt {
 	return all
 }
 
-// isRefused logs each error, since the page quotes them.
+const (
+	tlsNotConnected = "client not connected"
+	tlsUnknownUser  = "unknown user!"
+	tlsNoToken      = "get access token failed"
+	tlsNoServer     = "failed to connect server"
+)
+
+// tlsErrors has what each SDK says after each attempt, as the page quotes it.
+var tlsErrors = map[string]map[string]string{
+	"go-v2":  {"plain-text": tlsNotConnected, "foreign-http": tlsUnknownUser, "foreign-grpc": tlsNotConnected},
+	"java-1": {"plain-text": "this port requires TLS: use https://", "foreign-http": "PKIX path building failed"},
+	"java-2": {"plain-text": tlsNotConnected, "foreign-http": tlsUnknownUser, "foreign-grpc": tlsNotConnected, "plain-grpc": tlsNotConnected},
+	"java-3": {"plain-text": tlsNotConnected, "foreign-http": tlsUnknownUser, "foreign-grpc": tlsNotConnected, "plain-grpc": tlsNotConnected},
+	"node":   {"plain-text": "Error Status: 403", "foreign-http": "unable to verify the first certificate"},
+	"py-2":   {"plain-text": tlsNoServer, "foreign-http": tlsNoToken, "foreign-grpc": tlsNoServer},
+	"py-3":   {"plain-text": tlsNoToken, "foreign-http": tlsNoToken, "foreign-grpc": tlsNotConnected},
+}
+
 func (a *tlsApp) isRefused() {
 	ctx, cancel := context.WithTimeout(a.t.Context(), tlsPatience)
 	defer cancel()
@@ -196,23 +214,31 @@ func (a *tlsApp) isRefused() {
 	a.program.AwaitConnection = false
 	var all sync.WaitGroup
 	for _, attempt := range a.attempts() {
-		all.Go(func() {
-			err := a.register(ctx, attempt)
-			if err == nil {
-				a.t.Errorf("%s: the registration is accepted", attempt.name)
-			}
-			a.t.Logf("%s: a registration ends with: %.300v", attempt.name, err)
-		})
-		all.Go(func() {
-			content, err := a.read(ctx, attempt)
-			if content != "" {
-				a.t.Errorf("%s: read %q", attempt.name, content)
-			}
-			a.t.Logf("%s: a read ends with: %.300v", attempt.name, err)
-		})
+		all.Go(func() { a.fails(ctx, attempt) })
 	}
 	all.Wait()
 	must(a.t, ctx.Err())
+}
+
+// fails expects the cause in either error, because most SDKs hide it in one: Java reads an empty configuration, for example.
+func (a *tlsApp) fails(ctx context.Context, attempt tlsAttempt) {
+	var registering sync.WaitGroup
+	var registerErr error
+	registering.Go(func() { registerErr = a.register(ctx, attempt) })
+	content, readErr := a.read(ctx, attempt)
+	registering.Wait()
+
+	if registerErr == nil {
+		a.t.Errorf("%s: the registration is accepted", attempt.name)
+	}
+	if content != "" {
+		a.t.Errorf("%s: read %q", attempt.name, content)
+	}
+	said := fmt.Sprintf("registration: %v\nread: %v", registerErr, readErr)
+	want, known := tlsErrors[a.sdk][attempt.name]
+	if !known || !strings.Contains(strings.ToLower(said), strings.ToLower(want)) {
+		a.t.Errorf("%s: want %q in\n%s", attempt.name, want, said)
+	}
 }
 
 func (a *tlsApp) register(ctx context.Context, attempt tlsAttempt) error {

@@ -20,7 +20,7 @@ answers() { # command
 
 installed() { cp "$binary" /usr/local/bin/rollcall; }
 
-# install_folder gives a machine the files of a folder from rollcall tls init.
+# install_folder gives a machine the files of a folder from rollcall tls init. $HOME/etc-ADDRESS is its /etc/rollcall/node.
 install_folder() { install -D -m 0600 -t "$HOME/etc-${1##*/}" "$1"/*; }
 
 # start_node does what the systemd unit does, but reads the files in place. All machines share rollcall.env. The pages give
@@ -30,8 +30,8 @@ start_node() { # address
   mkdir -p "$HOME/etc-$1" /etc/rollcall
   touch "$HOME/etc-$1/node.env" /etc/rollcall/rollcall.env
   mapfile -t settings < <(
-    sed "s/=n1$/=n$n/; /JOIN/!s/10.0.0.1/10.0.0.$n/; s/10\.0\.0\./$net./g; s|/run/credentials/rollcall.service/etc_|/etc/rollcall/|" /etc/rollcall/rollcall.env
     cat "$HOME/etc-$1/node.env"
+    sed "s/=n1$/=n$n/; /JOIN/!s/10.0.0.1/10.0.0.$n/; s/10\.0\.0\./$net./g; s|/run/credentials/rollcall.service/node_||" /etc/rollcall/rollcall.env
   )
   env -C "$HOME/etc-$1" ROLLCALL_DATA_DIR="$HOME/$1" ROLLCALL_CLUSTER_SECRET_FILE=/etc/rollcall/secret ROLLCALL_HTTP_ADDR="$1:8848" \
     ROLLCALL_PEER_ADDR="$1:7848" "${settings[@]}" rollcall serve >>"$HOME/$1.log" 2>&1 &
@@ -204,7 +204,7 @@ page_production() {
   up_to 'install rollcall'
   cp -r deploy/systemd/rollcall.service certs/10.0.0.1 .
   omit 'needs systemd, as in test/deploy/systemd' 'systemctl '
-  ln -s /etc/rollcall "$HOME/etc-10.0.0.1"
+  ln -s /etc/rollcall/node "$HOME/etc-10.0.0.1"
   install_folder certs/10.0.0.2
   install_folder certs/10.0.0.3
   password=$(<certs/admin-password)
@@ -231,12 +231,17 @@ page_production() {
   inline 'rollcall backup save before.rcbak'
   inline 'rollcall login'
   stop_nodes
-  sed -i s/ROLLCALL_TLS_REQUIRED=true/ROLLCALL_AUTH=false/ "$HOME"/etc-10.0.0.?/node.env
+  printf 'ROLLCALL_%s=false\n' TLS_REQUIRED AUTH | add_settings
   start_nodes 10.0.0
   anonymous_gets 200 'http://10.0.0.[1-3]'
+  printf 'ROLLCALL_%s=true\n' AUTH TLS_REQUIRED | add_settings # the last step of secure.md
+  restart_in_turn
+  anonymous_gets 403 'https://10.0.0.[1-3]'
+  refuses_plain_text 10.0.0.1
 }
 
 page_secure() {
+  local n
   production_cluster
   as_in production 'accounts create orders'
   through 'rollcall accounts password'
@@ -248,19 +253,21 @@ page_secure() {
   enter 'curl -fsS -o /dev/null -H "Authorization: Bearer $(<prometheus.token)" https://10.0.0.1:8848/metrics' 0
   through 'tls renew'
   cp -r certs/10.0.0.1 .
-  replace '-t /etc/rollcall' '-t "$HOME/etc-10.0.0.1"'
+  replace '-t /etc/rollcall/node' '-t "$HOME/etc-10.0.0.1"'
   next
   soon sh -c "curl -sS -o /dev/null -w '%{certs}' https://10.0.0.1:8848/livez | grep -F -- '$(sed -n 2p certs/10.0.0.1.pem)'"
 
   # The next section begins with an open cluster.
   stop_nodes
-  rm -r certs /etc/rollcall "$HOME"/etc-* "$HOME"/10.0.0.? "$HOME"/10.0.0.?.log
+  rm -r certs 10.0.0.1 /etc/rollcall "$HOME"/etc-* "$HOME"/10.0.0.? "$HOME"/10.0.0.?.log
   open_settings
   rollcall secret --file /etc/rollcall/secret >/dev/null
   start_nodes 10.0.0
   read_password 10.0.0
-  through 'rm -r certs'
-  cp certs/10.* /etc/rollcall
+  through 'tls init'
+  cp -r certs/10.0.0.1 .
+  through 'install -D'
+  for n in 2 3; do install -m 0600 -t "$HOME/etc-10.0.0.$n" "certs/10.0.0.$n"/*.pem; done
   block secure ROLLCALL_HTTP_TLS_CERT_FILE | add_settings
   restart_in_turn
   anonymous_gets 200 'http://10.0.0.[1-3]'
@@ -316,6 +323,8 @@ page_recover() {
   soon sh -c "rollcall members | grep '3 of 3'"
   anonymous_gets 403 https://10.0.0.4
   inline 'rollcall doctor'
+  grep -oP '`\KROLLCALL_JOIN=[^`]+' "$guide/recover.md" | add_settings
+  through 'rm -r certs'
   through age-keygen
   replace age1... "$(age-keygen -y key.txt)"
   up_to 'configs import'
@@ -326,6 +335,7 @@ page_recover() {
   stop_node 10.0.0.4
   inline 'rollcall backup save --stale --addr 10.0.0.1 last.rcbak'
   stop_node 10.0.0.1
+  mkdir /var/lib/rollcall
   mount --bind "$HOME/10.0.0.1" /var/lib/rollcall
   inline 'rollcall members recover --data-dir /var/lib/rollcall --dry-run'
   enter 'rollcall members recover --data-dir /var/lib/rollcall' 0
@@ -334,20 +344,27 @@ page_recover() {
   inline 'rollcall health --addr 10.0.0.1:8848'
   anonymous_gets 403 https://10.0.0.1
 
-  echo ROLLCALL_AWAIT_IMPORT=true | add_settings
   rebuild_cluster
   enter 'rollcall accounts   # shows orders' 0
-  anonymous_gets 403 'https://10.0.0.[1-3]'
-  echo ROLLCALL_AUTH=false | add_settings
-  rebuild_cluster
-  anonymous_gets 200 'https://10.0.0.[1-3]'
+  anonymous_gets 403 'https://10.0.0.{1,2,4}'
+  rebuild_cluster ROLLCALL_AUTH=false ROLLCALL_TLS_REQUIRED=false
+  anonymous_gets 200 'http://10.0.0.{1,2,4}'
 }
 
-# rebuild_cluster follows "All nodes lost".
-rebuild_cluster() {
+# rebuild_cluster follows "All nodes lost", with the folders that the replacement of n3 has left in certs.
+rebuild_cluster() { # further settings...
+  local folder
   stop_nodes
-  rm -rf "$HOME"/10.0.0.?/* "$HOME"/10.0.0.?.log
-  start_nodes 10.0.0
+  rm -rf "$HOME"/10.0.0.?/* "$HOME"/10.0.0.?.log "$HOME"/etc-* /etc/rollcall/rollcall.env new-secret
+  inline 'rollcall secret --file new-secret'
+  block recover ROLLCALL_AWAIT_IMPORT | tr -d ' ' | add_settings
+  [ $# -eq 0 ] || printf '%s\n' "$@" | add_settings
+  for folder in certs/10.0.0.?; do
+    cp new-secret "$folder/cluster-secret"
+    install_folder "$folder"
+    start_node "${folder##*/}"
+  done
+  ready '10.0.0.{1,2,4}:8848'
   inline 'rollcall login --user admin'
   inline 'rollcall configs hold'
   cp last.rcbak FILE

@@ -61,3 +61,20 @@ func TestReady_SaysWhatIsMissing(t *testing.T) {
 		eventually(t, 15*time.Second, "no majority", says("no leader"))
 	})
 }
+
+func TestReady_NamesSettingsOnTheWrongMachine(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		c := newTestCluster(t, 3, func(i int, o *Options) { o.Advertise = o.Join[[]int{1, 0, 2}[i]] })
+		for i := range c.nodes {
+			c.start(i)
+		}
+		for _, n := range c.nodes {
+			eventually(t, 15*time.Second, "the cause on "+n.opts.NodeID, func() error {
+				if err := n.Ready(); err == nil || !strings.Contains(err.Error(), "each machine has its own settings") {
+					return fmt.Errorf("ready: %v", err)
+				}
+				return nil
+			})
+		}
+	})
+}

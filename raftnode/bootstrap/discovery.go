@@ -29,6 +29,8 @@ type round struct {
 	view    []*peerpb.Member // sorted by id, this node included
 	answers []*peerpb.HelloResponse
 	silent  []string // addresses
+	// misplaced names a node that responds at one address of the join list and advertises another, if there is one.
+	misplaced string
 }
 
 func (f *discovered) set(r round) {
@@ -68,7 +70,11 @@ func (b *Bootstrap) probePeers(ctx context.Context) (answers []*peerpb.HelloResp
 	complete = true
 	view := []*peerpb.Member{b.self()}
 	var silent []string
+	misplaced := ""
 	for i, a := range all {
+		if advertised := a.GetNode().GetAddress(); advertised != others[i] && slices.Contains(b.opts.Join, advertised) {
+			misplaced = "the node at " + others[i] + " advertises " + advertised
+		}
 		switch {
 		case a == nil:
 			complete, silent = false, append(silent, others[i])
@@ -87,7 +93,7 @@ func (b *Bootstrap) probePeers(ctx context.Context) (answers []*peerpb.HelloResp
 		answers = append(answers, a)
 	}
 	slices.SortFunc(view, func(a, b *peerpb.Member) int { return strings.Compare(a.Id, b.Id) })
-	b.reached.set(round{view, answers, silent})
+	b.reached.set(round{view, answers, silent, misplaced})
 	b.opts.Callers.forgetEmptied(answers)
 	return answers, complete
 }

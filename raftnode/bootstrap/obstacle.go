@@ -93,6 +93,8 @@ func (b *Bootstrap) Awaited() string {
 		return fmt.Sprintf("%d of %d nodes reached; %s", reached, expect, silent)
 	case len(last.silent) > 0:
 		return silent
+	case last.misplaced != "":
+		return last.misplaced + ", another address of --join: check that each machine has its own settings, above all --advertise"
 	case expect == 0 || b.opts.Identity.Cluster() != "":
 		return "this node only joins, and reaches no member of a cluster: check --join and --bootstrap-expect"
 	case reached > expect:

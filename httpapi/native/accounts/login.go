@@ -60,7 +60,7 @@ func (a *API) Endpoints() []rest.Endpoint {
 type credentials struct{ Body apiv1.Credentials }
 
 func (a *API) login(c *rest.Call, in *credentials) (apiv1.Token, error) {
-	if c.Enforced() && a.Accounts().Key == "" { // a new cluster has a leader a moment before it has admin
+	if a.Accounts().Key == "" { // a new cluster has a leader a moment before it has admin
 		return apiv1.Token{}, fmt.Errorf("%w: the cluster is making its first account", registry.ErrNotReady)
 	}
 	id, err := c.Authenticate(in.Body.User, in.Body.Password)

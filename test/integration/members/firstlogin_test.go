@@ -2,12 +2,14 @@ package members
 
 import (
 	"context"
+	"encoding/json"
 	"net/http"
 	"os"
 	"path/filepath"
 	"testing"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/raftnode"
@@ -28,16 +30,20 @@ func TestFirstLogin_IsNeverToldThatItsPasswordIsWrong(t *testing.T) {
 			}
 		})
 		m := c.Members()[0]
-		m.Stop()
-		m.Wipe()
-		m.Start()
-		c.Until("admin logs in", func() bool {
-			answer, err := m.Call(http.MethodPost, "/api/v1/login", `{"user": "admin", "password": "the first password"}`,
-				"Content-Type: application/json", stranger)
-			if err != nil || answer.Status != http.StatusOK && answer.Status != http.StatusServiceUnavailable {
-				t.Fatalf("login: %d %s %v", answer.Status, answer.Body, err)
-			}
-			return answer.Status == http.StatusOK
-		})
+		for _, from := range []string{stranger, "User-Agent: on the node's machine"} {
+			m.Stop()
+			m.Wipe()
+			m.Start()
+			c.Until("admin logs in", func() bool {
+				answer, err := m.Call(http.MethodPost, "/api/v1/login", `{"user": "admin", "password": "the first password"}`,
+					"Content-Type: application/json", from)
+				var login apiv1.Token
+				_ = json.Unmarshal([]byte(answer.Body), &login)
+				if err != nil || login.Token == "" && answer.Status != http.StatusServiceUnavailable {
+					t.Fatalf("%s: %d %s %v", from, answer.Status, answer.Body, err)
+				}
+				return login.Token != ""
+			})
+		}
 	})
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/contexts"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/security/pki"
 	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 	"github.com/rollcall-io/rollcall/server"
@@ -150,5 +151,22 @@ func TestLostPassword_IsReplacedOnANodeThatIsOpenedOnLoopback(t *testing.T) {
 		restart()
 		s.expect("", "whoami", cli.ExitDenied, "log in again")
 		s.expect("the second password", "login --user admin", 0, "Logged in")
+	})
+}
+
+// The node takes plain text too, so only the saved address shows which was used.
+func TestLogin_WithACAMovesItsContextToHTTPS(t *testing.T) {
+	certs := pki.Dir(t.TempDir())
+	withCertificate := func(o *server.Options) {
+		if err := certs.Init([]string{"node"}, []string{"127.0.1.1"}, time.Hour); err != nil {
+			t.Fatal(err)
+		}
+		o.HTTPS.Cert, o.HTTPS.Key = certs.Cert("node"), certs.Key("node")
+	}
+	onOneNode(t, withCertificate, clitest.FromNode, func(s terminal, _ *cluster.Member) {
+		s.expect("", "login", 0, "Saved context")
+		s.T.Setenv(cli.EnvName("addr"), "")
+		s.expect(clitest.AdminPassword, "login --user admin --ca-file "+certs.CA(), 0, "Logged in")
+		s.expect("", "contexts", 0, "https://")
 	})
 }

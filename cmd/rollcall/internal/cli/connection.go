@@ -106,7 +106,7 @@ func resolve(flags *pflag.FlagSet) (cfg api.Config, saved contexts.Context, err 
 		return cfg, saved, err
 	}
 	if len(cfg.Addrs) == 0 && !flags.Changed("addr") {
-		cfg.Addrs = saved.Addrs
+		cfg.Addrs = savedAddrs(saved, text("ca-file") != "" || text("cert-file") != "")
 	}
 	cfg.CAFile = cmp.Or(text("ca-file"), saved.CAFile)
 	cfg.CertFile, cfg.KeyFile = cmp.Or(text("cert-file"), saved.CertFile), cmp.Or(text("key-file"), saved.KeyFile)
@@ -115,6 +115,18 @@ func resolve(flags *pflag.FlagSet) (cfg api.Config, saved contexts.Context, err 
 		cfg.Token = cmp.Or(input.Word(os.Getenv(EnvToken)), saved.Token)
 	}
 	return cfg, saved, nil
+}
+
+// savedAddrs are those of a context. It stores each with a scheme, so a certificate flag must replace that: otherwise a
+// context from before the cluster had TLS would send passwords in plain text in spite of the flag.
+func savedAddrs(saved contexts.Context, secure bool) []string {
+	addrs := slices.Clone(saved.Addrs)
+	for i, addr := range addrs {
+		if rest, isPlain := strings.CutPrefix(addr, "http://"); isPlain && secure {
+			addrs[i] = "https://" + rest
+		}
+	}
+	return addrs
 }
 
 // selectContext returns the named context, or else the current one. Unless the command line

@@ -131,3 +131,23 @@ func TestTLSRequired_BothSidesLearnTheCauseAndTheRemedy(t *testing.T) {
 		s.Fails("services", cli.ExitDenied, "The token has already been sent unencrypted")
 	})
 }
+
+func TestDoctor_FailsForANodeWhoseCertificateClientsRefuse(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		other := pki.Dir(t.TempDir())
+		if err := other.Init([]string{"all"}, nil, 90*24*time.Hour); err != nil {
+			t.Fatal(err)
+		}
+		s, ca := withCertificate(t, func(o *server.Options) {
+			if o.NodeID == "n2" {
+				o.HTTPS.Cert, o.HTTPS.Key = other.Cert("all"), other.Key("all")
+			}
+		})
+		s.Until("status --ca-file "+ca, clitest.Succeeds)
+		r := s.Exec("doctor --addr 127.0.0.1:8841,127.0.0.1:8842,127.0.0.1:8843 --ca-file " + ca)
+		says(t, r.Stdout, "clients refuse the certificate at 127.0.0.1:8842", "unknown authority")
+		if r.Code == 0 || strings.Count(r.Stdout, "clients refuse") != 1 {
+			t.Errorf("exit code %d:\n%s", r.Code, r.Stdout)
+		}
+	})
+}

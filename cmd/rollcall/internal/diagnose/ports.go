@@ -2,6 +2,7 @@ package diagnose
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -36,19 +37,24 @@ type entrance struct {
 	given            bool // it is the command's, not a member's own
 	otherOffset      bool // some member's gRPC port is not where SDKs look by default, so they may be set to another
 	greets           bool // its gRPC port is known to take plain text
+	secure           bool // the command reaches it with HTTPS
 
-	httpErr, grpcErr error
+	httpErr, certificateErr, grpcErr error
 }
 
 // checkPorts tries the command's addresses as an SDK would, and the members' own. Only an address that takes HTTP
-// but no gRPC fails. The rest are warnings: the clients may live in another network than the operator.
+// but no gRPC, or shows a wrong certificate, fails. The rest are warnings: the clients may live in another network than the operator.
 func checkPorts(ctx context.Context, c *api.Client, nodes []apiv1.NodeDiagnostics) (findings []finding) {
 	given := givenEntrances(c.Config().Addrs, nodes)
 	others := otherMembers(given, nodes, c.Host())
 	all := slices.Concat(given, others)
+	trust, err := c.Config().TLS()
+	if err != nil { // the files have changed since the command began
+		return []finding{{"client ports", "", warned, notChecked(err), ""}}
+	}
 	var dials sync.WaitGroup
 	for _, e := range all {
-		dials.Go(func() { e.try(ctx) })
+		dials.Go(func() { e.try(ctx, trust) })
 	}
 	dials.Wait()
 	direct := len(others) < len(nodes)
@@ -106,6 +112,7 @@ func givenEntrances(urls []string, nodes []apiv1.NodeDiagnostics) (given []*entr
 			continue
 		}
 		e := &entrance{host: u.Hostname(), port: u.Port(), given: true, otherOffset: otherOffset, greets: !hasTLS && u.Scheme == "http"}
+		e.secure = u.Scheme == "https"
 		if servesGRPC {
 			e.grpcPort = port + grpcOffset
 		}
@@ -119,8 +126,11 @@ func hasOtherOffset(n apiv1.NodeDiagnostics) bool {
 	return n.GRPCPort != 0 && port != strconv.Itoa(n.GRPCPort-grpcOffset)
 }
 
-func (e *entrance) try(ctx context.Context) {
+func (e *entrance) try(ctx context.Context, trust *tls.Config) {
 	e.httpErr = reach(ctx, net.JoinHostPort(e.host, e.port))
+	if e.httpErr == nil && e.secure {
+		e.certificateErr = verifyCertificate(ctx, e.host, e.port, trust)
+	}
 	if e.httpErr != nil || e.grpcPort == 0 {
 		return
 	}
@@ -141,6 +151,9 @@ func (e *entrance) finding() finding {
 		return finding{check, e.node, warned, e.httpErr.Error(), "correct this address in --addr or the context, or start what should listen there"}
 	case e.httpErr != nil:
 		return finding{check, e.node, warned, e.httpErr.Error(), open}
+	case e.certificateErr != nil:
+		return finding{check, e.node, failed, "clients refuse the certificate at " + address + ": " + e.certificateErr.Error(),
+			"install that node's own certificate, from the CA that the clients trust"}
 	case e.grpcErr != nil && e.given:
 		advice := fmt.Sprintf("an SDK that is given %s also needs port %d; run doctor at an address that applications use, "+
 			"or open or forward %[2]d as TCP to the gRPC port",
@@ -182,6 +195,24 @@ func reach(ctx context.Context, address string) error {
 		return err
 	}
 	conn.Close()
+	return nil
+}
+
+// verifyCertificate returns only the error of a certificate that does not fit. A node cannot find that itself, because
+// it knows neither the names that its clients use nor their CA.
+func verifyCertificate(ctx context.Context, host, port string, trust *tls.Config) error {
+	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
+	defer cancel()
+	conn, err := dialer.DialContext(ctx, "tcp", net.JoinHostPort(host, port))
+	if err != nil {
+		return nil
+	}
+	defer conn.Close()
+	config := trust.Clone()
+	config.ServerName = host
+	if unverified, is := errors.AsType[*tls.CertificateVerificationError](tls.Client(conn, config).HandshakeContext(ctx)); is {
+		return unverified.Err
+	}
 	return nil
 }
 

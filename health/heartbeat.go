@@ -134,6 +134,9 @@ func (m *Monitor) askOnce(ctx context.Context, b forward.Beat) (liveness.Verdict
 			}
 			verdict = t.verdict(ref, b.Key, t.table.Now())
 		}
+		if t.hangs.Load() { // a successor would never hear of this beat, so the client must try another node
+			return 0, registry.ErrNoLeader
+		}
 	}
 	if t := m.term.Load(); t != nil && verdict == liveness.BeatRenewed {
 		t.acks.Wait(ctx, b.Known.Number)

@@ -2,6 +2,7 @@ package health
 
 import (
 	"context"
+	"sync/atomic"
 
 	"github.com/hashicorp/go-hclog"
 	"golang.org/x/sync/errgroup"
@@ -31,6 +32,8 @@ type leaderTerm struct {
 	recoveries *lease.Queue
 	acks       *checkpoint.Acks
 	lists      lists
+	// hangs says that this node has not led for forward.AcceptWithoutLeader, although the term goes on.
+	hangs atomic.Bool
 }
 
 // Lead does a leader's work for one term: it makes the table, takes beats, expires

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/health/checkpoint"
+	"github.com/rollcall-io/rollcall/health/forward"
 	"github.com/rollcall-io/rollcall/health/lease"
 	"github.com/rollcall-io/rollcall/internal/registry/report"
 )
@@ -50,12 +51,14 @@ func (s *scanner) pass() {
 		// Its disk hangs, so the others' heartbeats do not arrive. The term may outlast that.
 		s.term.clock.Skip(s.term.opts.ScanInterval)
 		s.hung += s.term.opts.ScanInterval
+		s.term.hangs.Store(s.hung > forward.AcceptWithoutLeader)
 		return
 	}
 	if s.hung > checkpoint.Valid {
 		s.term.table.Restart() // as a new leader would after so long
 	}
 	s.hung = 0
+	s.term.hangs.Store(false)
 	sw := s.term.state.Switches()
 	again := sw.HealthCheckEnabled && !s.checked || sw.ExpireInstance && !s.expired
 	s.checked, s.expired = sw.HealthCheckEnabled, sw.ExpireInstance

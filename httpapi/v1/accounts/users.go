@@ -102,7 +102,7 @@ func (h *Accounts) login(r *request.Context) error {
 // refuseFirstAdmin responds as a Nacos that has its administrator. Before that, Nacos lets anybody set the first password.
 func (h *Accounts) refuseFirstAdmin(r *request.Context) error {
 	return request.Answer(r, result{Code: http.StatusConflict, Message: "have admin user cannot use it. Nothing was changed: " +
-		"rollcall makes the account admin itself, and one node prints its password once on standard output"})
+		"rollcall makes the account admin itself, with the password of --auth-admin-password-file, or else one that a node prints once on standard output"})
 }
 
 // loginRefused is a text, not the page that other refusals are.

@@ -68,7 +68,7 @@ func finalError(err error, written bool) error {
 	case answered && !refusal.temporary(), errors.Is(err, ErrPlainText):
 		return err
 	case rejectedByTLS(err):
-		return fmt.Errorf("%w: check the scheme of --addr, --ca-file, --cert-file and --key-file", err)
+		return fmt.Errorf("%w: check the scheme of --addr, --ca-file, --cert-file and --key-file, and variables such as ROLLCALL_CA_FILE", err)
 	case written && (!answered || !refusal.notApplied()):
 		return fmt.Errorf("%w: %w\nThe change may or may not have been made: check before you repeat it",
 			ErrOutcomeUnknown, err)

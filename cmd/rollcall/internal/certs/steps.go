@@ -33,6 +33,7 @@ func renewalSteps(dir pki.Dir, nodes []string, joiners map[string]folder) []stri
 		switch {
 		case joiners[node] != nil:
 			steps = append(steps, fmt.Sprintf("%s joins the cluster of the other folders: install %s as its %s, and start it.", node, path, installed))
+			steps = append(steps, fmt.Sprintf("It is now in ROLLCALL_JOIN of every %s. If it was a mistake, remove it there, and delete its folder, certificate and key.", settingsFile))
 		case hasFolder(dir, node):
 			steps = append(steps, fmt.Sprintf("Install %s in %s on %s.", filepath.Join(path, "*.pem"), installed, node))
 		default:

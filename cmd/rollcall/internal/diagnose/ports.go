@@ -153,7 +153,7 @@ func (e *entrance) finding() finding {
 		return finding{check, e.node, warned, e.httpErr.Error(), open}
 	case e.certificateErr != nil:
 		return finding{check, e.node, failed, "clients refuse the certificate at " + address + ": " + e.certificateErr.Error(),
-			"install that node's own certificate, from the CA that the clients trust"}
+			"install that node's own certificate, from the CA that the clients trust; for an alias or a load balancer, add its name with rollcall tls renew --hosts"}
 	case e.grpcErr != nil && e.given:
 		advice := fmt.Sprintf("an SDK that is given %s also needs port %d; run doctor at an address that applications use, "+
 			"or open or forward %[2]d as TCP to the gRPC port",

@@ -185,6 +185,12 @@ func (s *shop) admits(token string) bool {
 	return err == nil && answer.Status == http.StatusOK
 }
 
+// takesPublish reports whether a token may publish a configuration in prod.
+func (s *shop) takesPublish(token string) bool {
+	answer, err := s.node.Call(http.MethodPost, "/nacos/v1/cs/configs?tenant=prod&dataId=probe&content=x&group="+s.group+"&accessToken="+token, "")
+	return err == nil && answer.Status == http.StatusOK
+}
+
 func (s *shop) login(user string) string {
 	var session struct{ AccessToken string }
 	answer, err := s.node.Call(http.MethodPost, "/nacos/v1/auth/login", "username="+user+"&password="+shopPassword)

@@ -116,6 +116,8 @@ var steps = []step{
 	{text: "configs discard {id:412} -n {namespace:prod} --reason 'too large'", run: typeWithID, before: drafted, took: isDiscarded},
 
 	{text: "tokens create deploy {namespace:prod} {word:rw}", accounts: true, took: func(s *shop, r clitest.Result) bool { return s.admits(strings.TrimSpace(r.Stdout)) }},
+	{text: "tokens create configs-ci {namespace:prod} {word:none} --configs {word:rw}", accounts: true,
+		took: func(s *shop, r clitest.Result) bool { return s.takesPublish(strings.TrimSpace(r.Stdout)) }},
 	{text: "accounts bind {word:orders} {word:shop}", accounts: true, took: admitsOrders,
 		before: append(withUser, "accounts bind admin shop", "accounts grant shop prod:*:naming/* rw")},
 	{text: "accounts grant {word:shop} '{namespace:prod}:*:{word:naming}/*' {word:rw}", accounts: true, took: admitsOrders, before: append(withUser, "accounts bind orders shop")},

@@ -45,11 +45,12 @@ flags=(-shuffle="$order" -vet=off -timeout "$timeout" -p "$at_once") # CI runs v
 
 plain() { go test "${flags[@]}" "$@"; }
 
-# bcrypt's cipher shares nothing between goroutines, and takes a second a password when it is instrumented. The detector would sleep
+# bcrypt's cipher shares nothing between goroutines, and takes a second a password when it is instrumented. The same holds for the
+# arithmetic of TLS, which would make each connection between nodes more than twice as costly. The detector would sleep
 # for a second at the end of each package. Tests that build a binary do so as for a release.
 with_detector() {
   CGO_ENABLED=1 GORACE="atexit_sleep_ms=0 ${GORACE:-}" plain -race -exec 'env CGO_ENABLED=0' \
-    -gcflags=golang.org/x/crypto/blowfish=-race=false "$@"
+    -gcflags=golang.org/x/crypto/blowfish=-race=false -gcflags=crypto/internal/fips140/{mlkem,edwards25519/field,sha3}=-race=false "$@"
 }
 
 # core_packages prints the packages that start a goroutine or synchronize. The detector makes a test four times as

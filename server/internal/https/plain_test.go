@@ -32,6 +32,7 @@ func TestPlainGate_RemembersAWatchWhileItLasts(t *testing.T) {
 		clients.WatchPlainText(hclog.NewNullLogger(), time.Hour)
 		gate := &plainGate{next: http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }), clients: clients}
 		ctx, hangUp := context.WithCancel(t.Context())
+		defer hangUp()
 		go gate.ServeHTTP(nil, httptest.NewRequestWithContext(ctx, http.MethodGet, "/api/v1/watch", nil))
 		for _, want := range []int{1, 0} {
 			time.Sleep(time.Hour)

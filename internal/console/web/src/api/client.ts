@@ -15,6 +15,7 @@ export class ApiError extends Error {
     readonly status: number,
     /** The node's code for a refusal that its status does not tell apart. */
     readonly cause?: string,
+    readonly code?: string,
   ) {
     super(message);
   }
@@ -24,6 +25,19 @@ export const hasStatus = (error: unknown, status: number) => error instanceof Ap
 
 /** Whether the same request would fail again, unlike during an outage. */
 export const isRefusal = (error: unknown) => error instanceof ApiError && error.status < 500;
+
+/** A write that the node may or may not have stored. */
+export class LostResponse extends Error {
+  constructor(message = t('The response was lost. It may have been stored.')) {
+    super(message);
+  }
+}
+
+const writes = ({ method }: Request, path: string) => method !== 'GET' && !/\/(plan|login|logout|oidc)\b/.test(path);
+
+/** Whether a write rested on a state that is no longer the present one. */
+export const isConflict = (error: unknown) =>
+  hasStatus(error, 412) || (error instanceof ApiError && error.code === 'exists');
 
 export const changedMeanwhile = () => t('Someone else changed this meanwhile. Check the new values and try again.');
 
@@ -38,14 +52,17 @@ export const serverNow = () => Date.now() + clockOffset;
 export const api = createClient<Routes>({ baseUrl: `${prefix}/api/v1`, headers: consoleHeader, cache: 'no-store' });
 
 api.use({
-  onError: () => new Error(t('This node does not answer.')),
-  async onResponse({ response }) {
+  onError: ({ request, schemaPath }) =>
+    writes(request, schemaPath) ? new LostResponse() : new Error(t('This node does not answer.')),
+  async onResponse({ request, schemaPath, response }) {
     const offset = Date.parse(response.headers.get('Date') ?? '') - Date.now();
     clockOffset = Math.abs(offset) > 3000 ? offset : 0;
     if (response.ok) return;
     const body: Partial<Schemas['ErrorResponse']> = await response.json().catch(() => ({})); // a proxy sends HTML
+    const unknown = [502, 504].includes(response.status) || body.error?.code === 'outcome_unknown';
+    if (unknown && writes(request, schemaPath)) throw new LostResponse();
     const message = response.status === 412 ? changedMeanwhile() : body.error?.message;
-    throw new ApiError(message ?? `HTTP ${response.status}`, response.status, body.error?.cause);
+    throw new ApiError(message ?? `HTTP ${response.status}`, response.status, body.error?.cause, body.error?.code);
   },
 });
 

@@ -14,6 +14,7 @@ export function PasswordDialog() {
   const secret = { required: true, type: 'password', autoComplete: 'new-password' };
   return (
     <ChangeDialog
+      name="own-password"
       action={t('Change password')}
       subject={user}
       effect={t(

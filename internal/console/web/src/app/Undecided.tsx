@@ -63,6 +63,7 @@ function EndWaitDialog() {
   const [accepted, setAccepted] = useState(false);
   return (
     <ChangeDialog
+      name="end-protection"
       action={t('Turn off protection')}
       title={t('Turn off protection')}
       subject={t('Configurations')}

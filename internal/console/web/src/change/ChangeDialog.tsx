@@ -1,6 +1,5 @@
-import { Box, Button, Group, Modal, Stack, TextInput } from '@mantine/core';
-import { useMutation } from '@tanstack/react-query';
-import { useState, type ReactNode } from 'react';
+import { Box, Button, Checkbox, Group, Modal, Stack, TextInput } from '@mantine/core';
+import { Fragment, useId, useState, type ReactNode } from 'react';
 import { refresh } from '../api/queries';
 import { useCaller } from '../api/session';
 import { returnFocus } from '../app/focus';
@@ -8,15 +7,27 @@ import { t } from '../i18n';
 import { createStore } from '../store';
 import { ErrorNotice } from '../ui/status';
 import { Hint, UserText } from '../ui/text';
-import { announce, type Report } from './announce';
+import { announce, announceUnseen, hideUnseen, type Report } from './announce';
+import { useAttempt, type Change } from './attempt';
 import { guardEnter } from './enter';
 
 const current = createStore<ReactNode>(null);
 
+let shown = 0;
+
+/** The key keeps a dialog from inheriting the state of the one that it replaces. */
+function show(dialog: ReactNode) {
+  shown += 1;
+  current.set(dialog && <Fragment key={shown}>{dialog}</Fragment>);
+}
+
+/** Results that came while another dialog was open. */
+const waiting: ReactNode[] = [];
+
 /** Opens a ChangeDialog above the page, where live updates of the row that opened it cannot disturb it. */
 export function openDialog(dialog: ReactNode) {
   opener = document.activeElement;
-  current.set(dialog);
+  show(dialog);
   ignoreRepeatedClicks();
 }
 
@@ -37,13 +48,21 @@ let opener: Element | null = null;
 
 export function closeDialog() {
   if (!current.get()) return;
+  if (waiting.length > 0) return show(waiting.shift());
   current.set(null);
   returnFocus(opener);
 }
 
+function showNext(dialog: ReactNode, inPlace: boolean) {
+  if (inPlace || !current.get()) show(dialog);
+  else if (dialog) waiting.push(dialog);
+}
+
 export const DialogOutlet = () => current.use();
 
-interface Props<Result> {
+interface Props<Result> extends Change<Result> {
+  /** Identifies the dialog in every language. Each name has a case in test/console/dialogs. */
+  name: string;
   /** The verb: title of the dialog and label of its button. */
   action: string;
   subject: string;
@@ -56,10 +75,11 @@ interface Props<Result> {
   danger?: boolean;
   /** Holds the change back while a field shows an error. */
   invalid?: boolean;
-  apply: (reason: string) => Promise<Result>;
   undo?: (result: Result) => Promise<unknown>;
   /** What the result has to say beyond "done". */
   report?: (result: Result) => Report | undefined;
+  /** Runs once the change is known to be stored, unless the dialog has been closed. */
+  onStored?: () => void;
   /** The dialog that shows the result, in place of a notification. */
   next?: (result: Result) => ReactNode;
   /** For a change that concerns only the caller. */
@@ -75,18 +95,28 @@ interface Props<Result> {
 
 /** Every change passes through this dialog: it asks for the reason and shows a refusal in place. */
 export function ChangeDialog<Result>(props: Props<Result>) {
-  const { action, subject, effect, danger, invalid, apply, undo, next, withoutReason, wide, alternative, children } =
+  const { name, action, subject, effect, danger, invalid, undo, next, withoutReason, wide, alternative, children } =
     props;
   const [reason, setReason] = useState(props.typedReason ?? '');
-  const change = useMutation({
-    mutationFn: () => apply(reason.trim()),
-    onSuccess: async (result) => {
+  const id = useId();
+  const change = useAttempt(props, {
+    onUnseen: (error) => announceUnseen(id, action, subject, error),
+    onSuccess: async (success, isOpen) => {
       await refresh();
-      if (next) return current.set(next(result));
-      closeDialog();
+      hideUnseen(id);
+      if (next && 'result' in success) return showNext(next(success.result), isOpen());
+      if (isOpen()) {
+        closeDialog();
+        props.onStored?.();
+      }
+      if ('found' in success) return announce(action, subject, { ...success.found, recovered: true });
+      const { result } = success;
       announce(action, subject, { undo: undo && (async () => void (await undo(result))), ...props.report?.(result) });
     },
   });
+  // What is sent stays as it is until its outcome is known. Without a reason field, that would take the focus away.
+  const frozen = change.unsure || (change.pending && !withoutReason);
+  const held = !change.unsure && (invalid || change.conflict?.accepted === false);
   const maySubmit = (field: HTMLInputElement) => !alternative && (withoutReason || field.name === 'reason');
   const title = (
     <>
@@ -114,23 +144,39 @@ export function ChangeDialog<Result>(props: Props<Result>) {
     >
       <Stack
         component="form"
-        onChange={() => change.isError && change.reset()}
+        data-dialog={name}
+        onChange={change.edited}
         onKeyDown={(event) => guardEnter(event, maySubmit)}
         onSubmit={(event) => {
           event.preventDefault();
-          change.mutate();
+          void change.submit(reason.trim(), Boolean(invalid));
         }}
       >
         {effect && <Box c="dimmed">{effect}</Box>}
-        {children}
+        <fieldset disabled={frozen} role="none" style={{ display: 'contents' }}>
+          {children}
+        </fieldset>
         {!withoutReason && <ReasonField value={reason} onChange={setReason} />}
-        <ErrorNotice error={change.error} />
+        <ErrorNotice error={change.error ?? null} />
+        {change.unsure && <Hint>{t('Press “{action}” again to find out. Nothing is done twice.', { action })}</Hint>}
+        {change.conflict && (
+          <Stack role="group" aria-label={t('Conflict')} gap="xs">
+            {change.conflict.present}
+            <Checkbox
+              fw={500}
+              label={t('I have seen the other change. Go on with mine.')}
+              checked={change.conflict.accepted}
+              disabled={change.pending}
+              onChange={({ target }) => change.accept(target.checked)}
+            />
+          </Stack>
+        )}
         <Group justify="end" gap="xs">
           <Button variant="default" onClick={closeDialog}>
             {t('Cancel')}
           </Button>
           {alternative?.(reason)}
-          <Button type="submit" color={danger ? 'red.9' : undefined} disabled={invalid} loading={change.isPending}>
+          <Button type="submit" color={danger ? 'red.9' : undefined} disabled={held} loading={change.pending}>
             {action}
           </Button>
         </Group>

@@ -50,6 +50,7 @@ function SwitchDialog(setting: Setting) {
     api.PUT('/switch', { ...withQuery({ name, reason }), body: { value } });
   return (
     <ChangeDialog
+      name="switch"
       action={t('Save')}
       subject={name}
       effect={switchText(setting)}

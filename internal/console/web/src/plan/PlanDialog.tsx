@@ -1,7 +1,7 @@
 import { Checkbox, Stack } from '@mantine/core';
 import { useSet } from '@mantine/hooks';
 import { useState, type ComponentProps } from 'react';
-import { hasStatus } from '../api/client';
+import { ApiError, hasStatus } from '../api/client';
 import { useMayUseConfigs } from '../api/session';
 import { ChangeDialog } from '../change/ChangeDialog';
 import { stopsToTick, useStops, type Consent } from '../change/stops';
@@ -71,6 +71,7 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
     title: t('Draft: {change}', { change: `${frame.action} ${revealControls(frame.subject)}` }),
   };
 
+  const reread = async () => void (await Promise.all([planner.refetch(), onConflict?.()]));
   const apply = async (reason: string) => {
     const allow = allowFor(steps);
     try {
@@ -80,9 +81,10 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
       await onDone?.(Boolean(drafting));
       return report;
     } catch (error) {
-      if (!hasStatus(error, 412) && !hasStatus(error, 409)) throw error;
-      await Promise.all([planner.refetch(), onConflict?.()]);
-      throw hasStatus(error, 409) ? error : new Error(t('Someone else changed this meanwhile. Check the plan again.'));
+      if (hasStatus(error, 412))
+        throw new ApiError(t('Someone else changed this meanwhile. Check the plan again.'), 412);
+      if (hasStatus(error, 409)) await reread();
+      throw error;
     }
   };
   return (
@@ -93,6 +95,7 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
       danger={!drafting && (frame.danger || stops.needed)}
       invalid={blocked || cannotDraft || !planner.current || idle || tooLarge || stops.missing}
       apply={apply}
+      reread={reread}
       report={(report) => report}
     >
       {children}

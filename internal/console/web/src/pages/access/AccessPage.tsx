@@ -32,6 +32,7 @@ const permissionColumns: Column<Schemas['Permission']>[] = [
     width: 240,
     cell: (row) => (
       <ConfirmButton
+        name="revoke-permission"
         action={t('Revoke')}
         subject={`${row.role}: ${row.resource}`}
         effect={lossOfAccess()}

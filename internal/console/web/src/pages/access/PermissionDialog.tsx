@@ -90,6 +90,7 @@ export function PermissionDialog({ roles }: { roles: Schemas['Role'][] }) {
   const role = { label: t('Role'), required: true, 'data-autofocus': true, ...bind('role') };
   return (
     <ChangeDialog
+      name="grant-permission"
       action={t('Grant permission')}
       subject={resource}
       effect={names.length > 0 ? t('In a group or a name, * matches any text.') : t('Assign a role to a user first.')}

@@ -40,6 +40,7 @@ export function Tokens() {
       width: 240,
       cell: ({ name }) => (
         <ConfirmButton
+          name="revoke-token"
           action={t('Revoke')}
           subject={name}
           effect={t('Programs that use this token lose their access at once.')}
@@ -94,6 +95,7 @@ function TokenDialog() {
   const useless = spec.action === 'none' && configs === 'none';
   return (
     <ChangeDialog
+      name="new-token"
       action={t('Create token')}
       subject={spec.name}
       invalid={useless || namespaces.length === 0}

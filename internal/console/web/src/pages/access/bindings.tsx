@@ -34,6 +34,7 @@ export const bindingColumns: Column<Binding>[] = [
     cell: ({ role, holder: user, by, alsoGrouped }) =>
       by === 'binding' && (
         <ConfirmButton
+          name="revoke-role"
           action={t('Revoke')}
           subject={`${user}: ${role}`}
           effect={alsoGrouped ? t('A group also gives this role, so the user keeps it.') : lossOfAccess()}

@@ -23,6 +23,7 @@ export function UserDialog({ existing = '', hasPassword = false }: { existing?: 
       : api.POST('/users', { ...withQuery({ reason }), body: { user, password } });
   return (
     <ChangeDialog
+      name={existing ? 'set-password' : 'new-user'}
       action={existing ? t('Set password') : t('Save')}
       title={existing ? undefined : t('New user')}
       subject={user}
@@ -58,6 +59,7 @@ export function RoleDialog({ users, roles }: { users: Schemas['User'][]; roles: 
   const newcomers = [signIn?.ldap && 'LDAP_name', signIn?.oidc && 'OIDC_name'].filter(Boolean).join(', ');
   return (
     <ChangeDialog
+      name="assign-role"
       action={t('Assign role')}
       subject={role}
       effect={t('Choose a role, or type the name of a new one.')}

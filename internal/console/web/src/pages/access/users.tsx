@@ -49,6 +49,7 @@ function AdminButton({ user: { name, roles, groupRoles } }: { user: User }) {
   if (grouped && !bound) return null;
   return (
     <ConfirmButton
+      name={bound ? 'withdraw-admin' : 'make-admin'}
       action={bound ? t('Withdraw admin') : t('Make admin')}
       subject={name}
       effect={bound ? withdrawal : t('An administrator may read and change everything, including accounts.')}
@@ -78,6 +79,7 @@ export const userColumns: Column<User>[] = [
         <PasswordButton user={user} />
         <AdminButton user={user} />
         <ConfirmButton
+          name="delete-user"
           action={t('Delete')}
           subject={user.name}
           effect={

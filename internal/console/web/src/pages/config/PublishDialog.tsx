@@ -87,6 +87,7 @@ export function PublishDialog({ name, gray, audience, mine, onFault, onSetAside,
   );
   return (
     <PlanDialog
+      name="publish"
       action={conflict && step?.replaces ? t('Publish over revision {n}', { n: step.replaces.revision }) : t('Publish')}
       {...about(name, gray)}
       danger={conflict}

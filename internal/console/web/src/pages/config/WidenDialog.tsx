@@ -31,6 +31,7 @@ export function WidenDialog({ name, gray, revision }: Props) {
   };
   return (
     <PlanDialog
+      name="widen"
       action={t('Widen')}
       {...about(name, gray.name)}
       effect={t('The gray text stays as it is. Choose the clients that get it too.')}

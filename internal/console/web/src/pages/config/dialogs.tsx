@@ -25,6 +25,7 @@ export function RollbackDialog({ name, version }: { name: ConfigKey; version?: V
   const gray = version?.gray;
   return (
     <PlanDialog
+      name="roll-back"
       action={version ? rollbackLabel(version) : t('Restore')}
       {...about(name, gray?.name)}
       effect={
@@ -40,6 +41,7 @@ export function RollbackDialog({ name, version }: { name: ConfigKey; version?: V
 export function PromoteDialog({ name, gray }: { name: ConfigKey; gray: string }) {
   return (
     <PlanDialog
+      name="promote"
       action={t('Promote')}
       {...about(name, gray)}
       effect={t('The gray content becomes the formal one, and its gray release ends.')}
@@ -52,6 +54,7 @@ export function PromoteDialog({ name, gray }: { name: ConfigKey; gray: string })
 export function DeleteDialog({ name, gray }: { name: ConfigKey; gray?: string }) {
   return (
     <PlanDialog
+      name="delete-config"
       wide={false}
       action={gray ? t('End') : t('Delete')}
       {...about(name, gray)}
@@ -74,6 +77,7 @@ export function CloneDialog({ name }: { name: ConfigKey }) {
   const complete = target.group && target.dataId && configLink(target) !== configLink(name);
   return (
     <PlanDialog
+      name="clone-config"
       action={t('Clone')}
       subject={name.dataId}
       place={

@@ -276,6 +276,7 @@ function NewConfigDialog({ namespace }: { namespace: string }) {
   };
   return (
     <ChangeDialog
+      name="new-config"
       action={t('Create')}
       subject={key.dataId}
       effect={t('In namespace {name}.', { name: revealControls(label(namespace)) })}

@@ -56,6 +56,7 @@ export function ImportDialog({ namespace }: { namespace: string }) {
   };
   return (
     <PlanDialog
+      name="import"
       list
       action={t('Import')}
       subject={label}

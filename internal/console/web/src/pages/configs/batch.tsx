@@ -33,6 +33,7 @@ export function BatchCloneDialog({ namespace, configs, onDone }: Props) {
   const chosen = fields.namespace !== namespace || group !== '';
   return (
     <PlanDialog
+      name="clone-configs"
       list
       action={t('Clone')}
       subject={subjectOf(configs)}
@@ -53,6 +54,7 @@ export function BatchCloneDialog({ namespace, configs, onDone }: Props) {
 export function BatchDeleteDialog({ namespace, configs, onDone }: Props) {
   return (
     <PlanDialog
+      name="delete-configs"
       list
       danger
       action={t('Delete')}

@@ -36,6 +36,7 @@ export function ReviewDialog({ id }: { id: number }) {
   const showRollout = () => only && here !== '/config' && navigate(configLink(only));
   return (
     <PlanDialog
+      name="approve-draft"
       action={t('Approve and publish')}
       subject={name}
       title={review ? `${name} · ${revealControls(summaryOf(review))}` : name}
@@ -166,6 +167,7 @@ function DiscardDialog({ draft, typedReason }: { draft: Draft; typedReason: stri
   const name = t('Draft {id}', { id: draft.id });
   return (
     <ChangeDialog
+      name="discard-draft"
       danger
       action={t('Discard draft')}
       subject={name}

@@ -15,6 +15,7 @@ export function HostDrains({ ip }: Host) {
       </ChangeButton>
       <ChangeButton label={t('Enable host')}>
         <TrafficDialog
+          name="enable-host"
           action={t('Enable')}
           effect={t('This ends the drain of the host, also for instances that are absent now. Separate drains stay.')}
           repair
@@ -31,6 +32,7 @@ function DrainDialog(host: Host) {
   const expiry = useExpiry(t('Duration of the drain'));
   return (
     <TrafficDialog
+      name="drain-host"
       action={t('Drain')}
       effect={effectOfDrain(true)}
       target={host}

@@ -37,6 +37,7 @@ export function SetDialog({ namespace }: { namespace: string }) {
   const stops = useStops(plan && { ...plan, questions: [...(plan.questions ?? []), ...questions] }, selector);
   return (
     <ChangeDialog
+      name="standing-drain"
       action={t('Drain')}
       title={t('Drain by selector')}
       subject={select.join(',')}
@@ -93,6 +94,7 @@ export function EndDialog({ namespace, group = '', service, select, name }: Sche
   const stops = useStops(planned.plan, selector);
   return (
     <ChangeDialog
+      name="end-standing-drain"
       action={t('End drain')}
       subject={ruleText(name)}
       place={<Place of={selector} />}

@@ -13,6 +13,7 @@ export function DeleteNamespace({ namespace, label }: { namespace: string; label
   const failed = Boolean(error) && !tooOld;
   return (
     <ChangeDialog
+      name="delete-namespace"
       action={t('Delete')}
       subject={label}
       danger

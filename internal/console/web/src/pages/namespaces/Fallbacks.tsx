@@ -77,6 +77,7 @@ function FallbackDialog({ namespace = '', group = '', sources, remove = false }:
   const stops = useStops(plan && { ...plan, questions: [...(plan.questions ?? []), ...questions] }, [scope, source]);
   return (
     <ChangeDialog
+      name={remove ? 'remove-fallback' : 'set-fallback'}
       action={t(remove ? 'Remove fallback' : 'Set fallback')}
       subject={scopeOf(scope)}
       effect={

@@ -141,6 +141,7 @@ function NamespaceDialog({ id = '', name = '', description = '' }: Partial<Names
   const [{ namespace, ...body }, bind] = useFields({ namespace: id, name, description });
   return (
     <ChangeDialog
+      name={id ? 'edit-namespace' : 'new-namespace'}
       action={t('Save')}
       title={id ? undefined : t('New namespace')}
       subject={namespace}

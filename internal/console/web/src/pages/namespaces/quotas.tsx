@@ -56,6 +56,7 @@ export function QuotaDialog({
   const limit = { type: 'number', min: 0, placeholder: t('No limit') };
   return (
     <ChangeDialog
+      name="quota"
       action={t('Set quota')}
       subject={label}
       effect={t('Growth beyond a limit is refused. What is there stays.')}

@@ -77,10 +77,19 @@ function Actions({ id, state, leader, voter, healthy }: Member) {
   const post = (path: '/members/allow' | '/members/remove' | '/members/transfer-leader') => (reason: string) =>
     api.POST(path, withQuery({ id, reason }));
   if (state === 'removed')
-    return <ConfirmButton administration action={t('Allow back')} subject={id} apply={post('/members/allow')} />;
+    return (
+      <ConfirmButton
+        name="allow-member"
+        administration
+        action={t('Allow back')}
+        subject={id}
+        apply={post('/members/allow')}
+      />
+    );
   return (
     <Group gap={6}>
       <ConfirmButton
+        name="remove-member"
         administration
         action={t('Remove')}
         subject={id}
@@ -89,7 +98,13 @@ function Actions({ id, state, leader, voter, healthy }: Member) {
         apply={post('/members/remove')}
       />
       {voter && healthy && !leader && (
-        <ConfirmButton administration action={t('Make leader')} subject={id} apply={post('/members/transfer-leader')} />
+        <ConfirmButton
+          name="make-leader"
+          administration
+          action={t('Make leader')}
+          subject={id}
+          apply={post('/members/transfer-leader')}
+        />
       )}
     </Group>
   );

@@ -261,6 +261,7 @@ function Actions({ instance, writable }: { instance: Instance; writable: boolean
       {writable && !instance.link && instance.owner === 'persistent' && (
         <ChangeButton label={t('Remove')}>
           <TrafficDialog
+            name="remove-instance"
             action={t('Remove')}
             effect={t('The instance is deregistered. It comes back only if someone registers it again.')}
             danger

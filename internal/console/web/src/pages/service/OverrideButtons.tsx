@@ -72,6 +72,7 @@ function EnableDialog({ instance }: Props) {
   };
   return (
     <TrafficDialog
+      name="enable-instance"
       action={t('Enable')}
       effect={t(
         instance.link
@@ -106,6 +107,7 @@ function DrainDialog({ instance }: Props) {
     host ? drainHost(host, expiry.spec, reason) : drain(instance, expiry.spec, reason).then(reportOf);
   return (
     <TrafficDialog
+      name="drain-instance"
       action={t('Drain')}
       effect={effectOfDrain(Boolean(host))}
       target={host ?? instance}
@@ -143,6 +145,7 @@ function EditDialog({ instance }: Props) {
   const reset = () => setForm({ weight: String(own.weight), enabled: own.enabled && !instance.heldBy, pairs: [] });
   return (
     <TrafficDialog
+      name="override"
       action={t('Override')}
       invalid={!inRange(form.weight, maxWeight) || hasDuplicateKeys(form.pairs)}
       target={instance}

@@ -132,6 +132,7 @@ function DeleteButton({ name, down }: { name: ServiceKey; down?: boolean }) {
   };
   return (
     <ConfirmButton
+      name="delete-service"
       action={t('Delete')}
       subject={name.service}
       effect={[

@@ -4,6 +4,7 @@ import type { Schemas } from '../../api/client';
 import { serviceLink } from '../../app/location';
 import { useNamespaceLabel } from '../../app/namespaces';
 import type { Report } from '../../change/announce';
+import type { Change } from '../../change/attempt';
 import { ChangeDialog } from '../../change/ChangeDialog';
 import { useStops, type Consent } from '../../change/stops';
 import { t } from '../../i18n';
@@ -17,7 +18,8 @@ import { instanceKey, type Planned } from './override';
 import { usePlan } from './plans';
 import { whyNoShare } from './Share';
 
-interface Props {
+interface Props extends Pick<Change<Report>, 'isStored' | 'reread'> {
+  name: string;
   action: string;
   effect?: string;
   danger?: boolean;

@@ -16,6 +16,7 @@ export function ServiceDialog({ service }: { service: Service }) {
   const body = { protectThreshold: Number(threshold), metadata: Object.fromEntries(pairs), selector: service.selector };
   return (
     <ChangeDialog
+      name="edit-service"
       action={t('Save')}
       subject={service.service}
       effect={t('When the healthy share falls to the threshold, consumers also receive the unhealthy instances.')}
@@ -43,6 +44,7 @@ export function MinimumDialog({ service }: { service: Service }) {
   };
   return (
     <ChangeDialog
+      name="minimum"
       action={t('Save')}
       subject={service.service}
       effect={t('With fewer available instances, the service is a problem. No consumer gets a different list.')}
@@ -94,7 +96,7 @@ export function CheckerDialog({ service, cluster }: { service: Service; cluster:
     });
   const effect = t('The leader probes the persistent instances of this cluster.');
   return (
-    <ChangeDialog action={t('Save')} subject={cluster.name} effect={effect} apply={apply}>
+    <ChangeDialog name="health-check" action={t('Save')} subject={cluster.name} effect={effect} apply={apply}>
       <NativeSelect label={t('Protocol')} data={['TCP', 'HTTP', 'MYSQL', 'NONE']} {...bind('type')} />
       {fields.type !== 'NONE' && (
         <TextInput label={t('Port')} type="number" placeholder={t('That of the instance')} {...bind('port')} />

@@ -30,6 +30,7 @@ export function NewServiceDialog({ namespace }: { namespace: string }) {
   };
   return (
     <ChangeDialog
+      name="new-service"
       action={t('Create service')}
       subject={key.service}
       effect={t('In namespace {name}.', { name: revealControls(label(namespace)) })}

@@ -1,0 +1,2 @@
+// The dialogs of configurations and drafts. kit/dialogs.js describes a case.
+export default {};

@@ -19,8 +19,9 @@ const maxHoldings = 20
 
 // addHoldings says whether the consumers at an address have what a question names.
 func (a *API) addHoldings(c *rest.Call, out *apiv1.Explanation, q explain.Question, address string) {
-	census := a.Reach.Census(c, consumers.Query{Services: []registry.ServiceKey{q.Service}})
-	found := slices.DeleteFunc(census.Consumers, func(one consumers.Consumer) bool { return !isAt(one.Identity, address) })
+	filter := consumersAt(address)
+	census := a.Reach.Census(c, consumers.Query{Services: []registry.ServiceKey{q.Service}}, filter)
+	found := slices.DeleteFunc(census.Consumers, func(one consumers.Consumer) bool { return !filter.Locates(&one.Identity) })
 	slices.SortFunc(found, func(a, b consumers.Consumer) int { return a.Addr.Compare(b.Addr) })
 	for _, one := range found[:min(len(found), maxHoldings)] {
 		out.Consumers = append(out.Consumers, a.holding(one, q))

@@ -74,7 +74,7 @@ type Roster interface {
 // Reach tells what the consumers of all nodes hold; package reach documents the methods.
 type Reach interface {
 	waiting.Reach
-	Census(context.Context, consumers.Query) consumers.Census
+	Census(context.Context, consumers.Query, consumers.Filter) consumers.Census
 	Wait(ctx context.Context, caller string, key registry.ServiceKey, revision uint64, timeout time.Duration) (consumers.Progress, error)
 	Problems(ctx context.Context, view *topology.View, allClients bool) (*problems.Set, topology.Census)
 	BridgeHasRead(namespaces []string)

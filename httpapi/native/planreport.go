@@ -83,7 +83,7 @@ func (r *planReport) findAudience(keys []registry.ServiceKey) (incomplete []stri
 	if len(keys) == 0 {
 		return nil
 	}
-	census := r.Reach.Census(r.call, consumers.Query{Services: keys})
+	census := r.Reach.Census(r.call, consumers.Query{Services: keys}, consumers.Filter{})
 	r.audience = map[registry.ServiceKey][]*consumers.Consumer{}
 	for i, one := range census.Consumers {
 		r.audience[one.Service] = append(r.audience[one.Service], &census.Consumers[i])

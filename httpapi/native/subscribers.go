@@ -1,6 +1,7 @@
 package native
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -33,6 +34,15 @@ type subscriberQuery struct {
 	State  string `query:"state" enum:"current,behind,unknown"`
 }
 
+func (q *subscriberQuery) filter() consumers.Filter {
+	f := consumersAt(q.IP)
+	f.Application = q.App
+	if q.State != "" {
+		f.Current = new(q.State == apiv1.StateCurrent)
+	}
+	return f
+}
+
 func (h subscribers) list(c *rest.Call, q *subscriberQuery) (apiv1.Subscribers, error) {
 	// Nodes match parts of names; the scope then keeps the exact ones.
 	ask := consumers.Query{SubscriberQuery: notify.SubscriberQuery{
@@ -41,12 +51,16 @@ func (h subscribers) list(c *rest.Call, q *subscriberQuery) (apiv1.Subscribers, 
 	if grouped := q.grouped(); grouped != "" && q.Namespace != "" {
 		ask.Services = []registry.ServiceKey{{Namespace: q.Namespace, Grouped: grouped}}
 	}
-	census := h.Reach.Census(c, ask)
+	if q.grouped() == "" {
+		ask.Group = q.Group
+	}
+	filter := q.filter()
+	census := h.Reach.Census(c, ask, filter)
 	visible, names, rows := q.visible(c), h.view(c), map[string]subscriberRow{}
 	add := func(id consumers.Identity, row subscriberRow) {
 		key := rest.AppendKey(nil, id.Service.Namespace, id.Service.Grouped, id.Addr.String(), id.Connection)
 		key = rest.AppendKey(key, id.Agent, id.Clusters, id.App, row.Protocol)
-		if _, listed := rows[string(key)]; !listed && visible(id.Service) && isAt(id, q.IP) {
+		if _, listed := rows[string(key)]; !listed && visible(id.Service) && filter.Locates(&id) {
 			row.Application = names.Consumer(new(topology.PeerOf(&id)), id.Service.Namespace).Text
 			rows[string(key)] = row
 		}
@@ -98,9 +112,10 @@ func (r subscriberRow) withDifference(past histories) apiv1.Subscriber {
 	return r.Subscriber
 }
 
-// isAt compares a consumer with a filter, which is an IP, IP:PORT, a connection id or empty.
-func isAt(id consumers.Identity, filter string) bool {
-	return filter == id.Connection || fitsAddress(filter, id.Addr.Addr().String(), id.Addr.Port()) || id.ClientIP != "" && fitsIP(filter, id.ClientIP)
+// consumersAt takes an IP, IP:PORT, a connection id or nothing.
+func consumersAt(address string) consumers.Filter {
+	host, port, _ := splitAddress(address)
+	return consumers.Filter{Host: cmp.Or(host, address), Port: port}
 }
 
 // maxDifferences bounds each list of instances in which a consumer differs.

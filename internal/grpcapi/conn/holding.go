@@ -169,6 +169,25 @@ func (r Roster) Consumers(q *consumers.Query, visit func(consumers.Consumer)) {
 	}
 }
 
+// ConsumersOf is Consumers for the connections that it admits by an identity without a service. It calls both functions without a lock.
+func (r Roster) ConsumersOf(admits func(*consumers.Identity) bool, q *consumers.Query, visit func(consumers.Consumer)) {
+	var id consumers.Identity
+	var found []consumers.Consumer
+	collect := func(one consumers.Consumer) { found = append(found, one) }
+	for _, c := range r.selected(q.Connection) {
+		info, _ := c.Info()
+		id = c.consumer(info, registry.ServiceKey{}, "")
+		if !admits(&id) {
+			continue
+		}
+		found = found[:0]
+		c.eachConsumer(q, collect)
+		for _, one := range found {
+			visit(one)
+		}
+	}
+}
+
 // Naming calls visit for each connection that can subscribe, with the namespace of its set-up. InUse counts only subscriptions.
 func (r Roster) Naming(visit func(opened consumers.Sign, namespace string)) {
 	for _, c := range r.Table.All() {

@@ -173,6 +173,38 @@ func (v *View) Consumer(p *Peer, namespace string) Name {
 	return cmp.Or(v.processes(namespace)[process{p.Host(), p.Agent}], Name{p.Host(), byAddress})
 }
 
+// MayName reports whether Consumer can give a client that name, in this view or in one that may read less.
+// A gRPC client needs no namespace.
+func (v *View) MayName(p *Peer, namespace, name string) bool {
+	reported := Reported(p.App)
+	switch {
+	case name == reported:
+		return true
+	case reported == "" && name == p.Host():
+		return true
+	case p.Protocol == consumers.GRPC:
+		return v.registersAs(p.Connection, name)
+	case reported != "":
+		return false
+	}
+	only, runs := v.processes(namespace)[process{p.Host(), p.Agent}]
+	return runs && (only.Text == "" || only.Text == name)
+}
+
+// registersAs reports whether any of a connection's registrations can give it a name.
+func (v *View) registersAs(id, name string) bool {
+	session, found := v.state.Session(id)
+	if !found {
+		return false
+	}
+	for _, p := range session.Services {
+		if s := v.Service(p.Service); s != nil && registered(s.Key, s.Instance(p.Addresses[0])).Text == name {
+			return true
+		}
+	}
+	return session.App == name
+}
+
 // processes has the application of each host and SDK, or a zero Name if there are several.
 func (v *View) processes(namespace string) map[process]Name {
 	if v.hosts[namespace] != nil {

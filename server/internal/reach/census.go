@@ -42,6 +42,11 @@ type question struct {
 	Vanished bool `json:",omitempty"`
 	// Hosts, unless empty, selects the consumers that have one of these values of hostAndService. It is sorted.
 	Hosts []string `json:",omitempty"`
+	// FollowsUp asks for the connections although there are Hosts. A question with a Filter leaves them to that.
+	FollowsUp bool `json:",omitempty"`
+	// Filter is judged by the state of the index Applied, or a later one.
+	Filter  consumers.Filter `json:",omitzero"`
+	Applied uint64           `json:",omitempty"`
 	// Stopping is set by AnnounceStop.
 	Stopping bool `json:",omitempty"`
 }
@@ -101,6 +106,10 @@ func (q *question) passesOver(c *consumers.Consumer) bool {
 	return !found
 }
 
+func (q *question) filters() bool { return q.Filter != consumers.Filter{} }
+
+func (q *question) wantsConnections() bool { return q.FollowsUp || len(q.Hosts) == 0 && !q.filters() }
+
 // mayReplace reports whether a consumer's connection is new enough to stand for one that has left.
 func (q *question) mayReplace(c *consumers.Consumer) bool {
 	if q.Since == 0 {
@@ -155,11 +164,7 @@ func (r *Reach) local(q question) response {
 			bytes += textBytes(&c)
 		}
 	}
-	// The port first: a connection that ends in between is then seen twice rather than not at all.
-	if r.opts.Port != nil {
-		r.opts.Port.Consumers(&q.Query, visit)
-	}
-	out.Full = !r.opts.Memory.Each(&q.Query, visit)
+	out.Full = !r.each(&q, visit)
 	if len(q.Bars) > 0 || q.Since != 0 {
 		r.addEvidence(&out, &q, subscribed)
 	}
@@ -167,6 +172,18 @@ func (r *Reach) local(q question) response {
 		r.addVanished(&out, &q)
 	}
 	return out
+}
+
+// each visits this node's consumers, and reports what Memory.Each does. The port comes first: a connection that ends
+// in between is then seen twice rather than not at all.
+func (r *Reach) each(q *question, visit func(consumers.Consumer)) (complete bool) {
+	if q.filters() {
+		return r.eachFiltered(q, visit)
+	}
+	if r.opts.Port != nil {
+		r.opts.Port.Consumers(&q.Query, visit)
+	}
+	return r.opts.Memory.Each(&q.Query, visit)
 }
 
 // addVanished lists the vanished consumers that may lack a change, or that may stand for one that does.
@@ -201,7 +218,7 @@ func (r *Reach) addEvidence(out *response, q *question, subscribed map[string]bo
 	cut, bytes := false, 0
 	kept := r.opts.Memory.EachClosed(&q.Query, func(c consumers.Consumer) {
 		switch {
-		case q.passesOver(&c), q.counts(&c):
+		case q.passesOver(&c), q.counts(&c), !q.Filter.Locates(&c.Identity):
 		case len(out.Closed) == maxEvidence || bytes > maxBytes/4:
 			cut = true
 		default:
@@ -209,7 +226,7 @@ func (r *Reach) addEvidence(out *response, q *question, subscribed map[string]bo
 			bytes += textBytes(&c)
 		}
 	})
-	if r.opts.Port != nil && len(q.Hosts) == 0 {
+	if r.opts.Port != nil && q.wantsConnections() {
 		r.opts.Port.Naming(func(opened consumers.Sign, namespace string) {
 			traits := sdk.Of(opened.Agent)
 			_, asked := slices.BinarySearchFunc(q.Services, namespace, func(k registry.ServiceKey, id string) int { return strings.Compare(k.Namespace, id) })
@@ -243,10 +260,15 @@ func (r *Reach) ask(ctx context.Context, q question) map[string]response {
 	return responses
 }
 
-// Census lists the consumers that a query selects. It waits up to two seconds for other members.
-func (r *Reach) Census(ctx context.Context, q consumers.Query) consumers.Census {
+// Census lists the consumers that a query selects, at least as far as they pass the filter. It waits up to two seconds for
+// other members, and with a filter perhaps twice.
+func (r *Reach) Census(ctx context.Context, query consumers.Query, filter consumers.Filter) consumers.Census {
 	asked := time.Now()
-	responses := r.ask(ctx, question{Query: q, Since: asked.Add(-r.opts.ComeBack).UnixNano()})
+	q := question{Query: query, Since: asked.Add(-r.opts.ComeBack).UnixNano(), Filter: filter, Applied: r.opts.State.Applied()}
+	responses := r.ask(ctx, q)
+	if q.filters() {
+		r.followUp(ctx, q, responses)
+	}
 	census := r.doubts(responses)
 	reports, evidence := r.join(responses)
 	census.Consumers = consumers.Present(reports, evidence, asked)

@@ -47,6 +47,7 @@ type State interface {
 	Members() roster.Roster
 	ReadOutbox(func(*outbox.Outbox))
 	Failures() []outbox.Failure
+	Applied() uint64
 	WaitApplied(ctx context.Context, index uint64) error
 }
 
@@ -54,6 +55,8 @@ type State interface {
 type Port interface {
 	// Consumers calls visit, which must not block, for each subscription that a query selects.
 	Consumers(q *consumers.Query, visit func(consumers.Consumer))
+	// ConsumersOf does so for the connections that it admits by an identity without a service. Both functions may block.
+	ConsumersOf(admits func(*consumers.Identity) bool, q *consumers.Query, visit func(consumers.Consumer))
 	// Subjects lists what its clients subscribe to.
 	Subjects() []consumers.Subject
 	// Naming calls visit for each connection that can subscribe.

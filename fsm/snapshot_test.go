@@ -92,6 +92,8 @@ func TestRestore_Golden(t *testing.T) {
 		"snapshot-v26.bin": richHostDrains(t),
 		"snapshot-v27.bin": richHeldReads(t), "snapshot-v27-unused.bin": protectedAndUnused(t),
 		"snapshot-v28.bin": richEncrypted(t),
+
+		"snapshot-v28-reasons.bin": richReasons(t),
 	} {
 		path := filepath.Join("testdata", name)
 		if _, err := os.Stat(path); *update && err != nil {
@@ -154,6 +156,7 @@ func TestApply_LogsOfLaterLevels(t *testing.T) {
 	replay(t, "log-v25.txt")
 	replay(t, "log-v26.txt")
 	replay(t, "log-v27.txt")
+	replay(t, "log-v28-reasons.txt")
 }
 
 func replay(t *testing.T, name string) {

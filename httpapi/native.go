@@ -72,6 +72,9 @@ func (s *Server) audited(rt request.Route) func(*request.Context) error {
 	return func(r *request.Context) error {
 		who := audit.Request{Origin: r.Origin, Method: rt.Method, Path: path, Reason: r.Optional("reason", ""), Policy: rt.Audit, Memory: r}
 		r.Base = audit.WithRequest(r.Base, who)
+		if r.Origin.Agent != apiv1.BridgeAgent { // it gives one for each instance of a fleet
+			r.Reason = who.Reason
+		}
 		return rt.Handler(r)
 	}
 }

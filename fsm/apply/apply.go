@@ -170,7 +170,7 @@ func (r *entryRun) batch(c command.PublishBatch) command.Result {
 // apply carries out one command, which the log holds as the kind logged.
 func apply(t *txn.Tx, logged command.Kind, e *command.Envelope) command.Result {
 	c, do := command.AtLevel(e.Command, t.State.Globals.Level), commands[t.Kind]
-	if need := max(logged.Level(), command.LevelOf(c)); need > t.State.Globals.Level {
+	if need := max(logged.Level(), command.LevelOf(c), e.Note.Level()); need > t.State.Globals.Level {
 		return t.Refuse(registry.ErrUnsupported.Because(fmt.Sprintf("%s needs feature level %d, the cluster's is %d",
 			codec.KindName(logged), need, t.State.Globals.Level)))
 	}

@@ -30,6 +30,7 @@ func (b *builder) timelineRecord(r *codec.Record, text string) error {
 		e.Service = b.texts.ServiceKey(e.Service)
 	}
 	e.Address, e.Origin, e.Detail = b.texts.Address(e.Address), b.texts.Origin(e.Origin), strings.Clone(e.Detail)
+	e.Reason = strings.Clone(e.Reason)
 	if dropped := t.Append(e, HashOf([]byte(text))); dropped != (Sum{}) {
 		return fmt.Errorf("event %d of %s exceeds the bounds of the timeline", e.Seq, e.Service)
 	}

@@ -58,7 +58,7 @@ func (t *Timeline) Gaps(since int64) map[registry.ServiceKey]int64 {
 		if len(ring.nodes) < timeline.PerService || ring.nodes[len(ring.nodes)-1].Time < since {
 			continue
 		}
-		from, counts := ring.nodes[0].Time, map[registry.Address]int{}
+		from, counts := ring.oldestWithoutReason().Time, map[registry.Address]int{}
 		for _, n := range slices.Backward(ring.nodes) { // an address with many events gives up its own oldest
 			if n.Time < since {
 				break
@@ -108,11 +108,31 @@ func (t *Timeline) ring(k registry.ServiceKey) *eventRing {
 	return ring
 }
 
-// victim is the event that a full ring gives up for a new one of an address.
+// oldestWithoutReason is the oldest of all if each has a reason.
+func (r *eventRing) oldestWithoutReason() *eventNode {
+	return r.nodes[max(0, slices.IndexFunc(r.nodes, func(n *eventNode) bool { return n.Reason == "" }))]
+}
+
+func (r *eventRing) reasons() (count int) {
+	for _, n := range r.nodes {
+		if n.Reason != "" {
+			count++
+		}
+	}
+	return count
+}
+
+// victim is the event that a full ring gives up for a new one of an address. A rollout must not push out what a person did.
 func (r *eventRing) victim(a registry.Address) *eventNode {
+	if r.reasons() > timeline.WithReason {
+		return r.nodes[0]
+	}
 	var first *eventNode
 	own := 0
 	for _, n := range r.nodes {
+		if n.Reason != "" {
+			continue
+		}
 		if n.Port != a.Port || n.IP != a.IP || n.Cluster != a.Cluster { // the cluster seldom differs
 			continue
 		}
@@ -121,7 +141,7 @@ func (r *eventRing) victim(a registry.Address) *eventNode {
 			return first
 		}
 	}
-	return r.nodes[0]
+	return r.oldestWithoutReason()
 }
 
 func (t *Timeline) drop(n *eventNode) Sum {

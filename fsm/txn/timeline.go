@@ -3,6 +3,7 @@ package txn
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/registry"
@@ -21,6 +22,7 @@ type Timeline struct {
 
 	tx       *Tx
 	origin   *registry.Origin
+	reason   string                   // of the current command
 	ages     []uint32                 // of the items of the current command
 	silentMs uint32                   // of the current item
 	counts   [timeline.KindEnd]uint32 // of the current entry
@@ -52,6 +54,7 @@ func (l *Timeline) enabled() bool { return l.tx.State.Rules().RecordsTimeline() 
 func (l *Timeline) beginCommand(note *command.Note) {
 	l.Cause, l.ages, l.silentMs = timeline.ByRequest, note.SilentMs, 0
 	l.From(note.Origin)
+	l.reason = strings.Clone(registry.CleanReason(note.Reason))
 }
 
 // kindOfReason makes the timeline and watches classify a change alike.
@@ -87,6 +90,9 @@ func (l *Timeline) add(k registry.InstanceKey, kind timeline.Kind, cause timelin
 	e := timeline.Event{
 		Seq: t.State.Timeline.LastSeq() + 1, Index: t.Index, Time: t.Now, Service: k.Service, Address: k.Address(),
 		Kind: kind, Cause: cause, SilentMs: l.silentMs, Origin: l.origin, Detail: detail,
+	}
+	if cause == timeline.ByRequest {
+		e.Reason = l.reason
 	}
 	hash := t.hash(codec.AppendEvent(t.Scratch(), &e))
 	t.State.Sum.Add(hash)

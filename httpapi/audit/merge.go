@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -15,6 +16,10 @@ func merge(s Search, found map[string]Found) (feed apiv1.AuditFeed) {
 	all := []apiv1.AuditRecord{}
 	for _, node := range slices.Sorted(maps.Keys(found)) {
 		f := found[node]
+		if s.Text != "" && !f.AllFields {
+			f.End = cmp.Or(f.End, new(apiv1.AuditEnd))
+			f.End.Error = cmp.Or(f.End.Error, "it runs an older version, which searches only targets and reasons")
+		}
 		if f.End != nil {
 			f.End.Node = node
 			feed.Ends = append(feed.Ends, *f.End)

@@ -114,7 +114,7 @@ func (w *Recorder) commit(ctx context.Context, req Request, c command.Command) (
 	}
 	w.reserve(req, inner)
 	s := w.subjectOf(inner)
-	record := apiv1.AuditRecord{Action: s.action, Target: s.target, Old: s.value()}
+	record := apiv1.AuditRecord{Action: s.action, Target: s.target, Detail: clip(detailOf(inner)), Old: s.value()}
 	switch set := inner.(type) {
 	case command.OverrideSet:
 		req.Reason = cmp.Or(req.Reason, set.Override.Reason)

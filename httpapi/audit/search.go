@@ -27,7 +27,9 @@ const (
 type Filter struct {
 	User   string `query:"user"`
 	Action string `query:"action" example:"override" doc:"The start of an action. Logins are listed only under auth."`
-	Text   string `query:"q" maxLength:"4096" doc:"Part of the target, the name of its namespace or the reason, in any case. * stands for any text."`
+	Text   string `query:"q" maxLength:"4096" doc:"Part of the user, address, action, target, its namespace's name, detail, reason or error, in any case. * stands for any text."`
+	// Actions lets the console search its translations.
+	Actions []string `query:"qAction,explode" maxItems:"100" doc:"Actions whose records count as a match of q."`
 }
 
 // Search asks a node for a page of its records. It travels between nodes as JSON.
@@ -51,6 +53,8 @@ type Found struct {
 	Stopped uint64
 	// End is set if the search has run out of records before it reached Since.
 	End *apiv1.AuditEnd
+	// AllFields is false from 1.4.0, which looks for a Text only in targets and reasons.
+	AllFields bool
 }
 
 // namespaceOf is the id with which a record's target begins, "" if it is about no namespace.
@@ -92,7 +96,7 @@ func newScan(s Search, namespaces []registry.Namespace) *scan {
 			names[n.ID] = n.Name
 		}
 	}
-	return &scan{Search: s, text: wildcard.NewFinder(s.Text), names: names}
+	return &scan{Search: s, found: Found{AllFields: true}, text: wildcard.NewFinder(s.Text), names: names}
 }
 
 // reaches moves the scan to a position, and reports whether that lies in its range.
@@ -110,11 +114,12 @@ func (s *scan) selects(r *apiv1.AuditRecord) bool {
 
 // consider takes the record of a line, if it is selected. Most are not, so it decodes their values only then.
 func (s *scan) consider(line []byte) {
-	var head struct{ User, Action, Target, Reason string }
+	var head struct{ User, Address, Action, Target, Detail, Reason, Error string }
 	if json.Unmarshal(line, &head) != nil { // a crash may have torn it
 		return
 	}
-	if !s.selects(&apiv1.AuditRecord{Origin: apiv1.Origin{User: head.User}, Action: head.Action, Target: head.Target, Reason: head.Reason}) {
+	origin := apiv1.Origin{User: head.User, Address: head.Address}
+	if !s.selects(&apiv1.AuditRecord{Origin: origin, Action: head.Action, Target: head.Target, Detail: head.Detail, Reason: head.Reason, Error: head.Error}) {
 		return
 	}
 	if r := new(apiv1.AuditRecord); json.Unmarshal(line, r) == nil {
@@ -134,7 +139,8 @@ func (s *scan) take(r *apiv1.AuditRecord, size int) {
 
 // hasText also looks at the target as the console shows it, with the name of its namespace.
 func (s *scan) hasText(r *apiv1.AuditRecord) bool {
-	if s.text.In(r.Target) || s.text.In(r.Reason) {
+	fields := []string{r.User, r.Address, r.Action, r.Target, r.Detail, r.Reason, r.Error}
+	if slices.ContainsFunc(fields, s.text.In) || slices.Contains(s.Actions, r.Action) {
 		return true
 	}
 	id := namespaceOf(r)

@@ -131,3 +131,31 @@ func TestSearch_SaysWhereTheRecordsEnd(t *testing.T) {
 		t.Errorf("with a file that cannot be read: %+v", last.Ends)
 	}
 }
+
+func TestSearch_FindsATokenInMemoryAndInTheFiles(t *testing.T) {
+	l, _ := filled(t, 3, 0)
+	l.write(apiv1.AuditRecord{Origin: apiv1.Origin{User: "token:ci", Address: "10.0.0.7"}, Action: "role.grant", Detail: "ann", Reason: "<found>"})
+	for range 2 {
+		for _, text := range []string{"token:ci", "10.0.0.7", "ROLE.GR", "ann"} {
+			if got, _ := pages(t, Search{Filter: Filter{Text: text}, Limit: 10, Bytes: 1 << 20}, alone(t, l)); got != "<found>" {
+				t.Errorf("%s finds %q, with %d records in memory", text, got, len(l.changes.recent))
+			}
+		}
+		l.changes.recent = nil
+	}
+}
+
+func TestSearch_SaysThatAnOlderMemberHasSearchedLess(t *testing.T) {
+	l, _ := filled(t, 3, 0)
+	mixed := func(s Search) map[string]any {
+		found := alone(t, l)(s)
+		found["n2"] = json.RawMessage(`{"Records":null,"Stopped":0,"End":{"node":""}}`)
+		return found
+	}
+	for text, doubted := range map[string]bool{"token:ci": true, "": false} {
+		_, feed := pages(t, Search{Filter: Filter{Text: text}, Limit: 10, Bytes: 1 << 20}, mixed)
+		if feed.Ends[0].Error != "" || (feed.Ends[1].Error != "") != doubted {
+			t.Errorf("the search for %q ends with %+v", text, feed.Ends)
+		}
+	}
+}

@@ -126,6 +126,28 @@ func (w *Recorder) adminSubjectOf(c command.Command) subject {
 	return subject{action: fmt.Sprintf("%T", c), value: noValue}
 }
 
+// detailOf is what a role gains or loses. Its values say that too, but only if the change is accepted, and cannot be searched.
+func detailOf(c command.Command) string {
+	permission := func(p account.Permission) string { return p.Resource + " " + p.Action }
+	switch c := c.(type) {
+	case command.RoleAdd:
+		return c.Binding.User
+	case command.RoleRemove:
+		return c.Binding.User
+	case command.PersonSet:
+		if c.Role != "" && c.Role != account.RoleAdmin {
+			return c.Person.User
+		}
+	case command.PermissionAdd:
+		return permission(c.Permission)
+	case command.PermissionAhead:
+		return permission(c.Permission)
+	case command.PermissionRemove:
+		return permission(c.Permission)
+	}
+	return ""
+}
+
 func noValue() any { return nil }
 
 // addressText is "host:port cluster", with an IPv6 host in brackets.

@@ -50,8 +50,9 @@ func (a *API) borrowedIn(c *rest.Call, f *InstanceFilter) iter.Seq[lent] {
 				continue
 			}
 			total, _ := totalTraffic(list.Instances())
+			selects := f.in(s.Key)
 			for _, in := range list.Instances() {
-				if in.Enabled && f.matches(in) && !yield(lent{in, list, total}) {
+				if in.Enabled && selects(in) && !yield(lent{in, list, total}) {
 					return
 				}
 			}

@@ -5,6 +5,7 @@ import (
 	"iter"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
@@ -72,12 +73,26 @@ type InstanceFilter struct {
 	Health   string   `query:"health" enum:"healthy,unhealthy,enabled,disabled"`
 	Owner    string   `query:"owner" enum:"lease,session,persistent"`
 	Client   string   `query:"client" doc:"A connection id, or the address, user or agent that registered it."`
-	Q        string   `query:"q" maxLength:"512" doc:"An IP or its start, with * for any text."`
+	Q        string   `query:"q" maxLength:"512" doc:"An IP or its start, or with a letter a part of the service's name in any case. * stands for any text."`
 }
 
+// matches leaves Q to the caller.
 func (f *InstanceFilter) matches(in *registry.Instance) bool {
 	return f.hasAddress(in.Address) && fits(f.Owner, view.Owner(in)) &&
-		hasMetadata(in.Metadata, f.Metadata) && hasHealth(in, f.Health) && hasClient(in, f.Client) && (f.Q == "" || newSearch(f.Q).inAddress(in.IP, in.Port))
+		hasMetadata(in.Metadata, f.Metadata) && hasHealth(in, f.Health) && hasClient(in, f.Client)
+}
+
+// in returns the whole filter's test for the instances of a service in its scope.
+func (f *InstanceFilter) in(service registry.ServiceKey) func(*registry.Instance) bool {
+	if f.Q == "" {
+		return f.matches
+	}
+	text := newSearch(f.Q)
+	mayBeName := strings.ContainsFunc(f.Q, unicode.IsLetter) // the start of an IP must not find the version in a Dubbo name
+	if mayBeName && text.inName(service.Name()) {
+		return f.matches
+	}
+	return func(in *registry.Instance) bool { return text.inAddress(in.IP, in.Port) && f.matches(in) }
 }
 
 // placed is an instance with the key of its service.
@@ -90,8 +105,9 @@ type placed struct {
 func (a *API) instancesIn(c *rest.Call, f *InstanceFilter) iter.Seq[placed] {
 	return func(yield func(placed) bool) {
 		for _, s := range a.servicesIn(c, f.Scope) {
+			selects := f.in(s.Key)
 			for _, in := range s.Instances() {
-				if f.matches(in) && !yield(placed{s.Key, in}) {
+				if selects(in) && !yield(placed{s.Key, in}) {
 					return
 				}
 			}

@@ -30,6 +30,7 @@ func (h overrides) endpoints() []rest.Endpoint {
 type overrideQuery struct {
 	Scope
 	rest.Paging
+	IP string `query:"ip" doc:"An IP, or IP:PORT."`
 }
 
 // overridesIn lists the overrides of a scope that the caller may read, by key.
@@ -40,7 +41,9 @@ func (a *API) overridesIn(c *rest.Call, scope Scope) []*registry.Override {
 
 func (h overrides) list(c *rest.Call, q *overrideQuery) (apiv1.Page[apiv1.Override], error) {
 	key := func(b []byte, o *registry.Override) []byte { return appendInstanceKey(b, o.Key) }
-	return rest.Paginate(q.Paging, slices.Values(h.overridesIn(c, q.Scope)), key, view.Override)
+	elsewhere := func(o *registry.Override) bool { return !fitsAddress(q.IP, o.Key.IP, o.Key.Port) }
+	found := slices.DeleteFunc(h.overridesIn(c, q.Scope), elsewhere)
+	return rest.Paginate(q.Paging, slices.Values(found), key, view.Override)
 }
 
 func (h overrides) get(c *rest.Call, in *rest.InstanceRef) (apiv1.Override, error) {

@@ -101,6 +101,8 @@ type Context struct {
 	Start time.Time
 	// Origin is who sends a request that writes or needs an administrator, zero for any other.
 	Origin registry.Origin
+	// Reason is why the sender makes a change, for the timeline.
+	Reason string
 	// v2 tells that the route is one of the open API.
 	V2 bool
 	// V3 tells that the route is one of Nacos 3.
@@ -144,6 +146,7 @@ func New(e *Env) *Context {
 // Begin makes the request that of an exchange which starts now.
 func (r *Context) Begin(c *gin.Context, v2 bool) {
 	r.Gin, r.Start, r.V2, r.Origin = c, time.Now(), v2, registry.Origin{}
+	r.Reason = ""
 	r.Base = c.Request.Context()
 	if c.Request.Method == http.MethodDelete {
 		r.Base = note.WithArrival(r.Base, note.Arrival{At: r.Start, Applied: r.env.applied()})
@@ -165,12 +168,12 @@ func (r *Context) Release() {
 // NeedsLogin reports whether the sender needs one even for what is no administration.
 func (r *Context) NeedsLogin() bool { return !r.Anonymous.Covers(false) }
 
-// Context ends when the client leaves or the server stops. It carries Origin to the timeline.
+// Context ends when the client leaves or the server stops. It carries Origin and Reason to the timeline.
 func (r *Context) Context() context.Context {
 	if r.Origin.Addr == "" {
 		return r.Base
 	}
-	return note.With(r.Base, command.Note{Origin: r.Origin})
+	return note.With(r.Base, command.Note{Origin: r.Origin, Reason: r.Reason})
 }
 
 // Proposer commits commands. Propose returns once the command is applied on this node, or

@@ -37,6 +37,7 @@ var entryFiles = map[uint32]string{
 	command.LevelHostDrains:     "entry-v1-level26.hex",
 
 	command.LevelNamespaceAccess: "entry-v1-level27.hex",
+	command.LevelReasons:         "entry-v1-level28.hex",
 }
 
 // sampleEntry is an entry of the samples of one level, of all with level 0.

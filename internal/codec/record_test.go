@@ -32,7 +32,8 @@ var (
 		Seq: 4, Index: 9, Time: 77, Service: sampleService, Address: sampleSpec.Address,
 		Kind: timeline.Evicted, Cause: timeline.BySilence, SilentMs: 30_200, Origin: &sampleOrigin, Detail: "d",
 	}
-	sampleMinute = timeline.Minute{
+	sampleReasoned = timeline.Event{Seq: 5, Service: sampleService, Kind: timeline.ServiceDeleted, Reason: "retired"}
+	sampleMinute   = timeline.Minute{
 		Start: 60_000, Counts: [timeline.KindEnd]uint32{timeline.Registered: 3, timeline.CleanedUp: 1},
 	}
 )
@@ -94,6 +95,7 @@ var records = map[string]struct {
 	"event": {
 		codec.AppendEvent(nil, &sampleEvent), codec.Record{Kind: codec.RecordEvent, Event: &sampleEvent},
 	},
+	"event with a reason": {codec.AppendEvent(nil, &sampleReasoned), codec.Record{Kind: codec.RecordEvent, Event: &sampleReasoned}},
 	"minute": {
 		codec.AppendMinute(nil, &sampleMinute), codec.Record{Kind: codec.RecordMinute, Minute: &sampleMinute},
 	},

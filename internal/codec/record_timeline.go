@@ -40,6 +40,7 @@ func AppendEvent(b []byte, v *timeline.Event) []byte {
 	e.Uint(11, uint64(v.SilentMs))
 	value.WriteOrigin(e, 12, v.Origin)
 	e.Str(15, v.Detail)
+	e.Str(16, v.Reason)
 	e.End(mark)
 	return e.Buf
 }
@@ -50,7 +51,7 @@ func readEvent(d *wire.Decoder) *timeline.Event {
 		Service: key.Service, Address: key.Address(), Seq: d.Uint64(6), Index: d.Uint64(7), Time: d.Int(8),
 		Kind:     timeline.Kind(d.Uint(9, uint64(timeline.KindEnd-1))),
 		Cause:    timeline.Cause(d.Uint(10, uint64(timeline.CauseEnd-1))),
-		SilentMs: d.Uint32(11), Origin: readOptionalOrigin(d, 12), Detail: d.Str(15),
+		SilentMs: d.Uint32(11), Origin: readOptionalOrigin(d, 12), Detail: d.Str(15), Reason: d.Str(16),
 	}
 }
 

@@ -94,6 +94,7 @@ var samples = map[string]command.Command{
 	"no-op":            command.NoOp{},
 
 	"envelope":        command.Envelope{Command: command.Deregister{Key: sampleKey}, Note: command.Note{Origin: sampleOrigin}, IfRevision: ptr(uint64(0))},
+	"envelope-reason": command.Envelope{Command: command.Deregister{Key: sampleKey}, Note: command.Note{Origin: sampleOrigin, Reason: "retired"}},
 	"envelope-silent": command.Envelope{Command: command.EvictBatch{Term: 7}, Note: command.Note{SilentMs: []uint32{30_200, 0}}},
 	"override-set":    command.OverrideSet{Override: sampleOverride},
 	"override-clear":  command.OverrideClear{Key: sampleKey},

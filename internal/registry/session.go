@@ -150,6 +150,14 @@ func (o Origin) Clean() Origin {
 	return Origin{User: printable(o.User), Addr: printable(o.Addr), Agent: printable(o.Agent)}
 }
 
+// CleanReason is a reason as the timeline keeps it: valid UTF-8 in one line, and no longer than that of an override.
+func CleanReason(s string) string {
+	if len(s) > MaxOverrideReason {
+		s = strings.ToValidUTF8(s[:MaxOverrideReason-len("...")], "") + "..."
+	}
+	return withoutControls(strings.ToValidUTF8(s, "?"))
+}
+
 func printable(s string) string {
 	plain := len(s) <= MaxOriginText
 	for i := 0; plain && i < len(s); i++ {
@@ -158,10 +166,14 @@ func printable(s string) string {
 	if plain {
 		return s
 	}
+	return withoutControls(shorten(s))
+}
+
+func withoutControls(s string) string {
 	return strings.Map(func(r rune) rune {
 		if r < ' ' || r >= 0x7f && r <= 0x9f { // the C0 and C1 control characters
 			return '?'
 		}
 		return r
-	}, shorten(s))
+	}, s)
 }

@@ -87,7 +87,7 @@ func Event(e *timeline.Event) apiv1.Event {
 	return apiv1.Event{
 		Seq: e.Seq, Index: e.Index, Time: apiv1.Time(e.Time), ServiceKey: ServiceKey(e.Service),
 		Cluster: e.Cluster, IP: e.IP, Port: e.Port, Kind: e.Kind.String(), Cause: e.Cause.String(),
-		Silent: apiv1.Millis(int64(e.SilentMs)), Origin: Origin(e.Origin), Detail: e.Detail, Summary: e.Summary(),
+		Silent: apiv1.Millis(int64(e.SilentMs)), Origin: Origin(e.Origin), Detail: e.Detail, Reason: e.Reason, Summary: e.Summary(),
 	}
 }
 

@@ -61,7 +61,7 @@ func read(d *wire.Decoder, holder string, holds func(command.Kind) bool) command
 
 // These functions read the table, so their rows cannot stand in the table's initializer.
 func init() {
-	bodies[command.KindEnvelope] = row("envelope", 1, writeEnvelope, readEnvelope)
+	bodies[command.KindEnvelope] = row("envelope", 2, writeEnvelope, readEnvelope)
 	bodies[command.KindAttempt] = row("attempt", 1, writeAttempt, readAttempt)
 }
 
@@ -80,6 +80,7 @@ func writeEnvelope(e *wire.Encoder, c command.Envelope) {
 	if c.IfRevision != nil {
 		value.WriteNumber(e, 6, *c.IfRevision)
 	}
+	e.Str(7, c.Note.Reason)
 }
 
 func readEnvelope(d *wire.Decoder) (c command.Envelope) {
@@ -98,6 +99,7 @@ func readEnvelope(d *wire.Decoder) (c command.Envelope) {
 		revision := value.ReadNumber(d, 6, math.MaxUint64)
 		c.IfRevision = &revision
 	}
+	c.Note.Reason = d.Str(7)
 	return c
 }
 

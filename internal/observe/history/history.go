@@ -52,16 +52,19 @@ func serviceLine(kind string, k registry.ServiceKey, at int64) *Line {
 	return &Line{Change: apiv1.Change{Time: apiv1.Time(at), Kind: kind, Namespace: key.Namespace, Group: key.Group, Name: key.Service}}
 }
 
-// Events folds each run of a service's instance events into one line. What people did to overrides, edits and settings
-// keeps lines of its own. events are the newest first, and gaps has the time from which a service has lost none, if it has lost any.
+// Events folds each run of a service's instance events into one line. What people did keeps
+// lines of its own. events are the newest first, and gaps has the time from which a service has lost none, if it has lost any.
 // The end of an outage begins a new run, and neither the run before nor the one after is a rollout.
 func Events(events []*timeline.Event, gaps map[registry.ServiceKey]int64, outages Outages) (lines []*Line) {
 	runs := map[registry.ServiceKey]*Line{}
 	for _, e := range events {
 		kind, l := kindOf(e), runs[e.Service]
-		if kind != apiv1.ChangeInstances || l == nil || l.began-e.Time > pause.Milliseconds() || outages.endBetween(e.Service, e.Time, l.began) {
+		folds := kind == apiv1.ChangeInstances && !byPerson(e)
+		if !folds || l == nil || l.began-e.Time > pause.Milliseconds() || outages.endBetween(e.Service, e.Time, l.began) {
 			l = serviceLine(kind, e.Service, e.Time)
-			if l.Only, lines = e, append(lines, l); kind == apiv1.ChangeInstances {
+			l.Only = e
+			lines = append(lines, l)
+			if folds {
 				runs[e.Service] = l
 			}
 		} else {
@@ -72,9 +75,28 @@ func Events(events []*timeline.Event, gaps map[registry.ServiceKey]int64, outage
 		if len(l.left) > 0 && l.renewed && !outages.touch(e.Service, l.began, l.Time.UnixMilli()) {
 			l.Kind = apiv1.ChangeRollout
 		}
-		l.Partial = kind == apiv1.ChangeInstances && gaps[e.Service] >= e.Time
+		l.Partial = folds && gaps[e.Service] >= e.Time
 	}
 	return lines
+}
+
+// byPerson tells a person's request from an application's, which gives no reason and uses neither a browser nor the command line.
+// Stop hooks use curl too, but seldom with a person's account.
+func byPerson(e *timeline.Event) bool {
+	if e.Reason != "" {
+		return true
+	}
+	if e.Cause != timeline.ByRequest || e.Origin == nil {
+		return false
+	}
+	program, _, _ := strings.Cut(e.Origin.Agent, "/")
+	switch program {
+	case "Mozilla", "rollcall-cli":
+		return true
+	case "curl":
+		return e.Origin.User != "" && !strings.HasPrefix(e.Origin.User, "token:")
+	}
+	return false
 }
 
 func kindOf(e *timeline.Event) string {
@@ -92,6 +114,7 @@ func (l *Line) Describe() apiv1.Change {
 	c := l.Change
 	if e := l.Only; e != nil {
 		c.Action, c.Summary = e.Kind.String(), strings.TrimSpace(address(e.Address)+" "+e.Summary())
+		c.Reason = e.Reason
 		if e.Origin != nil {
 			c.Author = cmp.Or(e.Origin.User, e.Origin.Addr)
 		}

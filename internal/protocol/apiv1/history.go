@@ -16,6 +16,7 @@ type Event struct {
 	Silent  Duration `json:"silent,omitempty" doc:"Age of the last heartbeat."`
 	Origin  *Origin  `json:"origin,omitempty"`
 	Detail  string   `json:"detail,omitempty"`
+	Reason  string   `json:"reason,omitempty" doc:"What the origin gave as its reason."`
 	Summary string   `json:"summary"`
 }
 
@@ -74,6 +75,7 @@ type AuditRecord struct {
 	Request string `json:"request" example:"PUT /api/v1/override"`
 	Action  string `json:"action" example:"override.set"`
 	Target  string `json:"target,omitempty"`
+	Detail  string `json:"detail,omitempty" doc:"What a role gains or loses: a user, or the resource and action of a permission."`
 	Reason  string `json:"reason,omitempty"`
 	Old     any    `json:"old,omitempty"`
 	New     any    `json:"new,omitempty"`
@@ -104,7 +106,7 @@ type AuditFeed struct {
 type AuditEnd struct {
 	Node   string    `json:"node"`
 	Oldest time.Time `json:"oldest,omitzero" doc:"The oldest record that it keeps; absent if it has none."`
-	Error  string    `json:"error,omitempty" doc:"Why its older records were not read."`
+	Error  string    `json:"error,omitempty" doc:"Why records of it may be missing."`
 }
 
 // WatchBatch is the answer to a long poll.

@@ -23,6 +23,16 @@ type Note struct {
 	Origin registry.Origin
 	// SilentMs has, for each item of a HealthBatch or EvictBatch, the age of the last beat.
 	SilentMs []uint32
+	// Reason is why somebody makes the change. It is left out below LevelReasons.
+	Reason string
+}
+
+// Level is the feature level that the note's fields need beyond that of an Envelope, or 0.
+func (n Note) Level() uint32 {
+	if n.Reason != "" {
+		return LevelReasons
+	}
+	return 0
 }
 
 // Recorded tells whether the timeline takes a Note from commands of a kind: those about instances,
@@ -59,5 +69,8 @@ func Annotate(c Command, note *Note, level uint32) Command {
 		return c
 	}
 	e.Note = Note{Origin: note.Origin.Clean(), SilentMs: note.SilentMs}
+	if level >= LevelReasons {
+		e.Note.Reason = registry.CleanReason(note.Reason)
+	}
 	return e
 }

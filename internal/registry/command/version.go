@@ -20,6 +20,8 @@ type Evolving interface {
 func Version(c Command) uint64 {
 	newer := false
 	switch c := c.(type) {
+	case Envelope:
+		newer = c.Note.Reason != ""
 	case Register:
 		if c.OverGRPC {
 			return 3
@@ -76,6 +78,9 @@ func Version(c Command) uint64 {
 // LevelOf is the feature level that a command needs: that of its kind, or of a field that AtLevel
 // cannot leave out.
 func LevelOf(c Command) uint32 {
+	if level := Open(c).Note.Level(); level != 0 {
+		return level
+	}
 	if c, is := c.(TokenCreate); is && c.Token.ConfigAction != "" {
 		return LevelConfigs
 	}

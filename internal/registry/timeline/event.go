@@ -16,6 +16,8 @@ const (
 	// PerKey protects a full ring from a flapping instance: a key that has this many events gives
 	// up its own oldest for a new one, not another key's.
 	PerKey = 4
+	// WithReason is how many events with a Reason a full ring keeps in preference to newer ones without.
+	WithReason = PerService / 2
 	// MaxBytes bounds the sum of Event.Size over all services; the oldest events go first.
 	MaxBytes = 16 << 20
 	// Minutes is how far back events are counted per minute.
@@ -120,6 +122,8 @@ type Event struct {
 	Origin *registry.Origin
 	// Detail names the changed fields, such as "weight 1 -> 5". It never holds metadata.
 	Detail string
+	// Reason is what the Origin gave as its reason, if anything.
+	Reason string
 }
 
 // eventOverhead stands for an event's fixed fields and its place in the tables, in bytes.
@@ -127,7 +131,7 @@ const eventOverhead = 256
 
 // Size is what the event counts towards MaxBytes. Shared texts count in full.
 func (e *Event) Size() int {
-	n := eventOverhead + len(e.Service.Namespace) + len(e.Service.Grouped) + len(e.Cluster) + len(e.IP) + len(e.Detail)
+	n := eventOverhead + len(e.Service.Namespace) + len(e.Service.Grouped) + len(e.Cluster) + len(e.IP) + len(e.Detail) + len(e.Reason)
 	if o := e.Origin; o != nil {
 		n += len(o.User) + len(o.Addr) + len(o.Agent)
 	}

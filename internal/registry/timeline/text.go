@@ -24,6 +24,18 @@ var standingPhrases = map[Kind]string{OverrideSet: "standing drain set", Overrid
 // Summary says what happened, without subject and time: "evicted after 30.2s without a beat",
 // "edited by alice from 10.0.0.9 (curl/8.5): weight 1 -> 5". The wording may change.
 func (e *Event) Summary() string {
+	if e.detailHasReason() {
+		return e.whatHappened()
+	}
+	return e.whatHappened() + around("; reason: ", e.Reason, "")
+}
+
+// detailHasReason reports whether the Detail ends with the Reason, as it does for an override that was set.
+func (e *Event) detailHasReason() bool {
+	return e.Kind == OverrideSet && strings.HasSuffix(e.Detail, " ("+e.Reason+")")
+}
+
+func (e *Event) whatHappened() string {
 	text := strings.ReplaceAll(e.Kind.String(), "-", " ")
 	if ofService := e.Service.Grouped != "" && e.IP == ""; ofService && standingPhrases[e.Kind] != "" {
 		return standingPhrases[e.Kind] + causePhrases[e.Cause] + By(e.Origin) + ": " + e.Detail

@@ -26,13 +26,14 @@ func newAudit() *cobra.Command {
 		Long: `Search the audit logs of all nodes, rotated files included. When the search reaches the end
 of what a node keeps, it says how far back that is.`,
 		Example: `  rollcall audit --by ann
+  rollcall audit -q token:ci
   rollcall audit -n prod --since 2d --until 1d --limit 0
   rollcall audit --action override.set -o json   # old and new values`,
 	})
 	f := cmd.Flags()
-	by := f.String("by", "", "only changes by this `user`")
+	by := f.String("by", "", "only changes by this `user`, or by token:NAME")
 	action := f.String("action", "", "only this `action`, such as override.set; auth shows logins")
-	search := f.StringP("search", "q", "", "only records with this `text` in the target, its namespace's name or the reason, in any case")
+	search := f.StringP("search", "q", "", "only records with this `text` in the user, address, action, target or reason, in any case")
 	namespace := f.StringP("namespace", "n", "", "only changes of the namespace with this `id`, or within it")
 	since := f.String("since", "", "only records from this `time` on: RFC 3339, or a duration before now such as 24h")
 	until := f.String("until", "", "only records before this `time`")
@@ -57,11 +58,18 @@ of what a node keeps, it says how far back that is.`,
 			Header: []any{"TIME", "USER", "FROM", "ACTION", "TARGET", "OUTCOME", "REASON"},
 			Name:   func(r apiv1.AuditRecord) string { return strings.Replace(r.Target, "/", " ", 1) }, // the namespace as in spell.NameIn
 			Row: func(r apiv1.AuditRecord) []any {
-				return []any{r.Time, r.User, r.Address, actionOf(r), r.Target, r.Outcome, r.Reason}
+				return []any{r.Time, r.User, r.Address, actionOf(r), targetOf(r), r.Outcome, r.Reason}
 			},
-			Empty: "No audit records found.",
+			Empty: found.emptyText(),
 		}.Print(s, found.records)
 	})
+}
+
+func targetOf(r apiv1.AuditRecord) string {
+	if r.Detail == "" {
+		return r.Target
+	}
+	return r.Target + ": " + r.Detail
 }
 
 // actionOf tells a rollback from another publish. The action itself is the same, since scripts select by it.
@@ -86,6 +94,15 @@ type auditSearch struct {
 }
 
 func (a *auditSearch) full() bool { return a.limit > 0 && len(a.records) >= a.limit }
+
+// emptyText does not say of a partial search that there is nothing.
+func (a *auditSearch) emptyText() string {
+	failed := slices.ContainsFunc(slices.Collect(maps.Values(a.ends)), func(end apiv1.AuditEnd) bool { return end.Error != "" })
+	if failed || len(a.unanswered) > 0 {
+		return "No audit records found in the part that could be searched."
+	}
+	return "No audit records found."
+}
 
 func (a *auditSearch) fetch(ctx context.Context, c *api.Client, query url.Values) error {
 	for {

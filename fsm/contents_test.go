@@ -32,6 +32,7 @@ func contents(tb testing.TB, f *FSM) string {
 	}
 	fmt.Fprintf(&b, "configurations up to %d, hold %d %s\n", g.ConfigRevision, g.ConfigHold, asJSON(tb, slices.Collect(f.state.Configs.Stored())))
 	fmt.Fprintf(&b, "drafts up to %d %s\n", g.LastDraft, asJSON(tb, append(config.Drafts{}, f.state.Configs.Drafts...)))
+	fmt.Fprintf(&b, "decisions %s\n", asJSON(tb, f.state.Configs.Decisions))
 	fmt.Fprintf(&b, "logins %d\n", g.AuthMode)
 	// A list that lost its last account is empty, and nil after a snapshot.
 	fmt.Fprintf(&b, "accounts %s\n", strings.ReplaceAll(asJSON(tb, f.state.Accounts), ":[]", ":null"))

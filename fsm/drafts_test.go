@@ -85,7 +85,7 @@ func genDraftCommands(t *rapid.T, f *FSM) []command.Command {
 		return []command.Command{draftOn(f.Configs(), putConfig(held.Key.DataID, "2")), writeOf(held)}
 	case choice > 6 && len(all) > 0:
 		d := rapid.SampledFrom(all).Draw(t, "draft")
-		return rapid.Permutation([]command.Command{approvalOf(d), discardOf(d)}).Draw(t, "decisions")
+		return rapid.Permutation([]command.Command{approvalOf(d), discardOf(d), correctionOf(d)}).Draw(t, "decisions")
 	}
 	return nil
 }

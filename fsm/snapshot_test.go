@@ -88,9 +88,10 @@ func TestRestore_Golden(t *testing.T) {
 		"snapshot-v16.bin": richMinimums(t), "snapshot-v17.bin": richAttempts(t), "snapshot-v18.bin": richStanding(t),
 		"snapshot-v19.bin": richLinks(t), "snapshot-v20.bin": richEndedClaims(t), "snapshot-v21.bin": richCalls(t),
 		"snapshot-v22.bin": richKeeps(t), "snapshot-v23.bin": richDrafts(t), "snapshot-v24.bin": richDiscards(t),
-		"snapshot-v25.bin": richAuthMode(t),
-		"snapshot-v26.bin": richHostDrains(t),
-		"snapshot-v27.bin": richHeldReads(t), "snapshot-v27-unused.bin": protectedAndUnused(t),
+		"snapshot-v28-decisions.bin": richDecisions(t),
+		"snapshot-v25.bin":           richAuthMode(t),
+		"snapshot-v26.bin":           richHostDrains(t),
+		"snapshot-v27.bin":           richHeldReads(t), "snapshot-v27-unused.bin": protectedAndUnused(t),
 		"snapshot-v28.bin": richEncrypted(t),
 
 		"snapshot-v28-reasons.bin": richReasons(t),

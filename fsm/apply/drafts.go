@@ -21,19 +21,34 @@ func configDraft(t *txn.Tx, c draft.Change) command.Result {
 	if err := draft.Validate(&c.Draft); err != nil {
 		return t.Refuse(err)
 	}
-	if draft.Find(all, &c.Draft) != nil {
-		return t.Done(false)
+	replaced := all.Get(c.Replaces)
+	if equal := draft.Find(all, &c.Draft); equal != nil {
+		return t.Done(replaceDraft(t, replaced, equal))
 	}
-	if err := draft.Room(all, &c.Draft); err != nil {
+	if c.Replaces != 0 && replaced == nil {
+		return t.Refuse(draft.ErrGone)
+	}
+	if err := draft.Room(c.Others(all), &c.Draft); err != nil {
 		return t.Refuse(err)
 	}
 	d := draft.Clone(c.Draft)
 	d.ID = max(t.State.Globals.LastDraft+1, t.Index)
 	d.Time = t.Now
 	t.State.Globals.LastDraft = d.ID
+	replaceDraft(t, replaced, d)
 	t.State.AddDraft(d)
 	t.Webhooks.Append(draftEvent(outbox.ConfigDrafted, d, d.Author, d.Reason))
 	return t.Done(true)
+}
+
+// replaceDraft ends a draft, which may be nil, in favor of another.
+func replaceDraft(t *txn.Tx, old, successor *config.Draft) (replaced bool) {
+	if old == nil || old == successor {
+		return false
+	}
+	endDraft(t, old, config.Decision{Outcome: config.Replaced, By: successor.Author, Successor: successor.ID})
+	announceDiscarding(t, old, successor.Author, draft.Replacing(successor.ID))
+	return true
 }
 
 func discardDraft(t *txn.Tx, c draft.Change) command.Result {
@@ -41,13 +56,26 @@ func discardDraft(t *txn.Tx, c draft.Change) command.Result {
 	if d == nil {
 		return t.Refuse(draft.ErrGone)
 	}
-	t.State.DropDrafts(func(other *config.Draft) bool { return other.ID == d.ID })
-	if t.State.Rules().AnnouncesDiscards() {
-		event := draftEvent(outbox.ConfigDiscarded, d, c.Draft.Author.Clean(), config.CutReason(c.Draft.Reason))
-		event.Drafter = draft.AuthorOf(d)
-		t.Webhooks.Append(event)
-	}
+	endDraft(t, d, config.Decision{Outcome: config.Discarded, By: c.Draft.Author, Reason: c.Draft.Reason})
+	announceDiscarding(t, d, c.Draft.Author, c.Draft.Reason)
 	return t.Done(true)
+}
+
+func endDraft(t *txn.Tx, d *config.Draft, decision config.Decision) {
+	t.State.DropDrafts(func(other *config.Draft) bool { return other.ID == d.ID })
+	if t.State.Rules().RecordsDecisions() {
+		decision.Time = t.Now
+		t.State.AddDecision(draft.Decided(d, decision))
+	}
+}
+
+func announceDiscarding(t *txn.Tx, d *config.Draft, by registry.Origin, reason string) {
+	if !t.State.Rules().AnnouncesDiscards() {
+		return
+	}
+	event := draftEvent(outbox.ConfigDiscarded, d, by.Clean(), config.CutReason(reason))
+	event.Drafter = draft.AuthorOf(d)
+	t.Webhooks.Append(event)
 }
 
 // draftEvent names the key only of a draft that has one.
@@ -77,7 +105,15 @@ func dropDraftsAfter(t *txn.Tx, w *config.Write) (dropped bool) {
 	if w.Draft == 0 && purged == nil {
 		return false
 	}
-	return t.State.DropDrafts(func(d *config.Draft) bool {
-		return d.ID == w.Draft || slices.ContainsFunc(d.Ops, func(op config.Op) bool { return purged[op.Key] })
-	})
+	for _, d := range t.State.Configs.Drafts {
+		switch {
+		case d.ID == w.Draft:
+			endDraft(t, d, config.Decision{Outcome: config.Approved, By: w.Author, Reason: draft.Remark(d, w.Reason)})
+			dropped = true
+		case slices.ContainsFunc(d.Ops, func(op config.Op) bool { return purged[op.Key] }):
+			endDraft(t, d, config.Decision{Outcome: config.Discarded, By: w.Author, Reason: w.Reason})
+			dropped = true
+		}
+	}
+	return dropped
 }

@@ -73,6 +73,7 @@ func namespaceDelete(t *txn.Tx, c command.NamespaceDelete) command.Result {
 		purgeConfig(t, history)
 	}
 	t.State.DropDrafts(func(d *config.Draft) bool { return d.Namespace() == c.ID })
+	t.State.DropDecisions(func(d *config.Decision) bool { return d.Draft.Namespace() == c.ID })
 	if known {
 		t.Services.ForgetNamespace(c.ID)
 	}

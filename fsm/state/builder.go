@@ -128,6 +128,8 @@ func (b *builder) record(text string) error {
 		return linkRecord(&b.state.Loans, *r.Loan)
 	case codec.RecordKeep:
 		return linkRecord(&b.state.Keeps, *r.Keep)
+	case codec.RecordDecision:
+		return b.decision(r.Decision)
 	case codec.RecordDraft:
 		return b.draft(r.Draft)
 	case codec.RecordQuota:

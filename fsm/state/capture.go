@@ -152,6 +152,9 @@ func (s *Capture) Write(to io.Writer) error {
 	for _, d := range s.configs.Drafts {
 		w.Record(codec.AppendDraft(w.Scratch(), d))
 	}
+	for _, d := range s.configs.Decisions {
+		w.Record(codec.AppendDecision(w.Scratch(), d))
+	}
 	return w.Finish(s.digest)
 }
 

@@ -37,6 +37,9 @@ func (s *State) keepDrafts(live *State) {
 	for _, d := range live.Configs.Drafts {
 		s.AddDraft(draft.Restored(d, &live.Configs.View, &s.Configs.View))
 	}
+	for _, d := range live.Configs.Decisions {
+		s.AddDecision(d)
+	}
 }
 
 // setDrafts also gives the settled view the drafts, since no key need have changed.
@@ -54,7 +57,11 @@ func (s *State) draftDemand(c *draft.Change) usage.Demand {
 	if c.Discard != 0 || draft.Validate(&c.Draft) != nil || draft.Find(s.Configs.Drafts, &c.Draft) != nil {
 		return usage.Demand{}
 	}
-	return usage.Demand{Other: draft.Weight(&c.Draft)}
+	demand := usage.Demand{Other: draft.Weight(&c.Draft)}
+	if replaced := s.Configs.Drafts.Get(c.Replaces); replaced != nil {
+		demand.Frees = draft.Weight(replaced)
+	}
+	return demand
 }
 
 // draft takes one draft from a snapshot.

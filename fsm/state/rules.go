@@ -112,6 +112,9 @@ func (r Rules) IgnoresGenerated() bool { return r >= command.LevelHeldReads }
 // KeepsDrafts reports whether a restore of the cluster's own backup keeps the present drafts. Otherwise it drops them.
 func (r Rules) KeepsDrafts() bool { return r >= command.LevelKeptDrafts }
 
+// RecordsDecisions reports whether a draft leaves a record of its end. Otherwise it just goes.
+func (r Rules) RecordsDecisions() bool { return r >= command.LevelDraftDecisions }
+
 // EndsRulesByClock reports whether a restore judges the backup's standing drains by the leader's clock. Otherwise it
 // uses the log's time.
 func (r Rules) EndsRulesByClock() bool { return r >= command.LevelKeptDrafts }

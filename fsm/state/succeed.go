@@ -37,6 +37,7 @@ func (s *State) Succeed(live *State, c command.RestoreSwitch, clockMs int64) {
 	keepsDrafts := live.Rules().KeepsDrafts() && sameOrigin(s, live)
 	s.Unstage()
 	s.DropDrafts(func(*config.Draft) bool { return true })
+	s.DropDecisions(func(*config.Decision) bool { return true })
 	s.SetMembers(live.Members)
 	s.adoptLinks(live)
 	if c.KeepLive {

@@ -7,8 +7,9 @@ import (
 
 // draftValue describes a draft without its texts.
 type draftValue struct {
-	Draft  uint64 `json:"draft"`
-	Author string `json:"author"`
+	Draft    uint64 `json:"draft"`
+	Author   string `json:"author"`
+	Replaces uint64 `json:"replaces,omitempty"`
 }
 
 func (w *Recorder) drafts() config.Drafts {
@@ -40,7 +41,7 @@ func (w *Recorder) draftSubjects(c draft.Change, reason string) (subjects []subj
 			if found == nil {
 				return nil
 			}
-			return draftValue{found.ID, draft.AuthorOf(found)}
+			return draftValue{found.ID, draft.AuthorOf(found), c.Replaces}
 		}})
 	}
 	return subjects, reason

@@ -83,6 +83,8 @@ const (
 	RecordKeyRing RecordKind = 40
 	// RecordDraft is a change of configurations that waits for an approval.
 	RecordDraft RecordKind = 41
+	// RecordDecision is what became of a draft.
+	RecordDecision RecordKind = 42
 )
 
 // Globals are the single values of the replicated state.
@@ -172,6 +174,7 @@ type Record struct {
 	Loan      *mirror.Loan
 	Keep      *mirror.Keep
 	Draft     *config.Draft
+	Decision  *config.Decision
 }
 
 // AppendGlobals appends a globals record to b.
@@ -373,6 +376,8 @@ func readRecord(d *wire.Decoder, r *Record) {
 		r.Loan = new(value.ReadLoan(d))
 	case RecordKeep:
 		r.Keep = new(value.ReadKeep(d))
+	case RecordDecision:
+		r.Decision = readDecision(d)
 	case RecordDraft:
 		r.Draft = new(value.ReadDraft(d))
 	case RecordQuota:

@@ -68,3 +68,38 @@ func AppendDraft(b []byte, d *config.Draft) []byte {
 	e.End(mark)
 	return e.Buf
 }
+
+// AppendDecision appends the record of what became of a draft.
+func AppendDecision(b []byte, d *config.Decision) []byte {
+	e := &wire.Encoder{Buf: b}
+	mark := e.Begin(protowire.Number(RecordDecision))
+	draft := e.Begin(1)
+	value.WriteDraft(e, &d.Draft)
+	e.End(draft)
+	e.Uint(2, uint64(d.Keys))
+	e.Uint(3, uint64(d.Outcome))
+	value.WriteOrigin(e, 4, &d.By)
+	e.Str(7, d.Reason)
+	e.Int(8, d.Time)
+	e.Uint(9, d.Successor)
+	e.End(mark)
+	return e.Buf
+}
+
+func readDecision(d *wire.Decoder) *config.Decision {
+	r := new(config.Decision)
+	outer, found := d.Begin(1)
+	if !found {
+		d.Fail("DraftDecision", 1, "is missing")
+		return r
+	}
+	r.Draft = value.ReadDraft(d)
+	d.Finish("ConfigDraft", outer)
+	r.Keys = d.Uint32(2)
+	r.Outcome = config.Outcome(d.Uint(3, uint64(config.Replaced)))
+	r.By = value.ReadOrigin(d, 4)
+	r.Reason = d.Str(7)
+	r.Time = d.Int(8)
+	r.Successor = d.Uint64(9)
+	return r
+}

@@ -73,6 +73,7 @@ var recordKinds = [...]RecordInfo{
 	RecordKeep:          {"keep", command.LevelKeptMirrors, DomainCluster, false},
 	RecordKeyRing:       {"key ring", command.LevelKeyRotation, DomainAccounts, true},
 	RecordDraft:         {"draft", command.LevelDrafts, DomainConfigs, false},
+	RecordDecision:      {"decision on a draft", command.LevelDraftDecisions, DomainConfigs, false},
 }
 
 // Info describes the kind. It is the zero value for a kind that this build does not know.

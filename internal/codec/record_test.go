@@ -157,6 +157,7 @@ var records = map[string]struct {
 	"keep":          {codec.AppendKeep(nil, &sampleKeep), codec.Record{Kind: codec.RecordKeep, Keep: &sampleKeep}},
 	"draft":         {codec.AppendDraft(nil, &sampleDraft), codec.Record{Kind: codec.RecordDraft, Draft: &sampleDraft}},
 	"repeat":        {codec.AppendConfigVersion(nil, sampleRepeat.Key, &sampleRepeat.Version), codec.Record{Kind: codec.RecordConfigVersion, Config: &sampleRepeat}},
+	"decision":      {codec.AppendDecision(nil, &sampleDecision), codec.Record{Kind: codec.RecordDecision, Decision: &sampleDecision}},
 	"draft event":   {codec.AppendOutbox(nil, &sampleDrafted), codec.Record{Kind: codec.RecordWebhookEvent, Outbox: &sampleDrafted}},
 	"key ring":      {codec.AppendKeyRing(nil, &sampleRing), codec.Record{Kind: codec.RecordKeyRing, KeyRing: &sampleRing}},
 	"loan":          {codec.AppendLoan(nil, &sampleLoan), codec.Record{Kind: codec.RecordLoan, Loan: &sampleLoan}},
@@ -214,6 +215,8 @@ var sampleQuota = registry.Quota{Namespace: "dev", Limit: registry.Amount{Instan
 
 var sampleDraft = config.Draft{ID: 7, Time: 8, AsOf: 6, Owner: "user ann", Author: registry.Origin{User: "ann", Addr: "10.0.0.1", Agent: "cli"}, Reason: "why",
 	Ops: []config.Op{{Action: config.Put, Key: config.NewKey("dev", "shop", "db.yaml"), Value: config.Value{Content: "a: 1"}, IfRevision: new(uint64(6))}}}
+
+var sampleDecision = config.Decision{Draft: sampleDraft, Keys: 3, Outcome: config.Replaced, By: sampleDraft.Author, Reason: "typo", Time: 9, Successor: 10}
 
 var sampleDrafted = outbox.Event{Seq: 1, Kind: outbox.ConfigDrafted, Namespace: "dev", Draft: 7, Drafter: "ann"}
 
@@ -364,6 +367,8 @@ func FuzzDecodeRecord(f *testing.F) {
 			again = codec.AppendFallback(nil, r.Fallback)
 		case codec.RecordMirror:
 			again = codec.AppendMirror(nil, r.Mirror)
+		case codec.RecordDecision:
+			again = codec.AppendDecision(nil, r.Decision)
 		case codec.RecordDraft:
 			again = codec.AppendDraft(nil, r.Draft)
 		case codec.RecordKeyRing:

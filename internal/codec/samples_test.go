@@ -68,6 +68,8 @@ var samples = map[string]command.Command{
 	"config-draft":             draft.Change{Draft: sampleDraft},
 	"config-discard":           draft.Change{Discard: 1<<63 | 5},
 	"config-discard-explained": draft.Change{Discard: 7, Draft: config.Draft{Author: sampleDraft.Author, Reason: "too large"}},
+	"config-draft-replaces":    draft.Change{Draft: sampleDraft, Replaces: 5},
+	"config-write-as-of":       config.Write{Ops: []config.Op{{Action: config.Delete, Key: sampleDraft.Ops[0].Key, AsOf: new(uint64(0))}}},
 	"config-approve":           config.Write{Author: sampleDraft.Author, Ops: sampleDraft.Ops, Reason: "draft 7 by ann", Draft: 7},
 	"signing-key":              rotation.Change{Of: 1<<63 | 5, Next: "fedcba9876543210fedcba9876543210", GraceMs: 18_060_000, At: 1_700_000_000_000},
 	"lend":                     mirror.Lend{Loans: []mirror.Loan{sampleLoan}, Forget: true},

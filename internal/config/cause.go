@@ -37,6 +37,9 @@ func (w Write) Extended() bool {
 
 // Level is the feature level that the write needs.
 func (w Write) Level() uint32 {
+	if w.hasAsOf() {
+		return command.LevelDraftDecisions
+	}
 	if w.Draft != 0 {
 		return command.LevelDrafts
 	}
@@ -46,9 +49,26 @@ func (w Write) Level() uint32 {
 	return command.LevelConfigs
 }
 
+func (w Write) hasAsOf() bool {
+	return slices.ContainsFunc(w.Ops, func(op Op) bool { return op.AsOf != nil })
+}
+
+// WithoutAsOf is a copy of some operations without that condition.
+func WithoutAsOf(ops []Op) []Op {
+	ops = slices.Clone(ops)
+	for i := range ops {
+		ops[i].AsOf = nil
+	}
+	return ops
+}
+
 // AtLevel is the write with as much of its reason, causes and bounds as a feature level stores. It keeps Draft,
-// without which an approval would be a plain publish.
+// without which an approval would be a plain publish. Where Apply cannot check AsOf, the proposer's check of a confirmed
+// state has to do.
 func (w Write) AtLevel(level uint32) command.Command {
+	if level < command.LevelDraftDecisions && w.hasAsOf() {
+		w.Ops = WithoutAsOf(w.Ops)
+	}
 	if level >= command.LevelHistory {
 		w.Reason = CutReason(w.Reason)
 	} else if w.Extended() {

@@ -86,3 +86,27 @@ func (all Drafts) Without(selects func(*Draft) bool) Drafts {
 	}
 	return slices.DeleteFunc(slices.Clone(all), selects)
 }
+
+// Outcome is how a draft has ended. The numbers are stored.
+type Outcome uint8
+
+// The outcomes.
+const (
+	Approved Outcome = iota + 1
+	Discarded
+	Replaced
+)
+
+// Decision is what became of a draft. It is immutable.
+type Decision struct {
+	// Draft has only the operations of its first key, without texts, attributes and gray rules. Keys is how many it had.
+	Draft   Draft
+	Keys    uint32
+	Outcome Outcome
+	By      registry.Origin
+	Reason  string
+	// Time is in milliseconds since 1970.
+	Time int64
+	// Successor is the id of the draft that has replaced it.
+	Successor uint64
+}

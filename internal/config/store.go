@@ -45,7 +45,7 @@ func NewStore() *Store {
 
 // Freeze is a view that later changes do not reach. It takes constant time, and counts as a change.
 func (s *Store) Freeze() *View {
-	return &View{keys: s.keys.Copy(), formal: s.formal, journal: s.journal, Drafts: s.Drafts}
+	return &View{keys: s.keys.Copy(), formal: s.formal, journal: s.journal, Drafts: s.Drafts, Decisions: s.Decisions}
 }
 
 // Replacement is a change of one key. Before is what the store holds; either may be nil.
@@ -74,6 +74,9 @@ func (s *Store) Plan(level uint32, w Write, nowMs int64, lastRevision uint64) ([
 			c := s.Get(op.Key)
 			at, planned[op.Key] = len(plan), len(plan)
 			plan = append(plan, Replacement{op.Key, c, c})
+		}
+		if err := op.CheckAsOf(plan[at].Before); err != nil {
+			return nil, 0, err
 		}
 		next, err := plan[at].After.after(op, &shared)
 		if err != nil {

@@ -21,6 +21,8 @@ type View struct {
 	Level uint32
 	// Drafts are no configurations: nothing but this field shows them.
 	Drafts Drafts
+	// Decisions say what became of the last drafts, the oldest first. The list is immutable.
+	Decisions []*Decision
 }
 
 // SameButForDrafts reports whether two views of one state show their clients the same.

@@ -54,6 +54,8 @@ type Op struct {
 	IfMD5 string
 	// IfRevision, unless nil, must be the revision of the selected content; 0 says that it is absent.
 	IfRevision *uint64
+	// AsOf, unless nil, is a revision after which no content of the key may have changed, apart from the write's own changes.
+	AsOf *uint64
 	// Cause goes into the history of a Put.
 	Cause Cause
 	// Through is a revision, for Trim.
@@ -125,6 +127,14 @@ func (op *Op) check(present *Version) error {
 		return registry.ErrGuardFailed.Because(fmt.Sprintf("configuration %s is at revision %d, not %d", op.Key, revision, *op.IfRevision))
 	}
 	return nil
+}
+
+// CheckAsOf returns a registry.ErrGuardFailed unless AsOf holds for what the key has before the write.
+func (op *Op) CheckAsOf(c *Config) error {
+	if op.AsOf == nil || c.LastChange() <= *op.AsOf {
+		return nil
+	}
+	return registry.ErrGuardFailed.Because(fmt.Sprintf("the formal content or a gray one of %s has changed since revision %d", op.Key, *op.AsOf))
 }
 
 // without is c after a Delete.

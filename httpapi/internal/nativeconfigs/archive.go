@@ -18,7 +18,8 @@ var errLargeExport = rest.Errorf(apiv1.CodeTooLarge, "an export may hold at most
 	"select fewer by group or search", configzip.MaxItems, configzip.MaxContents, configzip.MaxPacked)
 
 type exportInput struct {
-	Namespace string `query:"namespace" default:"public"`
+	Namespace string   `query:"namespace" default:"public"`
+	Names     []string `query:"names" doc:"Only these, each GROUP/DATAID, as far as they exist."`
 	Filter
 }
 
@@ -30,7 +31,13 @@ func (h handlers) export(c *call, in *exportInput) error {
 	if err := config.ValidateNamespace(in.Namespace); err != nil {
 		return err
 	}
-	selected := slices.DeleteFunc(in.selected(state, in.Namespace, false), func(s *config.Config) bool { return s.Formal == nil })
+	named := make(map[string]bool, len(in.Names))
+	for _, name := range in.Names {
+		named[name] = true
+	}
+	selected := slices.DeleteFunc(in.selected(state, in.Namespace, false), func(s *config.Config) bool {
+		return s.Formal == nil || len(named) > 0 && !named[s.Key.Group+"/"+s.Key.DataID]
+	})
 	size := 0
 	for _, stored := range selected {
 		size += len(stored.Formal.Content)

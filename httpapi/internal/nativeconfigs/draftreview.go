@@ -31,7 +31,7 @@ func (h handlers) replay(c *call, ref DraftRef, check configplan.Syntax) (*repla
 	}
 	d, err := p.state.Draft(ref.ID)
 	if err != nil {
-		return nil, ref.explain(err)
+		return nil, ref.explain(c, err)
 	}
 	r := &replaying{planning: p, draft: d, changes: p.state.Changes(d)}
 	for _, ops := range r.changes {
@@ -133,7 +133,7 @@ func (h handlers) approveDraft(c *call, in *DraftRef) (out apiv1.ConfigResult, _
 	}
 	result, err := c.configs.Writer().Approve(c, r.state, in.ID, c.Request.Origin, c.Request.Optional("reason", ""))
 	if err != nil {
-		return out, in.explain(err)
+		return out, in.explain(c, err)
 	}
 	r.committed(r.steps)
 	return r.result(apiv1.Result{Index: result.Index, Changed: result.Changed}), nil

@@ -18,7 +18,12 @@ import (
 // DraftHint ends the refusal of a publish by a caller who may draft.
 const DraftHint = "but may propose the change for approval: add --draft (in the API: POST " + apiv1.Prefix + "/configs/drafts)"
 
-func (h handlers) createDraft(c *call, in *changeInput) (out apiv1.ConfigDraftResult, err error) {
+type draftInput struct {
+	Replaces uint64 `query:"replaces" doc:"The id of a waiting draft of the caller's, which goes as the new one is stored."`
+	Body     apiv1.ConfigChanges
+}
+
+func (h handlers) createDraft(c *call, in *draftInput) (out apiv1.ConfigDraftResult, err error) {
 	if err := c.checkDraft(in.Body.Changes); err != nil {
 		return out, err
 	}
@@ -38,13 +43,19 @@ func (h handlers) createDraft(c *call, in *changeInput) (out apiv1.ConfigDraftRe
 	}
 	out.Index = c.Request.Index
 	out.ConfigPlan = p.describe()
+	if len(ops) == 0 && in.Replaces != 0 {
+		return out, rest.Errorf(apiv1.CodeConflict, "nothing would change, so no draft replaces draft %d: discard it instead", in.Replaces)
+	}
 	if len(ops) == 0 {
 		return out, nil
 	}
 	if err := c.reserveWrites(ops); err != nil {
 		return out, err
 	}
-	stored, result, err := c.configs.Writer().Draft(c, p.state, config.Write{Author: c.Request.Origin, Reason: c.Request.Optional("reason", ""), Ops: ops})
+	stored, result, err := c.configs.Writer().Draft(c, p.state, config.Write{Author: c.Request.Origin, Reason: c.Request.Optional("reason", ""), Ops: ops}, in.Replaces)
+	if errors.Is(err, configservice.ErrNoDraft) || errors.As(err, new(*draft.Refusal)) {
+		return out, DraftRef{in.Replaces}.explain(c, err)
+	}
 	if err != nil {
 		return out, err
 	}
@@ -79,6 +90,7 @@ func (c *call) checkDraft(changes []apiv1.ConfigChange) error {
 
 type draftListInput struct {
 	Namespace string `query:"namespace" doc:"All namespaces by default."`
+	Decided   bool   `query:"decided" doc:"List the drafts that were approved, discarded or replaced instead: the last 20 of each author, and 500 in all."`
 	rest.Paging
 }
 
@@ -88,6 +100,9 @@ func (handlers) listDrafts(c *call, in *draftListInput) (page apiv1.Page[apiv1.C
 	if err != nil {
 		return page, err
 	}
+	if in.Decided {
+		return c.listDecided(state, in)
+	}
 	selected := state.Drafts().Without(func(d *config.Draft) bool { return in.Namespace != "" && in.Namespace != d.Namespace() })
 	return rest.Paginate(in.Paging, slices.Values(selected),
 		func(key []byte, d *config.Draft) []byte { return binary.BigEndian.AppendUint64(key, d.ID) },
@@ -95,6 +110,18 @@ func (handlers) listDrafts(c *call, in *draftListInput) (page apiv1.Page[apiv1.C
 }
 
 func (c *call) describeDraft(state configservice.View, d *config.Draft) apiv1.ConfigDraft {
+	out := c.outlineDraft(d)
+	for i, ops := range draft.Changes(d) {
+		if err := state.Stale(d, ops); err != nil {
+			out.Changes[i].Stale = explain(err).Message
+			out.Stale = true
+		}
+	}
+	return out
+}
+
+// outlineDraft is what a draft says by itself.
+func (c *call) outlineDraft(d *config.Draft) apiv1.ConfigDraft {
 	out := apiv1.ConfigDraft{ID: d.ID, Namespace: d.Namespace(), Author: *view.Origin(&d.Author), Reason: d.Reason,
 		Time: apiv1.Time(d.Time), Own: c.configs.Reviewer(d).IsAuthor}
 	for _, ops := range draft.Changes(d) {
@@ -102,9 +129,8 @@ func (c *call) describeDraft(state configservice.View, d *config.Draft) apiv1.Co
 		if gray := ops[len(ops)-1].Gray; gray.Name != "" {
 			change.Gray = new(apiv1.ConfigGray(gray))
 		}
-		if err := state.Stale(d, ops); err != nil {
-			change.Stale = explain(err).Message
-			out.Stale = true
+		if ops[0].IfRevision != nil && !ops[0].Outdated() {
+			change.Base = *ops[0].IfRevision
 		}
 		out.Changes = append(out.Changes, change)
 	}
@@ -122,14 +148,17 @@ func (handlers) discardDraft(c *call, in *DraftRef) (apiv1.Result, error) {
 		return apiv1.Result{}, err
 	}
 	result, err := c.configs.Writer().Discard(c, state, in.ID, c.Request.Origin, c.Request.Optional("reason", ""))
-	return apiv1.Result{Index: result.Index, Changed: result.Changed}, in.explain(err)
+	return apiv1.Result{Index: result.Index, Changed: result.Changed}, in.explain(c, err)
 }
 
 // explain words the errors about a draft, and passes others on. One that is gone may have been published, also by the
 // caller's own earlier request whose response was lost.
-func (r DraftRef) explain(err error) error {
+func (r DraftRef) explain(c *call, err error) error {
 	switch {
 	case errors.Is(err, configservice.ErrNoDraft):
+		if decision := c.decisionOn(r.ID); decision != nil {
+			return rest.Errorf(apiv1.CodeNotFound, "draft %d %s", r.ID, decision.Text())
+		}
 		return rest.Errorf(apiv1.CodeNotFound, "there is no draft %d that you may see. It may have been approved or discarded: "+
 			"if it was published, `rollcall configs changes` shows versions whose reason begins with \"draft %[1]d\"", r.ID)
 	case errors.As(err, new(*draft.Refusal)):

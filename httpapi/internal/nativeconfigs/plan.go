@@ -110,6 +110,9 @@ func costOf(s *configplan.Step) int {
 			bytes += copies * (v.Size() - len(v.Content))
 		}
 	}
+	if s.Replaces != nil && len(s.Ops) > 0 { // for the attributes that it may change
+		bytes += copies * (s.Ops[0].SizeOver(s.Replaces) - len(s.Ops[0].Content))
+	}
 	for _, stay := range s.Stays() {
 		bytes += copies * (len(stay.Name) + len(stay.Rule))
 	}

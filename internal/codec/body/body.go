@@ -78,7 +78,7 @@ var bodies = [command.KindEnd]Body{
 
 	command.KindQuotaSet: row("quota_set", 2, writeQuotaSet, readQuotaSet),
 
-	command.KindConfigWrite: row("config_write", 3, writeConfigWrite, readConfigWrite),
+	command.KindConfigWrite: row("config_write", 4, writeConfigWrite, readConfigWrite),
 	command.KindConfigHold:  row("config_hold", 1, writeConfigHold, readConfigHold),
 
 	command.KindAdminSet: row("admin_set", 1, writeAdminSet, readAdminSet),
@@ -96,7 +96,7 @@ var bodies = [command.KindEnd]Body{
 	command.KindLend:          row("lend", 1, value.WriteLend, value.ReadLend),
 	command.KindKeep:          row("keep", 1, value.WriteKeep, value.ReadKeep),
 	command.KindSigningKey:    row("signing_key", 1, value.WriteKeyChange, value.ReadKeyChange),
-	command.KindConfigDraft:   row("config_draft", 1, value.WriteDraftChange, value.ReadDraftChange),
+	command.KindConfigDraft:   row("config_draft", 2, value.WriteDraftChange, value.ReadDraftChange),
 	command.KindHostDrain:     row("host_drain", 1, value.WriteHostDrain, value.ReadHostDrain),
 	command.KindAuthModeSet:   row("auth_mode_set", 1, writeAuthModeSet, readAuthModeSet),
 }

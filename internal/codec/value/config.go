@@ -38,6 +38,9 @@ func WriteConfigOps(e *wire.Encoder, num protowire.Number, ops []config.Op) {
 		}
 		WriteCause(e, 19, op.Cause)
 		e.Uint(22, op.Through)
+		if op.AsOf != nil {
+			WriteNumber(e, 23, *op.AsOf)
+		}
 		e.End(mark)
 	}
 }
@@ -54,6 +57,9 @@ func ReadConfigOps(d *wire.Decoder, num protowire.Number) (ops []config.Op) {
 			op.IfRevision = new(ReadNumber(d, 18, math.MaxUint64))
 		}
 		op.Cause, op.Through = ReadCause(d, 19), d.Uint64(22)
+		if d.Count(23) > 0 {
+			op.AsOf = new(ReadNumber(d, 23, math.MaxUint64))
+		}
 		d.Finish("ConfigOp", outer)
 		ops = append(ops, op)
 	}

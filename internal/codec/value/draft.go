@@ -31,6 +31,7 @@ func WriteDraftChange(e *wire.Encoder, c draft.Change) {
 	WriteDraft(e, &c.Draft)
 	e.End(mark)
 	e.Uint(2, c.Discard)
+	e.Uint(3, c.Replaces)
 }
 
 // ReadDraftChange is the inverse of WriteDraftChange.
@@ -43,5 +44,6 @@ func ReadDraftChange(d *wire.Decoder) (c draft.Change) {
 	c.Draft = ReadDraft(d)
 	d.Finish("ConfigDraft", outer)
 	c.Discard = d.Uint64(2)
+	c.Replaces = d.Uint64(3)
 	return c
 }

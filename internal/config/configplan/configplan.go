@@ -90,6 +90,9 @@ type Step struct {
 	canaries      *apiv1.ConfigCanaries
 	// outdatedBeta is apiv1.ConfigStay.Outdated.
 	outdatedBeta bool
+	// asOf and attributes are those of apiv1.ConfigStep.
+	asOf       *uint64
+	attributes *config.Attributes
 }
 
 // Changes reports whether the step changes what is stored.

@@ -25,6 +25,10 @@ func (s *Step) Describe(t Translator) apiv1.ConfigStep {
 	}
 	out.MD5, out.Listeners, out.Stays = s.MD5, s.listeners, s.Stays()
 	out.Canaries = s.canaries
+	out.AsOf = s.asOf
+	if s.attributes != nil {
+		out.Attributes = new(t.Version(&config.Version{Value: config.Value{Attributes: *s.attributes}}).ConfigAttributes)
+	}
 	if s.Gray.Name != "" {
 		out.Gray = new(apiv1.ConfigGray(s.Gray))
 	}

@@ -1,6 +1,8 @@
 package configplan
 
 import (
+	"cmp"
+
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry"
@@ -11,7 +13,7 @@ var errEncrypted = &apiv1.Error{Code: apiv1.CodeInvalid, Field: "dataId",
 
 // translate gives the step its operations, if they are valid and their conditions hold.
 func (s *Step) translate(c Change) (err error) {
-	op := config.Op{Action: config.Put, Key: s.Key, IfRevision: c.IfRevision}
+	op := config.Op{Action: config.Put, Key: s.Key, IfRevision: c.IfRevision, AsOf: c.AsOf}
 	if c.Gray != nil {
 		if op.Gray = config.Gray(*c.Gray); op.Gray.Name == "" { // or it would reach all clients
 			return registry.Invalid("gray.name", "", "must not be empty")
@@ -46,7 +48,33 @@ func (s *Step) translate(c Change) (err error) {
 		return err
 	}
 	s.Ops, s.MD5 = append([]config.Op{op}, more...), config.MD5(op.Content)
-	return op.Refusal(s.before)
+	if restsOnAllContents(&op) {
+		s.asOf = new(c.Stored.LastChange())
+	}
+	s.attributes = changedAttributes(&op, s.before)
+	return cmp.Or(op.Refusal(s.before), op.CheckAsOf(c.Stored))
+}
+
+// restsOnAllContents is true for a gray text, whose promotion would undo a formal change that its author has not
+// seen, and for a deletion that ends all gray contents.
+func restsOnAllContents(op *config.Op) bool {
+	if op.Action == config.Put {
+		return op.Gray.Name != ""
+	}
+	return op.Gray.Name == ""
+}
+
+// changedAttributes are all that an operation leaves a formal content with. They are nil unless it changes one.
+func changedAttributes(op *config.Op, c *config.Config) *config.Attributes {
+	present := c.Content("")
+	if op.Action != config.Put || op.Gray.Name != "" || present == nil {
+		return nil
+	}
+	next := op.Stores(c).Attributes
+	if next == present.Attributes {
+		return nil
+	}
+	return &next
 }
 
 // pin makes an operation fail if its content changes between the plan and the commit, for a decision that rests on that content.
@@ -65,7 +93,7 @@ func (s *Step) pin(op *config.Op) {
 // checkFields refuses what an action needs and lacks, or would ignore.
 func checkFields(c apiv1.ConfigChange) error {
 	common := apiv1.ConfigChange{Action: c.Action, Namespace: c.Namespace, Group: c.Group, DataID: c.DataID,
-		Gray: c.Gray, Revision: c.Revision, IfRevision: c.IfRevision, From: c.From, SkipExisting: c.SkipExisting, Force: c.Force}
+		Gray: c.Gray, Revision: c.Revision, IfRevision: c.IfRevision, AsOf: c.AsOf, From: c.From, SkipExisting: c.SkipExisting, Force: c.Force}
 	switch action := c.Action; {
 	case action != apiv1.ConfigPublish && c != common:
 		return registry.Invalid("action", action, "takes no content or attributes")

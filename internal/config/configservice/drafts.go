@@ -59,6 +59,20 @@ func (v View) Draft(id uint64) (*config.Draft, error) {
 	return d, nil
 }
 
+// Decisions are those that the caller may see, the oldest first. One on several keys names only the first, so it is
+// only for its author and for who made it.
+func (v View) Decisions() (seen []*config.Decision) {
+	for _, d := range v.state.Decisions {
+		r := v.access.Reviewer(&d.Draft)
+		isDecider := d.By.User != "" && d.By.User == v.access.Name()
+		involved := v.access.who.Drafter == nil || r.IsAuthor || isDecider
+		if r.May.Sees(&d.Draft) && (involved || d.Keys == 1) {
+			seen = append(seen, d)
+		}
+	}
+	return seen
+}
+
 // Drafted reports whether a draft names a key.
 func (v View) Drafted(t Target) bool {
 	return slices.ContainsFunc(v.state.Drafts, func(d *config.Draft) bool { return d.Names(t.key) })
@@ -78,9 +92,10 @@ func (v View) Changes(d *config.Draft) [][]config.Op {
 func (w Writer) Drafts(k config.Key) bool { return w.access.rights().Drafts(k) }
 
 // Draft stores the operations of a write as a draft, unless its author has an equal one. They were planned on the confirmed view v.
-// It returns the stored draft once this node has applied it. Errors: those of Write, of draft.Validate and of draft.Room.
-func (w Writer) Draft(ctx context.Context, v View, write config.Write) (_ *config.Draft, result command.Result, err error) {
-	d := config.Draft{Author: write.Author.Clean(), Reason: config.CutReason(write.Reason), Ops: write.Ops}
+// replaces, unless 0, is a draft of the caller's that goes. It returns the stored draft once this node has applied it.
+// Errors: those of Write, of draft.Validate and of draft.Room, and for replaces ErrNoDraft and *draft.Refusal.
+func (w Writer) Draft(ctx context.Context, v View, write config.Write, replaces uint64) (_ *config.Draft, result command.Result, err error) {
+	d := config.Draft{Author: write.Author.Clean(), Reason: config.CutReason(write.Reason), Ops: config.WithoutAsOf(write.Ops)}
 	if caller := w.access.who.Drafter; caller != nil {
 		d.Owner = caller.Owner()
 	}
@@ -93,19 +108,67 @@ func (w Writer) Draft(ctx context.Context, v View, write config.Write) (_ *confi
 	if err := draft.Validate(&d); err != nil {
 		return nil, result, err
 	}
-	if equal := draft.FindIn(v.state, &d); equal != nil {
-		d.Ops = equal.Ops // so that Apply finds it too
-	} else if err := draft.Room(v.state.Drafts, &d); err != nil { // Apply decides, but a refused draft would fill the log too
+	change := draft.Change{Draft: d, Replaces: replaces}
+	equal := draft.FindIn(v.state, &d)
+	if err := w.checkReplaced(v, replaces, equal != nil); err != nil {
 		return nil, result, err
 	}
+	if equal != nil {
+		change.Draft.Ops = equal.Ops // so that Apply finds it too
+	} else if err := draft.Room(change.Others(v.state.Drafts), &d); err != nil { // Apply decides, but a refused draft would fill the log too
+		return nil, result, err
+	}
+	if v.state.Level < command.LevelDraftDecisions {
+		return w.storeThenDiscard(ctx, change)
+	}
+	return w.store(ctx, change)
+}
+
+// checkReplaced lets a repeated request name a draft that its first attempt has removed.
+func (w Writer) checkReplaced(v View, id uint64, repeated bool) error {
+	if id == 0 {
+		return nil
+	}
+	old := v.state.Drafts.Get(id)
+	if old == nil && repeated {
+		return nil
+	}
+	if old == nil {
+		return ErrNoDraft
+	}
+	r := w.access.Reviewer(old)
+	if r.IsAuthor || w.access.who.Drafter == nil {
+		return nil
+	}
+	if !r.May.Sees(old) {
+		return ErrNoDraft
+	}
+	return &draft.Refusal{Cause: draft.NoPermission, Message: draft.Title(old) + " is not yours, so you cannot replace it"}
+}
+
+func (w Writer) store(ctx context.Context, change draft.Change) (*config.Draft, command.Result, error) {
 	s := w.access.gate.service
-	result, err = s.inLane(ctx, w.access.gate.via, draft.Change{Draft: d}, write.Size())
+	result, err := s.inLane(ctx, w.access.gate.via, change, config.Write{Ops: change.Draft.Ops}.Size())
 	if err != nil {
-		return nil, result, err
+		return nil, result, unlessGone(err)
 	}
-	stored := draft.Find(s.replica.Configs().Drafts, &d)
+	stored := draft.Find(s.replica.Configs().Drafts, &change.Draft)
 	if stored == nil {
 		return nil, result, registry.ErrGuardFailed.Because("the draft was stored, but has been approved or discarded already")
+	}
+	return stored, result, nil
+}
+
+// storeThenDiscard replaces a draft in two steps, for a feature level that has no command for it. No failure loses a text.
+func (w Writer) storeThenDiscard(ctx context.Context, change draft.Change) (*config.Draft, command.Result, error) {
+	stored, result, err := w.store(ctx, draft.Change{Draft: change.Draft})
+	if err != nil || change.Replaces == 0 || change.Replaces == stored.ID {
+		return stored, result, err
+	}
+	discard := draft.Change{Discard: change.Replaces, Draft: config.Draft{Author: stored.Author, Reason: draft.Replacing(stored.ID)}}
+	_, err = w.access.gate.via.Propose(ctx, discard)
+	if err != nil && !errors.Is(unlessGone(err), ErrNoDraft) {
+		return nil, result, registry.ErrUncertain.Because(fmt.Sprintf("draft %d is stored, but draft %d may still wait: send the request again", stored.ID, change.Replaces))
 	}
 	return stored, result, nil
 }

@@ -1,5 +1,5 @@
 // Package draft has the rules for changes of configurations that wait for an approval: what a draft may hold,
-// when it is stale, and who may do what with it. It is pure. All in this file and in restore.go is a rule of Apply, limits and
+// when it is stale, and who may do what with it. It is pure. All in this file, in decision.go and in restore.go is a rule of Apply, limits and
 // weights included.
 package draft
 
@@ -34,16 +34,23 @@ type Change struct {
 	Draft config.Draft
 	// Discard is the id of a draft. If that is gone, the command is refused with ErrGone.
 	Discard uint64
+	// Replaces, unless 0, is the id of a draft that goes as Draft is stored. If that is gone, the command is refused
+	// with ErrGone, unless it is a repeat.
+	Replaces uint64
 }
 
 // CommandKind is command.KindConfigDraft.
 func (Change) CommandKind() command.Kind { return command.KindConfigDraft }
 
-// Extended is false: no field has been added.
-func (Change) Extended() bool { return false }
+// Extended reports whether the change replaces a draft.
+func (c Change) Extended() bool { return c.Replaces != 0 }
 
-// Level is command.LevelDiscards for a discarding that says who asks for it or why.
+// Level is command.LevelDiscards for a discarding that says who asks for it or why, and
+// command.LevelDraftDecisions for a replacement.
 func (c Change) Level() uint32 {
+	if c.Replaces != 0 {
+		return command.LevelDraftDecisions
+	}
 	explained := c.Draft.Author != registry.Origin{} || c.Draft.Reason != ""
 	if c.Discard != 0 && explained {
 		return command.LevelDiscards
@@ -87,7 +94,7 @@ func Validate(d *config.Draft) error {
 		case op.Key.Namespace != d.Namespace():
 			return registry.ErrInvalid.Because(fmt.Sprintf(
 				"a draft changes one namespace, but this one has %s and %s: make a draft for each", d.Namespace(), op.Key.Namespace))
-		case op.Action != config.Put && op.Action != config.Delete, op.IfRevision == nil:
+		case op.Action != config.Put && op.Action != config.Delete, op.IfRevision == nil, op.AsOf != nil:
 			return registry.ErrInvalid.Because("a draft holds only publishes and deletions, each bound to a revision")
 		}
 	}
@@ -180,6 +187,11 @@ func sameOp(a, b config.Op) bool {
 	sameRevision := *a.IfRevision == *b.IfRevision
 	b.IfRevision = a.IfRevision
 	return sameRevision && a == b
+}
+
+// Others are the drafts that stay beside that of a change.
+func (c Change) Others(all config.Drafts) config.Drafts {
+	return all.Without(func(d *config.Draft) bool { return d.ID == c.Replaces })
 }
 
 // Room refuses a draft beyond the limits of its author or of the cluster, with a registry.ErrTooManyInstances.

@@ -1,6 +1,10 @@
 package apiv1
 
-import "time"
+import (
+	"cmp"
+	"fmt"
+	"time"
+)
 
 // ConfigDraft is a change of configurations that waits for an approval, without its texts.
 type ConfigDraft struct {
@@ -11,7 +15,38 @@ type ConfigDraft struct {
 	Time      time.Time           `json:"time"`
 	Own       bool                `json:"own,omitempty" doc:"The caller is its author."`
 	Stale     bool                `json:"stale" doc:"One of its keys has changed since, so it can only be discarded."`
-	Changes   []ConfigDraftChange `json:"changes" doc:"One for each key."`
+	Changes   []ConfigDraftChange `json:"changes" doc:"One for each key. A decided draft has only the first."`
+
+	Decision *ConfigDraftDecision `json:"decision,omitempty" doc:"Absent while the draft waits."`
+}
+
+// The values of ConfigDraftDecision.Outcome.
+const (
+	DraftApproved  = "approved"
+	DraftDiscarded = "discarded"
+	DraftReplaced  = "replaced"
+)
+
+// ConfigDraftDecision is what became of a draft.
+type ConfigDraftDecision struct {
+	Outcome   string    `json:"outcome" enum:"approved,discarded,replaced"`
+	By        Origin    `json:"by"`
+	Reason    string    `json:"reason,omitempty"`
+	Time      time.Time `json:"time"`
+	Successor uint64    `json:"successor,omitempty" doc:"The id of the draft that has replaced it."`
+	Keys      int       `json:"keys" doc:"The number of configurations that the draft named."`
+}
+
+// Text continues a sentence that begins with the draft.
+func (d ConfigDraftDecision) Text() string {
+	if d.Outcome == DraftReplaced {
+		return fmt.Sprint("was replaced by draft ", d.Successor)
+	}
+	text := fmt.Sprintf("was %s by %s", d.Outcome, cmp.Or(d.By.User, d.By.Address, "someone"))
+	if d.Reason == "" {
+		return text
+	}
+	return fmt.Sprintf("%s: %q", text, d.Reason)
 }
 
 // ConfigDraftChange is what a draft does to one key.
@@ -20,6 +55,7 @@ type ConfigDraftChange struct {
 	Action string      `json:"action" enum:"publish,delete,promote,rollback,clone"`
 	Gray   *ConfigGray `json:"gray,omitempty" doc:"The gray content that is published, deleted or promoted."`
 	Stale  string      `json:"stale,omitempty" doc:"Why the change no longer applies; absent while it is ready."`
+	Base   uint64      `json:"base,omitempty" doc:"The revision that its author meant to replace; absent if there was none, or after a restore has changed it."`
 }
 
 // ConfigDraftResult is the response to a new draft.

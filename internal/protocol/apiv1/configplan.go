@@ -104,6 +104,9 @@ type ConfigStep struct {
 	Replaces *ConfigVersion `json:"replaces,omitempty" doc:"The present version; absent if there is none, or if the caller may not read it."`
 	Hidden   bool           `json:"hidden,omitempty" doc:"The caller may change the configuration but not read it, so the step says nothing about what is stored."`
 
+	AsOf       *uint64           `json:"asOf,omitempty" doc:"For a step that rests on more than the content which it replaces: a gray publish, or the deletion of a configuration. Pass it with the change."`
+	Attributes *ConfigAttributes `json:"attributes,omitempty" doc:"All that the new formal version has, if they differ from those of the one that it replaces."`
+
 	Listeners *ConfigReach    `json:"listeners,omitempty" doc:"Counted in a plan only."`
 	Canaries  *ConfigCanaries `json:"canaries,omitempty" doc:"In a plan only: of a promotion, or of another change that gives the text of the beta to more clients."`
 	Stays     []ConfigStay    `json:"stays,omitempty" doc:"Gray contents whose clients do not get the change."`

@@ -102,6 +102,7 @@ type ConfigChange struct {
 	Gray       *ConfigGray `json:"gray,omitempty" doc:"The gray content to publish, delete or promote. Only a publish needs its rule."`
 	Revision   uint64      `json:"revision,omitempty" doc:"For rollback the version to publish again; by default the last formal content that differs. For promote the revision that the gray content must have."`
 	IfRevision *uint64     `json:"ifRevision,omitempty" doc:"The revision that the content to be replaced or deleted must have; 0 means that it must not exist."`
+	AsOf       *uint64     `json:"asOf,omitempty" doc:"A revision after which no content of the configuration, formal or gray, may have changed. Take it from the step of the plan."`
 
 	From         *ConfigSource `json:"from,omitempty" doc:"For clone."`
 	SkipExisting bool          `json:"skipExisting,omitempty" doc:"For publish and clone: leave a content that exists as it is."`

@@ -225,6 +225,10 @@ const LevelKeptDrafts = 27
 // LevelNamespaceAccess is the feature level from which the access that names only one namespace ends with it.
 const LevelNamespaceAccess = 27
 
+// LevelDraftDecisions is the feature level from which the state keeps what became of a draft, a draft can replace
+// another, and Apply checks that a write rests on all contents of a key.
+const LevelDraftDecisions = 28
+
 // LevelEncryptedPeers is the feature level from which no member runs 1.4.0, so that nodes refuse its handshake.
 // It changes no rule of Apply.
 const LevelEncryptedPeers = 28

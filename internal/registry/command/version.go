@@ -57,6 +57,9 @@ func Version(c Command) uint64 {
 	case QuotaSet:
 		newer = c.Quota.ConfigBytes != 0
 	case Evolving:
+		if c.CommandKind() == KindConfigWrite && c.Level() >= LevelDraftDecisions {
+			return 4
+		}
 		if c.CommandKind() == KindConfigWrite && c.Level() >= LevelDrafts {
 			return 3
 		}

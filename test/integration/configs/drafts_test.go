@@ -142,7 +142,7 @@ func approvedDraft(m team) {
 	woken().has(200, "a.yaml")
 	m.reader.holds("a.yaml", "pool: 2")
 	m.lead.hasDrafts()
-	m.peer.approve(id).has(404, "may have been approved")
+	m.peer.approve(id).has(404, "was approved by lead")
 	reason := "draft " + id + " by dev: larger pool; approved: fine"
 	m.reader.native("GET", "/config/history"+m.reader.nativeKey("a.yaml"), "").shows("items.0.revision", revision, "items.0.author.user", "lead", "items.0.reason", reason)
 

@@ -84,7 +84,7 @@ func (s session) approve(ctx context.Context, r apiv1.ConfigDraftReview) error {
 	err := s.API.Do(ctx, api.Request{Method: http.MethodPost, Path: api.Path("configs", "draft", "approve"),
 		Query: api.Query("id", fmt.Sprint(r.ID), "reason", s.Reason())}, &result)
 	if err != nil {
-		return draftError(r.ID, err)
+		return s.draftError(ctx, r.ID, err)
 	}
 	revision := ""
 	if len(result.Revisions) == 1 && result.Revisions[0] != 0 {

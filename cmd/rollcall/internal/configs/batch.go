@@ -108,6 +108,7 @@ func (b *batch) nameOf(e entry) string {
 
 // due are the entries that change something, each bound to the revisions that the plan has shown.
 func (b *batch) due() (due []entry) {
+	changed := map[apiv1.ConfigKey]bool{}
 	for i, e := range b.entries {
 		if e.at = i; !e.step.Changes() {
 			continue
@@ -115,6 +116,10 @@ func (b *batch) due() (due []entry) {
 		if !e.step.Hidden {
 			e.change.SkipExisting, e.change.IfRevision = false, revisionOf(e.step.Replaces)
 		}
+		if !changed[e.step.ConfigKey] { // or an earlier log entry of this batch would count as a change
+			e.change.AsOf = e.step.AsOf
+		}
+		changed[e.step.ConfigKey] = true
 		if from := e.change.From; from != nil && e.step.Source != nil {
 			e.change.From = &apiv1.ConfigSource{Namespace: from.Namespace, Group: from.Group, DataID: from.DataID, Revision: e.step.Source.Revision}
 		}

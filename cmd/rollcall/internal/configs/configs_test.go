@@ -208,6 +208,15 @@ func TestEdit_PublishesTheDraftOrKeepsIt(t *testing.T) {
 	s.write("saved", "")
 	keeps(job.Wait(), "[4]\n")
 	s.serves(group, "a.json", "[5]")
+
+	s.set("a.json --gray-tag blue", "[6]")
+	editor(`echo '[7]' >"$2"; touch "$TMPDIR/gray-open"; until [ -e "$TMPDIR/gray-saved" ]; do sleep 0.02; done`)
+	job = s.Start("configs edit a.json tag_blue")
+	wait.Until(s.T, "the editor", func() bool { _, err := os.Stat(filepath.Join(s.Dir, "gray-open")); return err == nil })
+	s.set("a.json", "[5, 8]")
+	s.write("gray-saved", "")
+	keeps(job.Wait(), "[7]\n")
+	s.prints("configs get a.json --gray tag_blue", 0, "[6]")
 	if left, _ := filepath.Glob(filepath.Join(s.Dir, "rollcall-*")); len(left) > 0 {
 		s.T.Errorf("drafts are left: %q", left)
 	}

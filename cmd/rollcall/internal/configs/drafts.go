@@ -46,9 +46,10 @@ func completeDrafts(ctx context.Context, plain *cli.Session, _ []string, _ strin
 func newDrafts() *cobra.Command {
 	cmd := cli.List(&cobra.Command{
 		Use: "drafts [ID [NAME]]", Short: "List the changes that wait for an approval, or show one",
-		Long: "List the drafts that you may read. With ID, show what approving that one would do now, and its diff.\n" +
+		Long: "List the drafts that you may read. With ID, show what approving that one would do now, and its diff,\n" +
+			"or who has approved or discarded it, and why.\n" +
 			"A draft is stale once one of its configurations has changed, formal or gray.\n" +
-			"With NAME too, print the drafted text of that configuration, without masks, so that you can edit it and draft it again.",
+			"With NAME too, print the drafted text of that configuration, without masks, so that you can edit it and draft it again with --replaces ID.",
 		Example: "  rollcall configs drafts -n prod\n  rollcall configs drafts 412\n  rollcall configs drafts 412 orders.yaml > orders.yaml",
 	})
 	all := cmd.Flags().BoolP("all-namespaces", "A", false, "list all namespaces")
@@ -126,6 +127,7 @@ func (s session) listDrafts(ctx context.Context) error {
 	if others := len(all) - len(listed); others > 0 {
 		defer s.Note("Not listed: %s of other namespaces or groups. rollcall configs drafts -A lists all.", output.Count(others, "draft"))
 	}
+	defer s.noteDecided(ctx)
 	where := "any namespace"
 	if s.namespace != "" {
 		where = "namespace " + s.namespace
@@ -182,7 +184,7 @@ func (s session) review(ctx context.Context, typed string) (r apiv1.ConfigDraftR
 	err = s.API.Do(ctx, api.Request{Path: api.Path("configs", "draft"), Query: api.Query("id", fmt.Sprint(id)), Hold: countTime}, &r)
 	switch {
 	case err != nil:
-		return r, draftError(id, err)
+		return r, s.draftError(ctx, id, err)
 	case len(r.Steps) != len(r.Changes) || len(r.Texts) != len(r.Changes):
 		return r, errors.New("the node's review does not have a step and a text for each change")
 	}
@@ -195,11 +197,16 @@ func (s session) review(ctx context.Context, typed string) (r apiv1.ConfigDraftR
 
 // draftError words the failure of a request about one draft. One that is gone may have been published, also by an
 // earlier run of the same command.
-func draftError(id uint64, err error) error {
+func (s session) draftError(ctx context.Context, id uint64, err error) error {
 	history := fmt.Sprintf("If it was published, rollcall configs changes -A lists versions whose reason begins with \"draft %d by\". "+
 		"If it still waits, rollcall configs drafts -A lists it", id)
 	switch {
 	case api.IsNotFound(err):
+		for _, d := range s.decided(ctx) {
+			if d.ID == id {
+				return cli.Exitf(cli.ExitNotFound, "draft %s", decidedText(d))
+			}
+		}
 		return cli.Exitf(cli.ExitNotFound, "there is no draft %d that you may see: it may have been approved or discarded already.\n%s", id, history)
 	case errors.Is(err, api.ErrOutcomeUnknown):
 		return fmt.Errorf("%w\n%s", err, history)
@@ -241,7 +248,7 @@ func newDiscard() *cobra.Command {
 		}
 		result, err := s.Write(ctx, api.Request{Method: http.MethodDelete, Path: api.Path("configs", "draft"), Query: api.Query("id", fmt.Sprint(id))})
 		if err != nil {
-			return draftError(id, err)
+			return s.draftError(ctx, id, err)
 		}
 		return s.Done(result, "Discarded %s.", what)
 	})

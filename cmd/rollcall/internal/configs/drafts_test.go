@@ -134,7 +134,7 @@ func TestDraft_EachChangeWaitsForItsApproval(t *testing.T) {
 			if got := s.Exec("configs get -n prod " + c.read).Stdout; !strings.HasPrefix(got, c.want) || (got == "") != (c.want == "") {
 				t.Errorf("after %s, %s has %q", line, c.read, got)
 			}
-			s.lacks(s.prints("configs approve "+id+" --yes"+asBob, cli.ExitNotFound, "configs changes -A"), "othing was")
+			s.lacks(s.prints("configs approve "+id+" --yes"+asBob, cli.ExitNotFound, "was approved by bob"), "othing was")
 			s.prints("configs changes -A", 0, "draft "+id+" by ann")
 		}
 	})
@@ -164,7 +164,7 @@ func TestDraft_IsShownAndRefusedOnceStale(t *testing.T) {
 		s.prints("configs discard --yes "+id+asAnn, cli.ExitDenied, "rda")
 		s.prints("configs discard "+id, cli.ExitFailure, "Discard draft "+id+" by bob: set a.yaml", "not confirmed")
 		s.prints("configs discard --reason late "+id+asBob, 0, "Discarded draft "+id+" by bob")
-		s.prints("configs discard "+id+asBob, cli.ExitNotFound, "approved or discarded")
+		s.prints("configs discard "+id+asBob, cli.ExitNotFound, "was discarded by bob")
 
 		s.write("broken", "a: [\n")
 		s.Fails("configs set a.yaml -f $DIR/broken -n prod --draft"+asAnn, cli.ExitUsage, "--force")

@@ -37,7 +37,11 @@ func changesText(d apiv1.ConfigDraft) string {
 	for _, c := range d.Changes[:min(len(d.Changes), most)] {
 		parts = append(parts, changeText(c))
 	}
-	if more := len(d.Changes) - most; more > 0 {
+	more := len(d.Changes) - most
+	if d.Decision != nil {
+		more = d.Decision.Keys - len(d.Changes)
+	}
+	if more > 0 {
 		parts = append(parts, fmt.Sprintf("and %d more", more))
 	}
 	return strings.Join(parts, ", ")
@@ -136,15 +140,8 @@ func contentFacts(step apiv1.ConfigStep, texts apiv1.ConfigDraftTexts) (facts []
 	if texts.Old != nil {
 		before = *texts.Old
 	}
-	for _, a := range []struct{ name, before, after string }{
-		{"type", before.Type, after.Type}, {"app", before.AppName, after.AppName}, {"description", before.Description, after.Description},
-		{"tags", before.Tags, after.Tags}, {"use", before.Use, after.Use}, {"effect", before.Effect, after.Effect}, {"schema", before.Schema, after.Schema},
-	} {
-		notInherited := step.Gray != nil && before.Gray == nil && a.after == "" // the formal content keeps it
-		if a.before != a.after && !notInherited {
-			facts = append(facts, fmt.Sprintf("%s: %q becomes %q", a.name, a.before, a.after))
-		}
-	}
+	newGray := step.Gray != nil && before.Gray == nil // the formal content keeps its attributes
+	facts = attributeChanges(before.ConfigAttributes, *after, newGray)
 	if texts.Old != nil && texts.OldEncryptedDataKey != texts.NewEncryptedDataKey {
 		facts = append(facts, "the encrypted data key changes")
 	}

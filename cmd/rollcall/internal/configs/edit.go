@@ -31,6 +31,10 @@ func newEdit() *cobra.Command {
 	addShowSecrets(cmd)
 	addWait(cmd)
 	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, _ []string) error {
+		asOf, err := s.asOfGray(ctx, k, *gray)
+		if err != nil {
+			return err
+		}
 		before, err := s.get(ctx, k, "gray", *gray)
 		switch {
 		case err != nil:
@@ -47,7 +51,7 @@ func newEdit() *cobra.Command {
 			return err
 		}
 		o := &single{session: s, change: change(apiv1.ConfigPublish, k)}
-		result, err := o.editFile(ctx, before, path)
+		result, err := o.editFile(ctx, before, asOf, path)
 		if text, _ := os.ReadFile(path); err != nil && string(text) != before.Content {
 			return fmt.Errorf("%w\nYour text is in %s", err, path)
 		}
@@ -56,6 +60,18 @@ func newEdit() *cobra.Command {
 		}
 		return o.published(ctx, before.Version.Gray, result, "Published")
 	})
+}
+
+// asOfGray is the newest revision of a configuration, on which the edit of a gray content rests. Without one it is 0.
+func (s session) asOfGray(ctx context.Context, k apiv1.ConfigKey, gray string) (uint64, error) {
+	if gray == "" {
+		return 0, nil
+	}
+	newest, err := api.First[apiv1.ConfigVersion](ctx, s.API, api.Path("config", "history"), query(k), 1)
+	if len(newest) == 0 {
+		return 0, err
+	}
+	return newest[0].Revision, nil
 }
 
 // scratchFile writes a content to a file that only the user can read. Its name ends as the dataId, for the editor's sake.
@@ -69,7 +85,7 @@ func scratchFile(c apiv1.Config) (path string, err error) {
 	return f.Name(), errors.Join(err, f.Close())
 }
 
-func (o *single) editFile(ctx context.Context, before apiv1.Config, path string) (result apiv1.ConfigResult, err error) {
+func (o *single) editFile(ctx context.Context, before apiv1.Config, asOf uint64, path string) (result apiv1.ConfigResult, err error) {
 	s, k, c := o.session, before.ConfigKey, &o.change
 	c.Gray, c.IfRevision = before.Version.Gray, &before.Version.Revision
 	for {
@@ -81,6 +97,10 @@ func (o *single) editFile(ctx context.Context, before apiv1.Config, path string)
 		}
 		if err := o.plan(ctx); err != nil {
 			return result, err
+		}
+		if step := o.step(); step.Error == nil && step.AsOf != nil && *step.AsOf > asOf {
+			return result, cli.Exitf(cli.ExitFailure, "someone else has changed another content of %s while you were editing, so nothing was published.\n"+
+				"rollcall configs history %[1]s shows their change", name(k))
 		}
 		err = o.check(ctx)
 		if err == nil {

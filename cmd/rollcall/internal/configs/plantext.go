@@ -30,7 +30,7 @@ func namespacesText(targets []apiv1.ConfigTarget) string {
 	return cli.SomeOf(names, len(names), ", ")
 }
 
-// effectText says which revision a step replaces and how many listeners it reaches. It may be empty.
+// effectText says which revision a step replaces, which attributes it changes and how many listeners it reaches. It may be empty.
 func effectText(step apiv1.ConfigStep) string {
 	var parts []string
 	if v := step.Replaces; v != nil && step.Changes() {
@@ -43,10 +43,27 @@ func effectText(step apiv1.ConfigStep) string {
 			parts[0] += fmt.Sprintf(" (%.80q)", v.Reason)
 		}
 	}
+	if step.Attributes != nil && step.Replaces != nil && step.Changes() {
+		parts = append(parts, attributeChanges(step.Replaces.ConfigAttributes, *step.Attributes, false)...)
+	}
 	if l := step.Listeners; l != nil && (l.Total > 0 || step.Gray != nil) {
 		parts = append(parts, fmt.Sprintf("reaches %d of %s", l.Reached, output.Count(l.Total, "listener")))
 	}
 	return strings.Join(parts, "; ")
+}
+
+// attributeChanges words the attributes that differ. With onlyGiven, one that becomes empty does not count.
+func attributeChanges(before, after apiv1.ConfigAttributes, onlyGiven bool) (changes []string) {
+	for _, a := range []struct{ name, before, after string }{
+		{"type", before.Type, after.Type}, {"app", before.AppName, after.AppName}, {"description", before.Description, after.Description},
+		{"tags", before.Tags, after.Tags}, {"use", before.Use, after.Use}, {"effect", before.Effect, after.Effect}, {"schema", before.Schema, after.Schema},
+	} {
+		if a.before == a.after || onlyGiven && a.after == "" {
+			continue
+		}
+		changes = append(changes, fmt.Sprintf("%s: %q becomes %q", a.name, a.before, a.after))
+	}
+	return changes
 }
 
 // noteStep tells what keeps a step from listeners, and its warnings. subject goes before each line, unless it is empty.

@@ -1,6 +1,7 @@
 package configs
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,12 +19,26 @@ import (
 
 func addDraft(cmd *cobra.Command) {
 	cmd.Flags().Bool("draft", false, "publish nothing yet: store the change as a draft for rollcall configs approve")
+	cmd.Flags().Uint64("replaces", 0, "with --draft: withdraw your draft of this `id`, which the new one corrects")
+}
+
+// replaced is the id of --replaces, or empty.
+func (s session) replaced() string {
+	flag := s.Cmd.Flags().Lookup("replaces")
+	if flag == nil || !flag.Changed {
+		return ""
+	}
+	return flag.Value.String()
 }
 
 // checkDraftFlags refuses the flags that would have to take effect at once.
 func (s session) checkDraftFlags() error {
 	_, waits := s.Wait()
 	switch {
+	case s.replaced() == "0":
+		return cli.Usagef("--replaces 0: must be the number of a draft, as rollcall configs drafts lists it")
+	case s.replaced() != "" && !s.given("draft"):
+		return cli.Usagef("--replaces needs --draft; nothing was published")
 	case !s.given("draft"):
 	case waits:
 		return cli.Usagef("--draft and --wait do not go together: a draft reaches no listener. Pass --wait to rollcall configs approve")
@@ -67,7 +82,7 @@ type proposal struct {
 // propose stores changes as one draft.
 func (s session) propose(ctx context.Context, changes ...apiv1.ConfigChange) (p proposal, err error) {
 	err = s.API.Do(ctx, api.Request{Method: http.MethodPost, Path: api.Path("configs", "drafts"),
-		Query: api.Query("reason", s.Reason()), Body: s.request(changes)}, &p.ConfigDraftResult)
+		Query: api.Query("reason", s.Reason(), "replaces", s.replaced()), Body: s.request(changes)}, &p.ConfigDraftResult)
 	if errors.Is(err, api.ErrOutcomeUnknown) {
 		return p, fmt.Errorf("%w\nNothing was published, but the draft may be stored. Run the command again: it makes no second draft", err)
 	}
@@ -75,8 +90,11 @@ func (s session) propose(ctx context.Context, changes ...apiv1.ConfigChange) (p 
 }
 
 // proposed reports a proposal, and says what to do next.
-func (s session) proposed(p proposal, namespace string) error {
+func (s session) proposed(ctx context.Context, p proposal, namespace string) error {
 	d := p.Draft
+	if d == nil && s.replaced() != "" {
+		return cli.Exitf(cli.ExitFailure, "nothing would change in namespace %s, so no draft replaces draft %s: discard it instead", namespace, s.replaced())
+	}
 	if d == nil {
 		return s.Done(p, "No draft was made: nothing would change in namespace %s.", namespace)
 	}
@@ -87,7 +105,29 @@ func (s session) proposed(p proposal, namespace string) error {
 	err := s.Done(p, "Draft %d %s for approval: %s in namespace %s.", d.ID, state, changesText(*d), d.Namespace)
 	s.Note("NOTHING is published yet. To review and publish it, an approver runs: rollcall configs approve %d -n %s --wait", d.ID, d.Namespace)
 	s.Note("To take it back: rollcall configs discard %d -n %s", d.ID, d.Namespace)
-	return err
+	return cmp.Or(err, s.checkRivals(ctx, *d))
+}
+
+// checkRivals warns of the caller's other drafts for the configurations of a new one, since only one of them can be
+// published. It fails if the draft of --replaces still waits, as it does with a node that ignores the parameter.
+func (s session) checkRivals(ctx context.Context, made apiv1.ConfigDraft) error {
+	all, _ := s.drafts(ctx) // the draft is stored, whether or not this succeeds
+	keys := map[apiv1.ConfigKey]bool{}
+	for _, c := range made.Changes {
+		keys[c.ConfigKey] = true
+	}
+	for _, d := range all {
+		shares := slices.ContainsFunc(d.Changes, func(c apiv1.ConfigDraftChange) bool { return keys[c.ConfigKey] })
+		switch {
+		case d.ID == made.ID:
+		case fmt.Sprint(d.ID) == s.replaced():
+			return cli.Exitf(cli.ExitFailure, "draft %d still waits too. To withdraw it: rollcall configs discard %[1]d -n %s", d.ID, d.Namespace)
+		case d.Own && shares && !d.Stale:
+			s.Note("Warning: your draft %d (%s) still waits too, and approving one makes the other stale. "+
+				"To withdraw it: rollcall configs discard %[1]d -n %[3]s, or next time --replaces", d.ID, changesText(d), d.Namespace)
+		}
+	}
+	return nil
 }
 
 // reportDraft is the end of a single change with --draft.
@@ -95,7 +135,7 @@ func (o *single) reportDraft(ctx context.Context) error {
 	o.tell()
 	o.noteMistakes(ctx, query(keyOf(o.change)))
 	o.noteOtherGroups(ctx, o.proposal.Steps)
-	return o.proposed(o.proposal, o.change.Namespace)
+	return o.proposed(ctx, o.proposal, o.change.Namespace)
 }
 
 // proposeAll is the end of a batch with --draft. It asks nothing, because the approver is asked.
@@ -107,5 +147,5 @@ func (b *batch) proposeAll(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	return b.proposed(p, namespacesText(b.planned.Namespaces))
+	return b.proposed(ctx, p, namespacesText(b.planned.Namespaces))
 }

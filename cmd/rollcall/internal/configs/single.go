@@ -74,8 +74,18 @@ func (o *single) rehearse() error {
 	return o.Done(o.planned, "Planned: %s %s%s. Nothing was changed.", name(step.ConfigKey), step.Outcome, source)
 }
 
+// pin binds the change to the other contents that its plan rests on, and to the revision that the user was shown.
+func (o *single) pin() {
+	step := o.step()
+	o.change.AsOf = step.AsOf
+	if o.told && o.change.IfRevision == nil && !step.Hidden && step.Error == nil {
+		o.change.IfRevision = revisionOf(step.Replaces)
+	}
+}
+
 // run commits the change. The result has what the node did, and the listeners that the plan counted.
 func (o *single) run(ctx context.Context) (_ apiv1.ConfigResult, err error) {
+	o.pin()
 	if o.given("draft") {
 		o.proposal, err = o.propose(ctx, o.change)
 		return apiv1.ConfigResult{}, err

@@ -81,7 +81,8 @@ test('two editors conflict, a login expires, and no text is lost', async ({ ui, 
   await expect(ui.dialog).toContainText('lin published revision');
   await expect(ui.diff).toHaveText(['a=1', 'b=1 lin', 'a=1 admin', 'b=1']);
   expect(await contentOf(cluster, key)).toBe('a=1\nb=1 lin\n');
-  await ui.button('Take theirs').click();
+  await ui.cancel();
+  await ui.button('Discard').click();
   await expect(ui.editor).toContainText('b=1 lin');
   await expect(ui.panel('Your earlier text')).toContainText('a=1 admin');
   await ui.button('Back into the editor').click();
@@ -95,6 +96,7 @@ test('two editors conflict, a login expires, and no text is lost', async ({ ui, 
   await ui.logIn(cluster.admin);
   await ui.button('Review and publish').click();
   await expect(ui.dialog.locator('[type=submit]')).toHaveText(/^Publish over revision \d+$/);
+  await ui.consent('I have seen the other change. Go on with mine.');
   await ui.confirm();
   expect(await contentOf(cluster, key)).toBe('a=1 admin\nb=1\n');
   await ui.button('Diff', ui.row('lin', ui.panel('History'))).click();

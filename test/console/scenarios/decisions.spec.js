@@ -27,7 +27,7 @@ test('Enter after an objection approves nothing, and the discard gets the object
   await ui.open(at('/configs', { namespace: key.namespace, draft: id }));
   await expect(ui.submitButton).toBeEnabled();
   const submissions = await countSubmissions(page);
-  await ui.field('Reason').fill('No: far too large');
+  await page.keyboard.type('No: far too large');
   await page.keyboard.press('Enter');
   expect(await submissions()).toBe(0);
 
@@ -90,7 +90,7 @@ test('Enter publishes only from the reason, and not for an input method or over 
 
   await cluster.publish({ ...key, content: 'size: 2\n' });
   await ui.openDialog('Review and publish');
-  await expect(ui.button('Take theirs')).toBeVisible();
+  await expect(ui.button('Merge', ui.dialog)).toBeVisible();
   await reason.fill('theirs is right');
   await pressEnter('conflict', reason);
   expect(submitted).toEqual(['reason']);

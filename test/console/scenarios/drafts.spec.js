@@ -61,7 +61,7 @@ const en = {
   review: 'Review',
   own: 'This is your own draft, so another person must approve it.',
   reach: 'Listeners that get this change: 1 of 1.',
-  gone: 'has been approved or discarded',
+  gone: 'approved draft',
   stale: 'after this draft was made.',
   ended: 'Gray content beta was deleted after the draft was made.',
   rule: 'This replaces the present rule: Addresses 127.0.0.21',
@@ -80,7 +80,7 @@ const zh = {
   review: '审阅',
   own: '这是您自己的草稿，必须由他人批准。',
   reach: '1 个监听者中有 1 个将收到此变更。',
-  gone: '已被批准或废弃',
+  gone: '批准了草稿',
   stale: '此草稿保存之后，admin 发布了版本',
   ended: '灰度内容 beta 已被删除',
   rule: '将替换当前规则：IP 为 127.0.0.21',
@@ -231,7 +231,7 @@ test(
 );
 
 test(
-  'who may write only some keys drafts a batch, and an approval whose response is lost points to the history',
+  'who may write only some keys drafts a batch, and an approval whose response is lost is found',
   daily,
   async ({ ui, page, visit, cluster }) => {
     const namespace = 'batch';
@@ -260,10 +260,14 @@ test(
     await ui.shoot('draft-batch');
     await page.route('**/approve?*', (route) => route.abort(), { times: 1 });
     await ui.submit();
-    await expect(ui.dialog).toContainText('The approval may have taken effect');
+    await expect(ui.dialog).toContainText('It may have been stored');
     await page.route('**/approve?*', (route) => route.fetch().then(() => route.abort()));
     await ui.submit();
-    await expect(ui.dialog).toContainText('has been approved or discarded');
+    await expect.poll(() => draftsIn(cluster, namespace)).toEqual([]);
+    await ui.submitButton.click();
+    await expect(ui.result).toContainText('the change was stored');
+    await ui.open(`/configs?namespace=${namespace}&draft=${id}`);
+    await expect(ui.dialog).toContainText(`admin approved draft ${id}.`);
     await ui.link('Changes of configurations').click();
     await expect(ui.row(`draft ${id} by cy`)).toHaveText([/2 changes in one write/]);
     await ui.menu('Audit log').click();

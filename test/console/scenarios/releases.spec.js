@@ -16,7 +16,7 @@ const en = {
   resume: 'Back into the editor',
   stale: 'This draft is stale',
   forbidden: 'You may not approve',
-  fromStale: 'Your text comes from a stale draft',
+  fromStale: 'Your text does not include that change.',
   audience: 'Publish to',
   addresses: 'IP addresses',
   strip: 'Gray release beta',
@@ -300,6 +300,7 @@ test('an own draft goes back into the editor, and a stale one overwrites nothing
   await ann.field('Publish to').selectOption('addresses');
   await ann.field('IP addresses').fill('127.0.0.99');
   await expect(ann.plan).toContainText('This rule reaches no listener');
+  await ann.consent('I have seen the other change. Go on with mine.');
   await ann.confirm({ Reason: 'a share' });
   await ann.result.getByRole('link').click();
   await expect(ann.dialog).toContainText('This is your own draft');
@@ -307,7 +308,7 @@ test('an own draft goes back into the editor, and a stale one overwrites nothing
   await ann.openDialog(en.propose);
   await expect(ann.field('IP addresses')).toHaveValue('127.0.0.99');
   await expect(ann.diff).toHaveText(['size: 1', 'queue: 2', 'size: 10', 'queue: 1']);
-  await expect(ann.button('Take theirs')).toHaveCount(0);
+  await expect(ann.button('Merge')).toHaveCount(0);
   await ann.page.keyboard.press('Escape');
   await ann.shoot('resumed-share');
   await ann.page.close();

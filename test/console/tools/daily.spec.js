@@ -173,6 +173,7 @@ test('selected configurations are cloned over what the user ticks, and deleted',
   await expect(ui.diff).toHaveText(['fixed by hand', 'dev']);
   await expect(ui.field('overwrite', ui.row('taken', ui.dialog))).not.toBeChecked();
   await ui.field('overwrite', ui.row('taken', ui.dialog)).check();
+  await ui.consent('I have seen the other change. Go on with mine.');
   await ui.confirm();
   await expect(ui.result).toContainText('DEFAULT_GROUP/kept: not overwritten');
   const contents = await Promise.all(['kept', 'new', 'taken'].map((dataId) => contentOf(cluster, prod(dataId))));

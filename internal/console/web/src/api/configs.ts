@@ -29,6 +29,12 @@ export async function readHistory(key: ConfigKey) {
   return (await bodyOf(api.GET('/config/history', options))).items;
 }
 
+/** The drafts that wait in a namespace, or in all, or else those that have been decided. No acknowledged write is missing. */
+export async function readDrafts(namespace: string, decided = false) {
+  const query = { namespace, decided, limit: maxRows, consistency: 'linearizable' as const };
+  return (await bodyOf(api.GET('/configs/drafts', { ...withQuery(query), signal: requestDeadline() }))).items;
+}
+
 /** The present version of a gray content, or for '' of the formal one. */
 export const versionOf = (summary: Schemas['ConfigSummary'] | undefined, gray: string) =>
   gray ? summary?.grays?.find((version) => version.gray?.name === gray) : summary?.formal;

@@ -1,9 +1,10 @@
 import { Button, Group } from '@mantine/core';
-import { createContext, use, useEffect, useMemo, useState } from 'react';
+import { createContext, use, useEffect, useMemo, useRef, useState } from 'react';
 import { t } from '../i18n';
 import { formatCount, revealControls } from '../i18n/format';
 import { Empty } from '../ui/layout';
-import { Loading } from '../ui/status';
+import { Loading, Notice } from '../ui/status';
+import { useRealCopies } from './copying';
 import { bom, compareLines, endNames, linesWithEnds, type Run } from './lines';
 import { masked, useSecrets, type Secrets, type Span } from './secrets';
 import { SecretsButton } from './SecretsButton';
@@ -133,6 +134,13 @@ export function Diff({ groups, before, after, beforeLabel, afterLabel }: Props) 
     report(revealed ? 0 : maskedLines);
     return () => report(0);
   }, [report, revealed, maskedLines]);
+  const isRevealed = (row: Row) => revealed && hidesChange(row);
+  const list = useRef<HTMLDivElement>(null);
+  const refused = useRealCopies(list, (i) => {
+    const row = rows?.[i];
+    if (!row || row.kind === 'gap' || i >= shown) return undefined;
+    return { text: row.text, masked: row.secrets !== undefined && !isRevealed(row) };
+  });
   if (!rows) return <Loading />;
   const count = (kind: Row['kind']) => formatCount(rows.filter((row) => row.kind === kind).length);
   return (
@@ -142,17 +150,24 @@ export function Diff({ groups, before, after, beforeLabel, afterLabel }: Props) 
         <span data-tone="good">{`+ ${afterLabel} (${count('added')})`}</span>
         {maskedLines > 0 && <SecretsButton size="compact-xs" revealed={revealed} onChange={setRevealed} />}
       </Group>
+      {refused && (
+        <Notice tone="bad">
+          {t(
+            'Nothing was copied, because the selection has a masked secret. “Show secrets” reveals those of changed lines.',
+          )}
+        </Notice>
+      )}
       {before === after ? (
         <Empty>{t('The contents are equal.')}</Empty>
       ) : (
-        <div className="lines" tabIndex={0}>
+        <div ref={list} className="lines" tabIndex={0}>
           {rows.slice(0, shown).map((row, i) => (
             <div key={i} data-kind={row.kind}>
               <span>{row.before}</span>
               <span>{row.after}</span>
               <span>{signs[row.kind]}</span>
               <code>
-                <Line {...(revealed && hidesChange(row) ? row : withMasks(row))} />
+                <Line {...(isRevealed(row) ? row : withMasks(row))} />
               </code>
             </div>
           ))}

@@ -1,4 +1,4 @@
-// Loaded on demand: nothing else may import this file, except for its types.
+// Loaded on demand: only scripts that are loaded so may import this file. Others may import its types.
 import { defaultKeymap, history, historyKeymap, indentWithTab } from '@codemirror/commands';
 import { StreamLanguage, syntaxHighlighting, type StreamParser } from '@codemirror/language';
 import { json } from '@codemirror/legacy-modes/mode/javascript';
@@ -12,9 +12,9 @@ import {
   EditorState,
   StateEffect,
   StateField,
+  Text,
   Transaction,
   type Extension,
-  type Text,
 } from '@codemirror/state';
 import {
   Decoration,
@@ -72,6 +72,22 @@ function masksOf(doc: Text, lines: Span[][]) {
     spans.map(([from, to]) => maskDecoration.range(doc.line(i + 1).from + from, doc.line(i + 1).from + to)),
   );
   return Decoration.set(ranges);
+}
+
+/** What shows a part of a text that cannot be edited. Its lines are numbered from first on. */
+export function excerpt(label: string, lines: string[], secrets: Span[][], first: number) {
+  const doc = Text.of(lines.length > 0 ? lines : ['']);
+  const extensions = [
+    EditorView.cspNonce.of(getNonce() ?? ''),
+    lineNumbers({ formatNumber: (n) => String(n + first - 1) }),
+    EditorView.lineWrapping,
+    visibleControls,
+    EditorView.decorations.of(masksOf(doc, secrets)),
+    EditorState.readOnly.of(true),
+    EditorView.editable.of(false),
+    EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
+  ];
+  return { doc, extensions };
 }
 
 const answered = StateEffect.define<Secrets | undefined>();

@@ -1,8 +1,9 @@
 import { Checkbox, Stack } from '@mantine/core';
 import { useSet } from '@mantine/hooks';
-import { useState, type ComponentProps } from 'react';
-import { ApiError, hasStatus } from '../api/client';
-import { useMayUseConfigs } from '../api/session';
+import { useRef, useState, type ComponentProps } from 'react';
+import { ApiError, hasStatus, type Schemas } from '../api/client';
+import { useCaller, useMayUseConfigs } from '../api/session';
+import type { Report } from '../change/announce';
 import { ChangeDialog } from '../change/ChangeDialog';
 import { stopsToTick, useStops, type Consent } from '../change/stops';
 import { MaskedLines } from '../editor/Diff';
@@ -13,8 +14,15 @@ import type { Entry, Plan, Planner } from './planner';
 import { PlanView } from './PlanView';
 import { reportOf, reportOfDraft } from './report';
 import { allowFor, copiesTooMuch, maxWriteMiB, overwriteOf } from './steps';
+import { findCommit, watchDrafts } from './stored';
 
-type Frame = Omit<ComponentProps<typeof ChangeDialog>, 'apply' | 'undo' | 'next' | 'report' | 'invalid'>;
+type Frame = Omit<ComponentProps<typeof ChangeDialog>, 'apply' | 'undo' | 'next' | 'report' | 'isStored' | 'reread'>;
+
+/** The draft that a change was saved as, or else the revision that its first entry has got. */
+export interface Done {
+  draft?: Schemas['ConfigDraft'];
+  revision?: number;
+}
 
 interface Props extends Frame {
   planner: Planner;
@@ -24,8 +32,10 @@ interface Props extends Frame {
   askToOverwrite?: boolean;
   /** After the plan has proved outdated. */
   onConflict?: () => Promise<unknown>;
-  /** After the change has been published, or saved as a draft. */
-  onDone?: (drafted: boolean) => unknown;
+  /** After the change has been published, or saved as a draft, also if the dialog has been closed. */
+  onDone?: (done: Done) => unknown;
+  /** The user's draft that a new one takes the place of. */
+  replaces?: number;
   /** The plan can be read, but not carried out. */
   blocked?: boolean;
 }
@@ -42,8 +52,14 @@ function consentOf({ errors, stops, questions, strictStops, entries }: Plan): Co
   };
 }
 
+const isLeftOut = ({ outcome }: Entry) => outcome === 'refused' || outcome === 'skipped';
+const isIdle = ({ outcome, step }: Entry) => outcome === 'unchanged' && step?.action !== 'promote';
+
+const outdated = () => new ApiError(t('Someone else changed this meanwhile. Check the plan again.'), 412);
+
 /** Every change of configurations passes through this dialog: it shows the server's plan, and commits or drafts exactly that. */
-export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, blocked, children, ...frame }: Props) {
+export function PlanDialog(props: Props) {
+  const { planner, list, askToOverwrite, onConflict, onDone, replaces, blocked, children, ...frame } = props;
   const ticked = useSet<string>();
   const tick = (id: string) => ({
     checked: ticked.has(id),
@@ -52,13 +68,13 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
   const overwriteId = ({ name, step }: Entry) => (step ? overwriteOf(step) : name);
   const needsTick = (entry: Entry) => Boolean(askToOverwrite) && entry.outcome === 'updated';
   const chosen = (planner.data?.entries ?? []).filter(
-    (entry) => !['refused', 'skipped'].includes(entry.outcome) && (!needsTick(entry) || ticked.has(overwriteId(entry))),
+    (entry) => !isLeftOut(entry) && (!needsTick(entry) || ticked.has(overwriteId(entry))),
   );
   const steps = chosen.flatMap(({ step }) => step ?? []);
   const consent = planner.data && !blocked ? consentOf(planner.data) : undefined;
   const stops = useStops(consent, planner.data?.entries.map(overwriteId));
   const tooLarge = copiesTooMuch(steps);
-  const idle = chosen.every(({ outcome, step }) => outcome === 'unchanged' && step?.action !== 'promote');
+  const idle = chosen.every(isIdle);
   const [wantsDraft, setWantsDraft] = useState(false);
   const [maskedLines, setMaskedLines] = useState(0);
   const writes = useMayUseConfigs('w');
@@ -71,21 +87,50 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
     title: t('Draft: {change}', { change: `${frame.action} ${revealControls(frame.subject)}` }),
   };
 
-  const reread = async () => void (await Promise.all([planner.refetch(), onConflict?.()]));
-  const apply = async (reason: string) => {
+  const { user } = useCaller();
+  const findDraft = useRef<() => Promise<Done['draft']>>(undefined);
+  const drafted = async (made: Schemas['ConfigDraft']) => {
+    await onDone?.({ draft: made });
+    return reportOfDraft(made, planner.data!.entries, chosen);
+  };
+  const committed = async (entries: Entry[]) => {
+    await onDone?.({ revision: entries[0]?.revision });
+    return reportOf(entries);
+  };
+  const send = async (reason: string) => {
     const allow = allowFor(steps);
+    if (!drafting) return committed(await planner.data!.commit(chosen, allow, reason));
+    findDraft.current = await watchDrafts(steps, reason);
+    return drafted(await draft!(chosen, allow, reason, replaces));
+  };
+  const replan = async () => (await Promise.all([planner.refetch(), onConflict?.()]))[0];
+  const apply = async (reason: string) => {
     try {
-      const report = drafting
-        ? reportOfDraft(await draft!(chosen, allow, reason), planner.data!.entries, chosen)
-        : reportOf(await planner.data!.commit(chosen, allow, reason));
-      await onDone?.(Boolean(drafting));
-      return report;
+      return await send(reason);
     } catch (error) {
-      if (hasStatus(error, 412))
-        throw new ApiError(t('Someone else changed this meanwhile. Check the plan again.'), 412);
-      if (hasStatus(error, 409)) await reread();
+      if (hasStatus(error, 412)) throw outdated();
+      if (drafting && replaces && hasStatus(error, 404))
+        throw new ApiError(t('Draft {id} has been decided meanwhile. Check the plan again.', { id: replaces }), 412);
+      if (hasStatus(error, 409)) await replan();
       throw error;
     }
+  };
+  const reread = async () => {
+    const entries = (await replan())?.entries ?? [];
+    if (entries.every((entry) => isLeftOut(entry) || isIdle(entry))) throw outdated();
+    return null;
+  };
+  const isStored = async (): Promise<Report | false> => {
+    if (drafting) {
+      const made = await findDraft.current?.();
+      return made ? drafted(made) : false;
+    }
+    const plan = planner.data!;
+    const version = plan.isStored ? undefined : await findCommit(steps, user);
+    if (!version && !(await plan.isStored?.())) return false;
+    const asDone = (entry: Entry): Entry =>
+      chosen.includes(entry) ? { ...entry, revision: version?.revision } : { ...entry, outcome: 'skipped' };
+    return committed(plan.entries.map(asDone));
   };
   return (
     <ChangeDialog
@@ -93,8 +138,9 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
       {...frame}
       {...asDraft}
       danger={!drafting && (frame.danger || stops.needed)}
-      invalid={blocked || cannotDraft || !planner.current || idle || tooLarge || stops.missing}
+      invalid={frame.invalid || blocked || cannotDraft || !planner.current || idle || tooLarge || stops.missing}
       apply={apply}
+      isStored={steps.some(({ hidden }) => hidden) ? undefined : isStored}
       reread={reread}
       report={(report) => report}
     >
@@ -141,7 +187,8 @@ export function PlanDialog({ planner, list, askToOverwrite, onConflict, onDone, 
       {drafting && !cannotDraft && (
         <Notice tone="plain">
           {needsApproval && t('This change needs an approval by another person.')}{' '}
-          {t('A draft publishes nothing until it is approved.')}
+          {t('A draft publishes nothing until it is approved.')}{' '}
+          {replaces && t('It replaces your draft {id}.', { id: replaces })}
         </Notice>
       )}
       {maskedLines > 0 && (

@@ -5,7 +5,7 @@ import { useSnapshot } from '../api/configs';
 import type { Stop } from '../change/stops';
 import { language, t } from '../i18n';
 import { formatCount, formatTime } from '../i18n/format';
-import { Comparison } from '../pages/config/Comparison';
+import { attributeLines, Comparison } from '../pages/config/Comparison';
 import { Unanswered } from '../pages/config/Rollout';
 import { authorOf } from '../pages/config/words';
 import { DataTable, type Column } from '../ui/DataTable';
@@ -137,7 +137,7 @@ function replacementOf({ replaces, hidden, outcome, gray }: Step) {
 function Difference({ step, read, readOld }: Entry & Required<Pick<Entry, 'step' | 'read'>>) {
   const { namespace, group, dataId, gray, replaces, source, md5 } = step;
   const name = ['difference', namespace, group, dataId, Boolean(gray), replaces?.revision, source?.revision, md5];
-  const pair = useSnapshot([...name, widens(step)], () =>
+  const pair = useSnapshot([...name, widens(step), step.asOf, step.attributes], () =>
     Promise.all([readOld ? readOld() : readReplaced(step), read()]),
   );
   return (
@@ -230,11 +230,12 @@ function Entries({ entries, overwrite }: Pick<Plan, 'entries'> & Pick<Props, 'ov
 /** The name of an entry, and below it why it is left out and what to know about it. */
 function Remarks({ name, reason, step, ends = [] }: Entry) {
   const stays = reason ? [] : (step?.stays ?? []).map((stay) => stayOf(stay, true));
+  const attributes = step && !reason ? attributeLines(step) : [];
   const warnings = (step?.warnings ?? []).filter(isOfEntry).map((warning) => warningOf(warning, step!));
   return (
     <div>
       <UserText text={name} max={maxName} />
-      {[reason, ...ends.map(endOf), ...stays, ...warnings].filter(Boolean).map((text, i) => (
+      {[reason, ...attributes, ...ends.map(endOf), ...stays, ...warnings].filter(Boolean).map((text, i) => (
         <Hint key={i}>
           <Box component="span" c="var(--warn)">
             <UserText text={text} max={maxName} />

@@ -1,5 +1,5 @@
 import { useDebouncedValue } from '@mantine/hooks';
-import { api, ApiError, bodyOf, changedMeanwhile, withQuery, type Schemas } from '../api/client';
+import { api, ApiError, bodyOf, withQuery, type Schemas } from '../api/client';
 import { configKey, readConfig, readRevision, useSnapshot, type Version } from '../api/configs';
 import { stopsToTick, type Consent } from '../change/stops';
 import { t } from '../i18n';
@@ -21,6 +21,8 @@ export interface Entry {
   reason?: string;
   /** Absent for an entry of a file that is no configuration, and for clones with the same target. */
   step?: Step;
+  /** In a result, the revision that holds its content. */
+  revision?: number;
   /** The gray contents that end with the configuration that the step deletes. */
   ends?: Version[];
   /** Reads the content that the step publishes; none for a deletion. */
@@ -38,7 +40,9 @@ export interface Plan extends Consent {
   /** Carries out some of the entries, exactly as they were planned, and returns what happened. */
   commit: (entries: Entry[], allow: string[], reason: string) => Promise<Entry[]>;
   /** Stores them as a draft instead, and publishes nothing. Absent where that is not possible. */
-  draft?: (entries: Entry[], allow: string[], reason: string) => Promise<Schemas['ConfigDraft']>;
+  draft?: (entries: Entry[], allow: string[], reason: string, replaces?: number) => Promise<Schemas['ConfigDraft']>;
+  /** Reads whether a commit whose response was lost has taken effect, in place of a look at the history. */
+  isStored?: () => Promise<boolean>;
 }
 
 /** The plan for what a dialog's fields say. It is null while they are incomplete. */
@@ -47,7 +51,8 @@ export interface Planner {
   error: Error | null;
   /** The data is not that of earlier input. */
   current: boolean;
-  refetch: () => Promise<unknown>;
+  /** Returns the new plan, unless that cannot be read. */
+  refetch: () => Promise<Plan | null | undefined>;
 }
 
 export const entryOf = (step: Step): Entry => ({
@@ -68,20 +73,13 @@ export async function readReplaced(step: Step): Promise<Content | undefined> {
   return step.gray && (await readConfig(configKey(step), '')).live;
 }
 
-/** A deletion ends all gray contents, but its step does not name them, and its revision does not cover them. */
+/** A deletion ends all gray contents, but its step does not name them. */
 async function readEnded(step: Step): Promise<Version[] | undefined> {
   if (step.outcome !== 'deleted' || step.gray || step.hidden) return undefined;
   const key = configKey(step);
   if (!step.replaces) return (await readConfig(key, '')).summary?.grays;
   const query = { ...key, revision: step.replaces.revision, consistency: 'linearizable' as const };
   return (await bodyOf(api.GET('/config', withQuery(query)))).grays;
-}
-
-/** Fails as a conflict if a deletion would now end a gray content that its plan did not show. */
-async function checkEnded({ step, ends = [] }: Entry) {
-  const now = (step && (await readEnded(step))) ?? [];
-  if (now.some(({ revision }) => !ends.some((seen) => seen.revision === revision)))
-    throw new ApiError(changedMeanwhile(), 412);
 }
 
 /** No revision pins the canaries, so this fails as a conflict if their plan has got a new stop while it was shown. */
@@ -128,19 +126,19 @@ async function plan(wanted: Change[]): Promise<Plan> {
   const collides = collisions(steps);
   const entries = planned.map((entry, i) => (collides[i] ? collided(steps[i]!, changes[i]!) : entry));
   const namesOf = (chosen: Entry[]) => new Set(chosen.map(({ name }) => name));
-  const request = (names: Set<string>, allow: string[], reason: string) => ({
-    ...withQuery({ reason }),
+  const request = (names: Set<string>, allow: string[], query: { reason: string; replaces?: number }) => ({
+    ...withQuery(query),
     body: { changes: planned.filter(({ name }) => names.has(name)).map(({ change }) => change), allow },
   });
   const commit: Plan['commit'] = async (chosen, allow, reason) => {
-    await Promise.all(chosen.map(checkEnded));
     await checkCanaries(shown, () => ask(changes));
     const names = namesOf(chosen);
-    const done = (await bodyOf(api.POST('/configs/changes', request(names, allow, reason)))).steps.map(entryOf);
+    const result = await bodyOf(api.POST('/configs/changes', request(names, allow, { reason })));
+    const done = result.steps.map((step, i) => ({ ...entryOf(step), revision: result.revisions[i] }));
     return entries.map((entry) => (names.has(entry.name) ? done.shift()! : { ...entry, outcome: 'skipped' }));
   };
-  const draft: Plan['draft'] = async (chosen, allow, reason) => {
-    const result = await bodyOf(api.POST('/configs/drafts', request(namesOf(chosen), allow, reason)));
+  const draft: Plan['draft'] = async (chosen, allow, reason, replaces) => {
+    const result = await bodyOf(api.POST('/configs/drafts', request(namesOf(chosen), allow, { reason, replaces })));
     if (!result.draft) throw new Error(t('Nothing differs from what is published.'));
     return result.draft;
   };
@@ -157,7 +155,7 @@ export function usePlanner(input: unknown, ask: () => Promise<Plan | null>): Pla
     data: query.data,
     error: query.error,
     current: query.isSuccess && !query.isPlaceholderData && !query.isFetching,
-    refetch: query.refetch,
+    refetch: async () => (await query.refetch()).data,
   };
 }
 

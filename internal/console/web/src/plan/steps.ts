@@ -15,8 +15,8 @@ export function allowFor(steps: Step[]) {
 }
 
 /** The change that does what its step showed, or fails: it names the revisions that the plan saw. */
-export function pinned(change: Change, { replaces, source, hidden }: Step): Change {
-  const result = hidden ? { ...change } : { ...change, ifRevision: replaces?.revision ?? 0 };
+export function pinned(change: Change, { replaces, source, hidden, asOf }: Step): Change {
+  const result = hidden ? { ...change } : { ...change, ifRevision: replaces?.revision ?? 0, asOf };
   if (source && change.action === 'clone') result.from = { ...change.from, revision: source.revision };
   else if (source) result.revision = source.revision;
   return result;

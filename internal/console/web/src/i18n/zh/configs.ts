@@ -54,14 +54,11 @@ export default {
   Publish: '发布',
   'Publish to': '发布范围',
   'Publish over revision {n}': '覆盖版本 {n} 并发布',
-  'Take theirs': '采用对方的内容',
   '{user} published revision {n} while you were editing. Your text does not include that change.':
     '在您编辑期间，{user} 发布了版本 {n}。您的内容不包含该修改。',
   'Your text comes from a stale draft, and does not include what was changed after it.':
     '您的内容来自已过时的草稿，不包含其后的修改。',
   'Someone deleted this content while you were editing.': '在您编辑期间，有人删除了此内容。',
-  'Either way nothing is lost: theirs stays in the history, yours on this page.':
-    '两种选择都不会丢失内容：对方的保留在历史版本中，您的保留在本页面。',
   Diff: '对比',
   Differences: '差异',
   'The contents are equal.': '内容相同。',
@@ -268,4 +265,25 @@ export default {
     'Spring 会按 properties 读取它。如果是其他格式，请设置类型。',
   'Spring would load nothing from this data ID. It needs one that ends in .properties, .yaml, .yml, .json or .xml.':
     'Spring 无法从此 Data ID 加载任何内容，Data ID 须以 .properties、.yaml、.yml、.json 或 .xml 结尾。',
+  Merge: '合并',
+  '“Merge” keeps both changes. Without it, your text undoes theirs.':
+    '“合并”会保留双方的修改；不合并则您的文本会撤销对方的修改。',
+  'Line {n} has the mask in place of a secret, and cannot be published. Write the real value.':
+    '第 {n} 行写的是掩码而不是真实的敏感值，无法发布。请填写真实值。',
+  'It replaces your draft {id}.': '它将替换您的草稿 {id}。',
+  'Draft {id} has been decided meanwhile. Check the plan again.': '草稿 {id} 在此期间已被处理。请重新检查计划。',
+  'Nothing was copied, because the selection has a masked secret. “Show secrets” reveals those of changed lines.':
+    '所选内容含有被遮盖的敏感值，因此没有复制。“显示敏感值”可显示已变更行中的敏感值。',
+  'Nothing was exported: this address listens to no configuration of this namespace.':
+    '没有导出任何内容：此地址未监听该命名空间的任何配置。',
+  'Nothing was exported: this node cannot export a selection.': '没有导出任何内容：此节点不支持只导出所选配置。',
+  'those that {address} listens to': '即 {address} 监听的配置',
+  'the selected ones': '即所选的配置',
+  'those that match the filters': '即符合筛选条件的配置',
+  'all that you may read': '即您可读取的全部配置',
+  'Configurations of namespace {namespace} in {file}: {n}, {scope}. Secrets are not masked.':
+    '{file} 包含命名空间 {namespace} 的 {n} 个配置，{scope}。其中的敏感值未遮盖。',
+  'Left out: what is in another namespace, has no formal content or could not be listed.':
+    '未导出：属于其他命名空间、没有正式内容或未能列出的配置。',
+  'Export {n} selected': '导出所选 {n} 项',
 };

@@ -23,8 +23,6 @@ export default {
   'Approve and publish': '批准并发布',
   'Discard draft': '废弃草稿',
   'Discard draft {id}': '废弃草稿 {id}',
-  'The draft and its texts are removed for good. No configuration changes. Webhooks for discarded drafts get the reason.':
-    '草稿及其内容将被永久删除，配置不受影响。原因会发送给订阅了草稿废弃事件的 Webhook。',
   'You may not approve this draft: that needs the permission rda or rw for each of its configurations.':
     '您无权批准此草稿：需要对其中每个配置拥有 rda 或 rw 权限。',
   'This is your own draft, so another person must approve it.': '这是您自己的草稿，必须由他人批准。',
@@ -40,6 +38,13 @@ export default {
   'This content was deleted after the draft was made.': '此草稿保存之后，该内容已被删除。',
   'Draft {id} has been approved or discarded, or your account may not see it. If it was published, the history has a version whose reason begins with “draft {id}”.':
     '草稿 {id} 已被批准或废弃，或您的账号无权查看。如果已发布，历史版本中会有一条原因以“draft {id}”开头的记录。',
-  'The approval may have taken effect: look in the history for a reason that begins with “draft {id}”. {error}':
-    '此次批准可能已生效：请在历史版本中查找以“draft {id}”开头的原因。{error}',
+  'The draft and its texts are removed for good. No configuration changes. Its author and the webhooks for discarded drafts get the reason.':
+    '草稿及其文本将被永久删除，配置不会改变。起草人和订阅了草稿废弃事件的 Webhook 会收到原因。',
+  '{user} approved draft {id}.': '{user} 批准了草稿 {id}。',
+  '{user} discarded draft {id}.': '{user} 废弃了草稿 {id}。',
+  '{user} replaced draft {id} by draft {successor}.': '{user} 已用草稿 {successor} 替换草稿 {id}。',
+  'Reason: {reason}': '原因：{reason}',
+  'Decided drafts: {n}': '已处理的草稿：{n}',
+  approved: '已批准',
+  discarded: '已废弃',
 };

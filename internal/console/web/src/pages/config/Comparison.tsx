@@ -1,6 +1,7 @@
 import { Diff } from '../../editor/Diff';
 import { t } from '../../i18n';
 import type { Content } from '../../plan/planner';
+import type { Step } from '../../plan/steps';
 import { UserText } from '../../ui/text';
 import { attributeLabels, type Attribute } from './edits';
 import { revisionLabel } from './words';
@@ -34,6 +35,12 @@ export function Comparison({ group, before, after }: Props) {
       ))}
     </>
   );
+}
+
+/** The attributes that a step changes, each in one line. */
+export function attributeLines({ replaces, attributes }: Step) {
+  const changed = attributeNames.filter((name) => attributes && replaces?.[name] !== attributes[name]);
+  return changed.map((name) => `${t(attributeLabels[name])}: ${replaces?.[name] || '–'} → ${attributes![name] || '–'}`);
 }
 
 export function AttributeChange({ name, before, after }: { name: Attribute; before?: string; after?: string }) {

@@ -1,37 +1,29 @@
-import { Button } from '@mantine/core';
-import { useEffect } from 'react';
-import { readConfig, useSnapshot, type ConfigKey, type Version } from '../../api/configs';
+import { Checkbox } from '@mantine/core';
+import { useEffect, useState } from 'react';
+import { readConfig, readDrafts, useSnapshot, type ConfigKey } from '../../api/configs';
 import { refresh } from '../../api/queries';
-import { closeDialog } from '../../change/ChangeDialog';
+import { Layout } from '../../editor/lines';
+import { mask } from '../../editor/secrets';
 import { t } from '../../i18n';
-import { PlanDialog } from '../../plan/PlanDialog';
+import { PlanDialog, type Done } from '../../plan/PlanDialog';
 import { usePlan } from '../../plan/planner';
-import type { Change, Warning } from '../../plan/steps';
+import type { Change, Step, Warning } from '../../plan/steps';
 import { ErrorNotice, Notice } from '../../ui/status';
 import { Hint } from '../../ui/text';
 import { useAudience } from './audience';
 import { AttributeChange } from './Comparison';
+import { ConflictNotice, MergeButton } from './conflict';
 import { about } from './dialogs';
-import { changedAttributes, staleBase, type Edit } from './edits';
-import { authorOf } from './words';
+import { changedAttributes, conflictOf, type Edit } from './edits';
 
-export function ConflictNotice({ mine, theirs }: { mine: Edit; theirs?: Version }) {
-  if (mine.base === staleBase)
-    return (
-      <Notice tone="warn">
-        {t('Your text comes from a stale draft, and does not include what was changed after it.')}
-      </Notice>
-    );
-  return (
-    <Notice tone="warn">
-      {theirs
-        ? t('{user} published revision {n} while you were editing. Your text does not include that change.', {
-            user: authorOf(theirs),
-            n: theirs.revision,
-          })
-        : t('Someone deleted this content while you were editing.')}
-    </Notice>
-  );
+/** What has become of an edit. */
+export interface Outcome {
+  /** The edit, if it was saved as a draft. */
+  drafted?: Edit;
+  /** The part that a gray release leaves unpublished. */
+  rest?: Edit;
+  /** The new revision of the content that was edited, if it has one. */
+  revision?: number;
 }
 
 interface Props {
@@ -41,20 +33,23 @@ interface Props {
   /** The clients that are chosen at first. Without it, all are. */
   audience?: Edit['audience'];
   mine: Edit;
+  typedReason?: string;
   /** Gets the first warning that has a place in the text. */
   onFault: (warning: Warning) => void;
-  /** Takes the edit out of the editor, and keeps it on the page. */
-  onSetAside: (edit: Edit) => void;
-  /** rest is the part of the edit that a gray release leaves unpublished. */
-  onPublished: (rest?: Edit) => void;
+  onMerged: (merged: Edit, complete: boolean, reason: string) => void;
+  onDone: (outcome: Outcome) => void;
 }
 
-/** Shows what an edit would change, and publishes it over exactly the revision that is shown. */
-export function PublishDialog({ name, gray, audience, mine, onFault, onSetAside, onPublished }: Props) {
+/** The number of a new line in which the node has found the mask as a value. */
+function maskedLine({ warnings = [] }: Step, content: string, published = '') {
+  const { lines } = new Layout(content);
+  const isMasked = (text = '') => text.includes(mask) && !published.includes(text);
+  return warnings.find(({ fatal, line = 0 }) => fatal && isMasked(lines[line - 1]))?.line;
+}
+
+/** Shows what an edit would change, and publishes it over exactly the revisions that are shown. */
+export function PublishDialog({ name, gray, audience, mine, typedReason, onFault, onMerged, onDone }: Props) {
   const { target, complete, inputs } = useAudience(name, gray, audience);
-  const snapshot = useSnapshot(['edited', name, gray], () => readConfig(name, gray));
-  const edited = snapshot.data?.live;
-  const attributes = changedAttributes(mine.attributes, edited?.version);
   const change: Change = {
     action: 'publish',
     ...name,
@@ -63,42 +58,78 @@ export function PublishDialog({ name, gray, audience, mine, onFault, onSetAside,
   };
   const planner = usePlan(complete ? [change] : undefined);
   const step = planner.data?.entries[0]?.step;
+  // It is read after each plan that has seen another state, so it has every change that the plan would pass.
+  const planned = [step?.replaces?.revision, step?.asOf];
+  const snapshot = useSnapshot(['edited', name, gray, planned], () => readEdited(name, gray, mine), {
+    enabled: planner.data !== undefined,
+    keep: true,
+  });
+  const edited = snapshot.data?.live;
+  const attributes = changedAttributes(mine.attributes, edited?.version);
   const inPlace = step && !step.error && (step.gray?.name ?? '') === gray;
-  const theirs = inPlace ? step.replaces : edited?.version;
-  const conflict = snapshot.data && (theirs?.revision ?? 0) !== mine.base;
+  const conflict = snapshot.data && conflictOf(mine, snapshot.data.summary, gray);
+  // A conflict that the node has refused gets its tick from the dialog.
+  const [refused, setRefused] = useState(false);
+  const [seen, setSeen] = useState<string>();
+  const needsTick = conflict && !refused;
+  const ticked = seen === JSON.stringify(conflict);
   const fault = step?.warnings?.find(({ line }) => line);
   useEffect(() => fault && onFault(fault), [fault, onFault]);
+  const masked = step && maskedLine(step, mine.content, edited?.content);
 
-  const done = async (drafted: boolean) => {
-    if (drafted) return onSetAside({ ...mine, audience: target });
+  const done = async ({ draft, revision }: Done) => {
+    if (draft) return onDone({ drafted: { ...mine, audience: target, draft: draft.id } });
     await refresh();
     const rest = { ...mine, content: edited?.content ?? '', audience: undefined };
-    onPublished(target && attributes.length > 0 ? rest : undefined);
+    onDone({ rest: target && attributes.length > 0 ? rest : undefined, revision: inPlace ? revision : undefined });
   };
-  const takeTheirs = () => {
-    onSetAside(mine);
-    closeDialog();
-    void refresh();
+  const reread = async () => {
+    await snapshot.refetch();
+    setRefused(true);
   };
-  const takeTheirsButton = () => (
-    <Button variant="default" onClick={takeTheirs}>
-      {t('Take theirs')}
-    </Button>
-  );
+  const mergeButton = (reason: string) =>
+    conflict?.theirs && (
+      <MergeButton
+        name={name}
+        gray={gray}
+        mine={{ ...mine, audience: complete ? target : mine.audience }}
+        onMerged={(merged, whole) => onMerged(merged, whole, reason)}
+      />
+    );
+  const overwrites = conflict && inPlace && conflict.field === 'base' && step.replaces;
   return (
     <PlanDialog
       name="publish"
-      action={conflict && step?.replaces ? t('Publish over revision {n}', { n: step.replaces.revision }) : t('Publish')}
+      action={overwrites ? t('Publish over revision {n}', { n: overwrites.revision }) : t('Publish')}
       {...about(name, gray)}
-      danger={conflict}
-      planner={{ ...planner, current: planner.current && snapshot.isSuccess }}
-      onConflict={snapshot.refetch}
+      danger={Boolean(conflict)}
+      planner={{ ...planner, current: planner.current && snapshot.isSuccess && !snapshot.isFetching }}
+      blocked={Boolean(masked)}
+      invalid={needsTick && !ticked}
+      replaces={snapshot.data?.waits ? mine.draft : undefined}
+      typedReason={typedReason}
+      onConflict={reread}
       onDone={done}
-      alternative={conflict ? takeTheirsButton : undefined}
+      alternative={conflict && mergeButton}
     >
       <ErrorNotice error={snapshot.error} />
-      {conflict && <ConflictNotice mine={mine} theirs={theirs} />}
-      {conflict && <Hint>{t('Either way nothing is lost: theirs stays in the history, yours on this page.')}</Hint>}
+      {conflict && <ConflictNotice conflict={conflict} />}
+      {conflict?.theirs && <Hint>{t('“Merge” keeps both changes. Without it, your text undoes theirs.')}</Hint>}
+      {needsTick && (
+        <Checkbox
+          fw={500}
+          label={t('I have seen the other change. Go on with mine.')}
+          checked={ticked}
+          onChange={() => setSeen(ticked ? undefined : JSON.stringify(conflict))}
+        />
+      )}
+      {masked && (
+        <Notice tone="bad">
+          {t('Line {n} has the mask in place of a secret, and cannot be published. Write the real value.', {
+            n: masked,
+          })}
+        </Notice>
+      )}
       {inputs}
       {step?.gray && step.replaces && !inPlace && (
         <Notice tone="warn">
@@ -111,4 +142,10 @@ export function PublishDialog({ name, gray, audience, mine, onFault, onSetAside,
         ))}
     </PlanDialog>
   );
+}
+
+/** The present state of what was edited, and whether the draft that the edit corrects still waits. */
+async function readEdited(name: ConfigKey, gray: string, { draft }: Edit) {
+  const [state, drafts] = await Promise.all([readConfig(name, gray), draft ? readDrafts(name.namespace) : []]);
+  return { ...state, waits: drafts.some(({ id }) => id === draft) };
 }

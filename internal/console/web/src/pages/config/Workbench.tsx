@@ -6,7 +6,7 @@ import type { ConfigKey, ConfigState } from '../../api/configs';
 import { configLink } from '../../app/location';
 import { useLeaveGuard } from '../../app/unsaved';
 import { ChangeButton } from '../../change/ChangeButton';
-import { openDialog } from '../../change/ChangeDialog';
+import { closeDialog, openDialog } from '../../change/ChangeDialog';
 import { Diff } from '../../editor/Diff';
 import { Editor } from '../../editor/Editor';
 import { endNames, Layout } from '../../editor/lines';
@@ -21,8 +21,9 @@ import { Notice, Status } from '../../ui/status';
 import { Ago, Hint, UserText } from '../../ui/text';
 import { AttributesPanel } from './AttributesPanel';
 import { RollbackDialog } from './dialogs';
-import { changedAttributes, handedOver, useEdits, type Edit } from './edits';
-import { ConflictNotice, PublishDialog } from './PublishDialog';
+import { ConflictNotice } from './conflict';
+import { changedAttributes, conflictOf, handedOver, useEdits, type Edit, type Edits } from './edits';
+import { PublishDialog, type Outcome } from './PublishDialog';
 import { authorOf, isEncrypted, revisionLabel, typeOfName } from './words';
 
 interface Props {
@@ -41,7 +42,8 @@ export function Workbench(props: Props) {
   const { editing, aside = [], stored, update } = useEdits(name, gray);
   const [fault, setFault] = useState<Warning>();
   const [revealed, setRevealed] = useState(false);
-  const published: Edit = { base: live?.version.revision ?? 0, content: live?.content ?? '', attributes: {} };
+  const formal = gray ? (summary?.formal?.revision ?? 0) : undefined;
+  const published: Edit = { base: live?.version.revision ?? 0, formal, content: live?.content ?? '', attributes: {} };
   const differs = ({ content, attributes }: Edit) =>
     content !== published.content || changedAttributes(attributes, live?.version).length > 0;
   const mine = editing ?? published;
@@ -53,18 +55,18 @@ export function Workbench(props: Props) {
   const hasSecrets = secrets?.spans.some((spans) => spans.length > 0);
   useLeaveGuard(dirty);
 
-  const change = (edits: Parameters<typeof update>[0]) => {
+  const change = (edits: Edits) => {
     setFault(undefined);
-    update(edits);
+    update(() => edits);
   };
   const edit = (part: Partial<Edit>) => {
-    const next = { ...(dirty ? mine : published), audience: mine.audience, ...part };
+    const next = { ...(dirty ? mine : published), audience: mine.audience, draft: mine.draft, ...part };
     // While a gray draft is corrected, its text may equal the published one for a moment.
     change({ editing: differs(next) || next.audience ? next : undefined });
   };
   const setAside = (kept: Edit) => change({ editing: undefined, aside: dirty ? [kept, ...aside] : aside });
   const resume = (earlier: Edit, others: Edit[]) =>
-    change({ editing: earlier, aside: dirty ? [mine, ...others] : others });
+    change({ editing: { formal, ...earlier }, aside: dirty ? [mine, ...others] : others });
   const arriving = handedOver.use();
   useEffect(() => {
     if (arriving?.link !== configLink(name, gray)) return;
@@ -73,16 +75,33 @@ export function Workbench(props: Props) {
     resume(arriving.edit, others);
   });
   const lastAudience = state.history.find((version) => !version.deleted && version.gray?.name === gray)?.gray;
-  const review = () =>
+  const conflict = dirty ? conflictOf(mine, summary, gray) : undefined;
+  /** The text from before stays on the page if the merge has given up some of it. */
+  const keepMerged = (before: Edit, merged: Edit, complete: boolean) => {
+    setFault(undefined);
+    update((now) => ({ editing: merged, aside: complete ? now.aside : [before, ...(now.aside ?? [])] }));
+  };
+  const onMerged = (merged: Edit, complete: boolean) => {
+    keepMerged(mine, merged, complete);
+    closeDialog();
+  };
+  const review = (sent: Edit, reason?: string) =>
     openDialog(
       <PublishDialog
         name={name}
         gray={gray}
-        audience={mine.audience ?? lastAudience}
-        mine={mine}
+        audience={sent.audience ?? lastAudience}
+        mine={sent}
+        typedReason={reason}
         onFault={setFault}
-        onSetAside={setAside}
-        onPublished={(rest) => change({ editing: rest })}
+        onMerged={(merged, complete, typed) => {
+          keepMerged(sent, merged, complete);
+          review(merged, typed);
+        }}
+        onDone={(outcome) => {
+          setFault(undefined);
+          update((now) => afterward(now, sent, outcome));
+        }}
       />,
     );
   const actions = (
@@ -100,7 +119,7 @@ export function Workbench(props: Props) {
         </Button>
       )}
       {!readOnly && (
-        <Button size="xs" aria-haspopup="dialog" disabled={!dirty} onClick={review}>
+        <Button size="xs" aria-haspopup="dialog" disabled={!dirty} onClick={() => review(mine)}>
           {writable ? t('Review and publish') : t('Review and draft')}
         </Button>
       )}
@@ -110,7 +129,7 @@ export function Workbench(props: Props) {
   return (
     <>
       <Condition {...props} />
-      {dirty && mine.base !== published.base && <ConflictNotice mine={mine} theirs={live?.version} />}
+      {conflict && <ConflictNotice conflict={conflict} merge={readOnly ? undefined : { name, gray, mine, onMerged }} />}
       {!stored && <Notice tone="warn">{t('The browser has no room for this text: a reload would lose it.')}</Notice>}
       {secrets?.failed && !revealed && (
         <Notice tone="warn">{t('The node could not search this text for secrets, so all of it is masked.')}</Notice>
@@ -155,12 +174,23 @@ export function Workbench(props: Props) {
             mine={earlier}
             live={live}
             onResume={() => resume(earlier, others)}
-            onForget={() => update({ aside: others })}
+            onForget={() => update(() => ({ aside: others }))}
           />
         );
       })}
     </>
   );
+}
+
+const sameText = (a: Edit, b: Edit) =>
+  a.content === b.content && JSON.stringify(a.attributes) === JSON.stringify(b.attributes);
+
+/** The edits once one of them has been published or drafted. What was typed since it was sent stays. */
+function afterward({ editing, aside = [] }: Edits, sent: Edit, { drafted, rest, revision }: Outcome): Edits {
+  const typedOn = editing && !sameText(editing, sent);
+  if (typedOn) return { editing: { ...editing, base: revision ?? editing.base, draft: drafted?.draft } };
+  if (drafted) return { editing: undefined, aside: [drafted, ...aside] };
+  return { editing: rest };
 }
 
 interface EarlierProps extends Pick<ConfigState, 'live'> {

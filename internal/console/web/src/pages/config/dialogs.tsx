@@ -25,7 +25,7 @@ export function RollbackDialog({ name, version }: { name: ConfigKey; version?: V
   const gray = version?.gray;
   return (
     <PlanDialog
-      name="roll-back"
+      name={version ? 'roll-back' : 'restore-config'}
       action={version ? rollbackLabel(version) : t('Restore')}
       {...about(name, gray?.name)}
       effect={
@@ -33,7 +33,9 @@ export function RollbackDialog({ name, version }: { name: ConfigKey; version?: V
           ? t('This publishes a gray content again: {audience}.', { audience: revealControls(audienceOf(gray)) })
           : t('This content and its attributes are published as a new revision.')
       }
-      planner={usePlan([{ action: 'rollback', ...name, revision: version?.revision }])}
+      planner={usePlan([
+        { action: 'rollback', ...name, revision: version?.revision, ifRevision: version ? undefined : 0 },
+      ])}
     />
   );
 }
@@ -54,7 +56,7 @@ export function PromoteDialog({ name, gray }: { name: ConfigKey; gray: string })
 export function DeleteDialog({ name, gray }: { name: ConfigKey; gray?: string }) {
   return (
     <PlanDialog
-      name="delete-config"
+      name={gray ? 'end-gray' : 'delete-config'}
       wide={false}
       action={gray ? t('End') : t('Delete')}
       {...about(name, gray)}
@@ -94,7 +96,7 @@ export function CloneDialog({ name }: { name: ConfigKey }) {
       effect={t('Copies the published content and its attributes, without gray contents and history.')}
       planner={usePlan(complete ? [{ action: 'clone', ...target, from: name }] : undefined)}
       askToOverwrite
-      onDone={() => navigate(configLink(target))}
+      onStored={() => navigate(configLink(target))}
     >
       <Group align="start" gap="xs">
         <NamespaceSelect flex="1 1 200px" label={t('Namespace')} data-autofocus {...bind('namespace')} />

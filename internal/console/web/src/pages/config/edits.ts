@@ -1,6 +1,6 @@
-import { useState } from 'react';
+import { useMemo, useRef } from 'react';
 import type { Schemas } from '../../api/client';
-import type { ConfigKey, Version } from '../../api/configs';
+import { versionOf, type ConfigKey, type Version } from '../../api/configs';
 import { useCaller } from '../../api/session';
 import { editKind, storedEdits } from '../../app/unsaved';
 import { createStore } from '../../store';
@@ -22,6 +22,10 @@ export type Attributes = Partial<Record<Attribute, string>>;
 export interface Edit {
   /** The revision on which they were made; 0 for none. */
   base: number;
+  /** For a gray content, the formal revision of that time. */
+  formal?: number;
+  /** The user's draft that they correct. */
+  draft?: number;
   content: string;
   /** Only those that were edited. */
   attributes: Attributes;
@@ -32,6 +36,27 @@ export interface Edit {
 /** The base of a text from a stale draft. No content has it, so publishing the text is always a conflict. */
 export const staleBase = -1;
 
+/** A change that an edit lacks. */
+export interface Conflict {
+  /** The revision of the edit that is outdated, and its value. */
+  field: 'base' | 'formal';
+  base: number;
+  /** Absent after a deletion. */
+  theirs?: Version;
+}
+
+/** A gray text also rests on the formal one, since its promotion would undo a change of that. */
+export function conflictOf(
+  mine: Edit,
+  summary: Schemas['ConfigSummary'] | undefined,
+  gray: string,
+): Conflict | undefined {
+  const theirs = versionOf(summary, gray);
+  if ((theirs?.revision ?? 0) !== mine.base) return { field: 'base', base: mine.base, theirs };
+  if (mine.formal === undefined || (summary?.formal?.revision ?? 0) === mine.formal) return undefined;
+  return { field: 'formal', base: mine.formal, theirs: summary?.formal };
+}
+
 /** An edit on its way into the editor of the page with that link. */
 export const handedOver = createStore<{ link: string; edit: Edit } | undefined>(undefined);
 
@@ -39,7 +64,7 @@ export const handedOver = createStore<{ link: string; edit: Edit } | undefined>(
 export const changedAttributes = (attributes: Attributes, version?: Version) =>
   (Object.entries(attributes) as [Attribute, string][]).filter(([name, value]) => value !== (version?.[name] ?? ''));
 
-interface Edits {
+export interface Edits {
   editing?: Edit;
   /** What the user gave up for the published content, and may still want; the newest first. */
   aside?: Edit[];
@@ -56,24 +81,31 @@ export function useUnpublished() {
     .map(([, , namespace, group, dataId, gray]) => ({ namespace, group, dataId, gray }));
 }
 
+const updates = createStore(0);
+
 /**
  * The edits of one content. They are kept in the tab's session storage, so they outlast a reload and an expired
  * login; stored is false while the storage is full.
  */
 export function useEdits({ namespace, group, dataId }: ConfigKey, gray: string) {
   const name = JSON.stringify([editKind, useCaller().user, namespace, group, dataId, gray]);
-  const [edits, setEdits] = useState(() => JSON.parse(sessionStorage.getItem(name) ?? '{}') as Edits);
-  const [stored, setStored] = useState(true);
-  const update = (change: Edits) => {
-    const next = { ...edits, ...change };
-    setEdits(next);
+  const unstored = useRef<Edits>(undefined);
+  const read = () => unstored.current ?? (JSON.parse(sessionStorage.getItem(name) ?? '{}') as Edits);
+  const count = updates.use();
+  // eslint-disable-next-line react-hooks/exhaustive-deps -- count stands for the storage
+  const edits = useMemo(read, [name, count]);
+  /** change gets the present edits, since a slow publish may end after more typing, or on another page. */
+  const update = (change: (now: Edits) => Edits) => {
+    const now = read();
+    const next = { ...now, ...change(now) };
     sessionStorage.removeItem(name);
     try {
       if (next.editing || next.aside?.length) sessionStorage.setItem(name, JSON.stringify(next));
-      setStored(true);
+      unstored.current = undefined;
     } catch {
-      setStored(false);
+      unstored.current = next;
     }
+    updates.set(updates.get() + 1);
   };
-  return { ...edits, stored, update };
+  return { ...edits, stored: !unstored.current, update };
 }

@@ -1,10 +1,10 @@
 import { Anchor, Button, Group, NativeSelect, TextInput } from '@mantine/core';
 import { useMap } from '@mantine/hooks';
-import { useMutation } from '@tanstack/react-query';
+import { useEffect, useEffectEvent } from 'react';
 import { Link, useLocation } from 'wouter';
 import { api, bodyOf, withQuery, type Schemas } from '../../api/client';
 import { configKey, mayChange, type ConfigKey } from '../../api/configs';
-import { useApi, type QueryOf } from '../../api/queries';
+import { useApi } from '../../api/queries';
 import { useMayChangeConfigs, useMayUseConfigs } from '../../api/session';
 import { configLink, defaultGroup, link, useParam } from '../../app/location';
 import { useNamespaceLabel } from '../../app/namespaces';
@@ -16,7 +16,6 @@ import { t } from '../../i18n';
 import { formatBytes, formatCount, revealControls } from '../../i18n/format';
 import { useCursors } from '../../ui/cursors';
 import { DataTable, pageSize, type Column, type Selection } from '../../ui/DataTable';
-import { saveFile } from '../../ui/download';
 import { SearchFilter, useSearchText } from '../../ui/filters';
 import { Page, Panel } from '../../ui/layout';
 import { NoRows } from '../../ui/NoRows';
@@ -27,21 +26,18 @@ import { useUnpublished } from '../config/edits';
 import { authorOf } from '../config/words';
 import { Drafts } from '../drafts/Drafts';
 import { BatchCloneDialog, BatchDeleteDialog } from './batch';
+import { useExport, type Filter } from './Export';
 import { GroupFilter } from './GroupFilter';
 import { ImportDialog } from './ImportDialog';
 import { Listened } from './Listened';
 import { explainOutage } from './outage';
 
 type Summary = Schemas['ConfigSummary'];
-type Filter = QueryOf<'/configs/export'> & { namespace: string };
-
-async function exportZip(filter: Filter) {
-  const zip = await bodyOf(api.GET('/configs/export', { ...withQuery(filter), parseAs: 'blob' }));
-  saveFile(`configs-${filter.namespace}.zip`, zip);
-}
 
 export function ConfigsPage() {
   const [namespace] = useParam('namespace');
+  // It outlasts pages and searches, so that a batch can be collected from several.
+  const selected = useMap<string, ConfigKey>();
   const [show, setShow] = useParam('show');
   const deleted = show === 'deleted';
   const address = useSearchText('address');
@@ -52,7 +48,8 @@ export function ConfigsPage() {
     search: useSearchText('q'),
     content: deleted ? '' : content,
   };
-  const download = useMutation({ mutationFn: () => exportZip(filter) });
+  const ticked = [...selected.values()].filter((key) => key.namespace === namespace);
+  const download = useExport({ filter, ticked, address });
   const actions = (
     <>
       <Button
@@ -63,17 +60,7 @@ export function ConfigsPage() {
       >
         {t('History')}
       </Button>
-      {!deleted && (
-        <Button
-          size="xs"
-          className="change"
-          variant="default"
-          loading={download.isPending}
-          onClick={() => download.mutate()}
-        >
-          {t('Export')}
-        </Button>
-      )}
+      {!deleted && download.button}
       {useMayUseConfigs('w', namespace) && (
         <ChangeButton label={t('Import')}>
           <ImportDialog namespace={namespace} />
@@ -106,7 +93,11 @@ export function ConfigsPage() {
       <Unpublished />
       <Drafts />
       <ErrorNotice error={download.error} />
-      {address ? <Listened text={address} /> : <ConfigList key={namespace + show} filter={filter} deleted={deleted} />}
+      {address ? (
+        <Listened text={address} />
+      ) : (
+        <ConfigList key={namespace + show} filter={filter} deleted={deleted} selected={selected} />
+      )}
     </Page>
   );
 }
@@ -190,14 +181,21 @@ const deletedColumns: Column<Summary>[] = [
   },
 ];
 
+interface ListProps {
+  filter: Filter;
+  deleted: boolean;
+  /** The ticked rows, by their links. They end with the list. */
+  selected: Map<string, ConfigKey>;
+}
+
 /** The server searches and pages, so a large namespace costs the browser no more than a small one. */
-function ConfigList({ filter, deleted }: { filter: Filter; deleted: boolean }) {
+function ConfigList({ filter, deleted, selected }: ListProps) {
   const [sort, setSort] = useParam('sort');
   const scope = { ...filter, deleted, sort: sort === 'time' ? 'time' : 'dataId' } as const;
   const { cursor, pager } = useCursors(scope);
   const query = explainOutage(useApi('/configs', { ...scope, limit: pageSize, cursor }));
-  // It outlasts pages and searches, so that a batch can be collected from several.
-  const selected = useMap<string, ConfigKey>();
+  const forget = useEffectEvent(() => selected.clear());
+  useEffect(() => () => forget(), []);
   const selection: Selection<Summary> = {
     has: (config) => selected.has(configLink(config)),
     set: (configs, on) =>

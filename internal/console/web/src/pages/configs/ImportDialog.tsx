@@ -23,9 +23,10 @@ async function planImport(file: File, options: Query): Promise<Plan> {
     );
   const dryRun = { dryRun: true, allow: stopping };
   const { items, namespace, asOf, entries, ...rest } = await send(dryRun);
-  const read = async (show: string) => ({
-    content: (await send({ ...dryRun, show })).items.find(({ name, step }) => step && name === show)?.content ?? '',
-  });
+  const read = async (show: string) => {
+    const item = (await send({ ...dryRun, show })).items.find(({ name, step }) => step && name === show);
+    return { content: item?.content ?? '', attributes: item?.step?.attributes };
+  };
   return {
     ...rest,
     namespaces: [namespace],

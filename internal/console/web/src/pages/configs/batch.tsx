@@ -41,7 +41,7 @@ export function BatchCloneDialog({ namespace, configs, onDone }: Props) {
       effect={t('Choose the target. What exists there and differs is overwritten only if you tick it.')}
       planner={usePlan(chosen ? changes : undefined)}
       askToOverwrite
-      onDone={onDone}
+      onStored={onDone}
     >
       <Group align="start" gap="xs">
         <NamespaceSelect flex="1 1 200px" label={t('Namespace')} data-autofocus {...bind('namespace')} />
@@ -62,7 +62,7 @@ export function BatchDeleteDialog({ namespace, configs, onDone }: Props) {
       place={<UserText text={useNamespaceLabel()(namespace)} max={maxName} />}
       effect={t('Their gray releases end too. They can be restored from their history for up to 30 days.')}
       planner={usePlan(configs.map((config) => ({ action: 'delete', ...config })))}
-      onDone={onDone}
+      onStored={onDone}
     />
   );
 }

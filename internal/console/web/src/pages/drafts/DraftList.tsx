@@ -15,6 +15,7 @@ import { DraftStatus, ReviewDialog } from './ReviewDialog';
 import { WaitingHere } from './Waiting';
 import { summaryOf, t } from './words';
 
+export { Decided } from './Decided';
 export { WaitingEverywhere } from './Waiting';
 
 const columns: Column<Draft>[] = [

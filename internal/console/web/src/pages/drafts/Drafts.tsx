@@ -1,6 +1,8 @@
 import { Box } from '@mantine/core';
+import { serverNow, type Schemas } from '../../api/client';
 import type { ConfigKey } from '../../api/configs';
 import { maxRows, slowPollMs, useApi } from '../../api/queries';
+import { useCaller } from '../../api/session';
 import { configLink, useParam } from '../../app/location';
 import { t } from '../../i18n';
 import { formatCount } from '../../i18n/format';
@@ -12,15 +14,39 @@ const load = () => import('./DraftList');
 const useDrafts = (namespace?: string, everyMs?: number) =>
   useApi('/configs/drafts', { namespace, limit: maxRows }, everyMs).data?.items ?? [];
 
-/** The drafts that wait: the list of one configuration, or a line that opens the list of the namespace. */
+const decisionsShownMs = 7 * 24 * 3600_000;
+
+/** The caller's drafts that were approved or discarded lately. Without an account, those of all who had none. */
+function useDecided(namespace: string) {
+  const { user } = useCaller();
+  const all = useApi('/configs/drafts', { namespace, decided: true, limit: maxRows }).data?.items ?? [];
+  return all.filter(({ own, author, decision }) => {
+    if (!decision || decision.outcome === 'replaced') return false;
+    const isCallers = user ? own : !author.user;
+    return isCallers && serverNow() - Date.parse(decision.time) < decisionsShownMs;
+  });
+}
+
+/**
+ * The drafts that wait: the list of one configuration, or a line that opens the list of the namespace. Below it, what
+ * became of the caller's own.
+ */
 export function Drafts({ of }: { of?: ConfigKey }) {
   const [linked] = useParam('draft');
-  const all = useDrafts(of?.namespace);
-  const drafts = all.filter(({ changes }) => !of || changes.some((change) => configLink(change) === configLink(of)));
+  const [namespace] = useParam('namespace');
+  const isHere = ({ changes }: Schemas['ConfigDraft']) =>
+    !of || changes.some((change) => configLink(change) === configLink(of));
+  const drafts = useDrafts(of?.namespace).filter(isHere);
+  const decided = useDecided(namespace).filter(isHere);
   return (
-    (drafts.length > 0 || linked) && (
+    (drafts.length + decided.length > 0 || linked) && (
       <OnDemand name="drafts" load={load}>
-        {({ DraftList }) => <DraftList drafts={drafts} linked={linked} folded={!of} />}
+        {({ DraftList, Decided }) => (
+          <>
+            <DraftList drafts={drafts} linked={linked} folded={!of} />
+            {decided.length > 0 && <Decided drafts={decided} />}
+          </>
+        )}
       </OnDemand>
     )
   );

@@ -3,6 +3,7 @@ import { Link, useLocation } from 'wouter';
 import { hasStatus } from '../../api/client';
 import { useSnapshot } from '../../api/configs';
 import { refresh } from '../../api/queries';
+import { useCaller } from '../../api/session';
 import { configLink, link, useParam } from '../../app/location';
 import { useNamespaceLabel } from '../../app/namespaces';
 import { ChangeDialog, closeDialog, openDialog } from '../../change/ChangeDialog';
@@ -11,12 +12,12 @@ import { PlanDialog } from '../../plan/PlanDialog';
 import type { Step } from '../../plan/steps';
 import { Facts } from '../../ui/layout';
 import { Place } from '../../ui/registry';
-import { Notice, Status } from '../../ui/status';
+import { Loading, Notice, Status } from '../../ui/status';
 import { Ago, maxName, UserText } from '../../ui/text';
 import { handedOver } from '../config/edits';
 import { audienceOf, authorOf, isEncrypted, typeOfName } from '../config/words';
 import { editOf } from './resume';
-import { discard, planOf, readReview, type Draft, type Review } from './review';
+import { discard, hasEnded, planOf, readDecided, readReview, type Draft, type Review } from './review';
 import { goneText, refusals, summaryOf, t } from './words';
 
 export const DraftStatus = ({ stale }: Draft) => (
@@ -27,12 +28,19 @@ export const DraftStatus = ({ stale }: Draft) => (
 export function ReviewDialog({ id }: { id: number }) {
   const [here, navigate] = useLocation();
   const label = useNamespaceLabel();
+  const { user } = useCaller();
   const { data: review, error, isSuccess, isFetching, refetch } = useSnapshot(['draft', id], () => readReview(id));
   if (hasStatus(error, 404)) return <GoneDialog id={id} />;
 
   const name = t('Draft {id}', { id });
   const only = review?.changes.length === 1 ? review.changes[0] : undefined;
   const blocked = !review?.approve.allowed;
+  // The field is there from the start, so that it gets the focus.
+  const onlyReads = review && blocked && !review.discard.allowed;
+  const readAgain = async () => {
+    const now = (await refetch()).data;
+    return now && planOf(now, user);
+  };
   const showRollout = () => only && here !== '/config' && navigate(configLink(only));
   return (
     <PlanDialog
@@ -44,9 +52,9 @@ export function ReviewDialog({ id }: { id: number }) {
       list={!only}
       danger={review?.changes.some(({ action }) => action === 'delete')}
       blocked={blocked}
-      withoutReason={blocked}
-      planner={{ data: review && planOf(review), error, current: isSuccess && !isFetching, refetch }}
-      onDone={showRollout}
+      withoutReason={onlyReads}
+      planner={{ data: review && planOf(review, user), error, current: isSuccess && !isFetching, refetch: readAgain }}
+      onStored={showRollout}
       alternative={(reason) => review && <Alternatives review={review} reason={reason} />}
     >
       {review && <About {...review} />}
@@ -165,6 +173,7 @@ function BeyondText(step: Step & Review['texts'][number]) {
 
 function DiscardDialog({ draft, typedReason }: { draft: Draft; typedReason: string }) {
   const name = t('Draft {id}', { id: draft.id });
+  const { user } = useCaller();
   return (
     <ChangeDialog
       name="discard-draft"
@@ -174,10 +183,11 @@ function DiscardDialog({ draft, typedReason }: { draft: Draft; typedReason: stri
       title={t('Discard draft {id}', { id: draft.id })}
       place={<UserText text={summaryOf(draft)} max={maxName} />}
       effect={t(
-        'The draft and its texts are removed for good. No configuration changes. Webhooks for discarded drafts get the reason.',
+        'The draft and its texts are removed for good. No configuration changes. Its author and the webhooks for discarded drafts get the reason.',
       )}
       typedReason={typedReason}
       apply={(reason) => discard(draft.id, reason)}
+      isStored={() => hasEnded(draft.id, 'discarded', user)}
     />
   );
 }
@@ -185,6 +195,7 @@ function DiscardDialog({ draft, typedReason }: { draft: Draft; typedReason: stri
 function GoneDialog({ id }: { id: number }) {
   const [namespace] = useParam('namespace');
   const history = link('/changes', { namespace, in: namespace, kind: 'config', period: 'all' });
+  const { data, isPending } = useSnapshot(['decided', id], async () => (await readDecided(id)) ?? null);
   return (
     <Modal
       opened
@@ -194,7 +205,23 @@ function GoneDialog({ id }: { id: number }) {
       closeButtonProps={{ 'aria-label': t('Close') }}
     >
       <Stack>
-        <Notice tone="plain">{goneText(id)}</Notice>
+        {data && <UserText text={summaryOf(data)} max={maxName} />}
+        {isPending ? (
+          <Loading />
+        ) : (
+          <Notice tone="plain">
+            <UserText text={goneText(id, data ?? undefined)} max={1400} />
+          </Notice>
+        )}
+        {data?.decision?.successor && (
+          <Anchor
+            component="button"
+            ta="start"
+            onClick={() => openDialog(<ReviewDialog id={data.decision!.successor!} />)}
+          >
+            {t('Draft {id}', { id: data.decision.successor })}
+          </Anchor>
+        )}
         <Anchor component={Link} href={history}>
           {t('Changes of configurations')}
         </Anchor>

@@ -4,8 +4,8 @@ import { isEncrypted } from '../config/words';
 import type { Review } from './review';
 
 /** The edit that the caller's own draft of one text was made from. Other drafts have none. */
-export function editOf({ own, stale, changes, steps, texts }: Review): Edit | undefined {
-  const { action, dataId, gray } = changes[0]!;
+export function editOf({ id, own, stale, changes, steps, texts }: Review): Edit | undefined {
+  const { action, dataId, gray, base } = changes[0]!;
   const step = steps[0]!;
   if (!own || changes.length > 1 || action !== 'publish') return undefined;
   if (isEncrypted(dataId) || widens(step)) return undefined;
@@ -13,7 +13,9 @@ export function editOf({ own, stale, changes, steps, texts }: Review): Edit | un
   const names = gray ? [] : (Object.keys(attributeLabels) as Attribute[]);
   const attributes = Object.fromEntries(names.map((name) => [name, newAttributes?.[name] ?? '']));
   return {
-    base: stale ? staleBase : (step.replaces?.revision ?? 0),
+    base: stale ? (base ?? staleBase) : (step.replaces?.revision ?? 0),
+    ...(stale && gray && { base: base ?? 0, formal: staleBase }),
+    draft: id,
     content: newText,
     attributes: Object.fromEntries(changedAttributes(attributes, old)),
     audience: gray,

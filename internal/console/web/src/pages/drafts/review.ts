@@ -1,15 +1,26 @@
 // A stored draft as a plan, whose commit is the approval.
-import { api, ApiError, bodyOf, hasStatus, isRefusal, withQuery, type Schemas } from '../../api/client';
-import { configKey, readConfig, readRevision } from '../../api/configs';
+import { api, ApiError, bodyOf, hasStatus, withQuery, type Schemas } from '../../api/client';
+import { configKey, readConfig, readDrafts, readRevision } from '../../api/configs';
 import { requestDeadline } from '../../api/queries';
 import { checkCanaries, entryOf, type Entry, type Plan } from '../../plan/planner';
-import { goneText, staleText, t } from './words';
+import { goneText, staleText } from './words';
 
 export type Draft = Schemas['ConfigDraft'];
 export type Review = Schemas['ConfigDraftReview'];
 
+export type Decision = Schemas['ConfigDraftDecision'];
+
 export const readReview = (id: number) =>
   bodyOf(api.GET('/configs/draft', { ...withQuery({ id }), signal: requestDeadline() }));
+
+/** What became of a draft, if the cluster still knows and the caller may see it. */
+export const readDecided = async (id: number) => (await readDrafts('', true)).find((draft) => draft.id === id);
+
+/** Whether a draft has ended in some way at the hands of a user. */
+export async function hasEnded(id: number, outcome: Decision['outcome'], user?: string) {
+  const decision = (await readDecided(id))?.decision;
+  return decision?.outcome === outcome && (!user || decision.by.user === user);
+}
 
 function entryAt({ steps, texts, changes }: Review, i: number): Entry {
   const step = steps[i]!;
@@ -39,16 +50,11 @@ async function approve(review: Review, reason: string) {
     throw hasStatus(error, 403) ? conflict(error.message) : error;
   };
   await checkCanaries(review, () => readReview(id)).catch(explain);
-  const result = await bodyOf(api.POST('/configs/draft/approve', withQuery({ id, reason }))).catch((error: Error) => {
-    if (isRefusal(error)) return explain(error);
-    const text =
-      'The approval may have taken effect: look in the history for a reason that begins with “draft {id}”. {error}';
-    throw conflict(t(text, { id, error: error.message }));
-  });
+  const result = await bodyOf(api.POST('/configs/draft/approve', withQuery({ id, reason }))).catch(explain);
   return result.steps.map(entryOf);
 }
 
-export const planOf = (review: Review): Plan => ({
+export const planOf = (review: Review, user?: string): Plan => ({
   namespaces: review.namespaces,
   unanswered: review.unanswered,
   stops: review.stops,
@@ -56,10 +62,11 @@ export const planOf = (review: Review): Plan => ({
   strictStops: review.strictStops,
   entries: review.steps.map((_, i) => entryAt(review, i)),
   commit: (_entries, _allow, reason) => approve(review, reason),
+  isStored: () => hasEnded(review.id, 'approved', user),
 });
 
 export async function discard(id: number, reason: string) {
-  await api.DELETE('/configs/draft', withQuery({ id, reason })).catch((error) => {
-    throw hasStatus(error, 404) ? new Error(goneText(id)) : error;
+  await api.DELETE('/configs/draft', withQuery({ id, reason })).catch(async (error) => {
+    throw hasStatus(error, 404) ? new Error(goneText(id, await readDecided(id))) : error;
   });
 }

@@ -1,6 +1,7 @@
 import type { Schemas } from '../../api/client';
 import { translator } from '../../i18n';
 import zh from '../../i18n/zh/drafts';
+import { authorOf } from '../config/words';
 
 export const t = translator(zh);
 
@@ -15,11 +16,12 @@ const verbs = {
 const grayVerbs = { ...verbs, delete: 'End', rollback: 'Republish as gray' } as const;
 
 /** What a draft does, by its first change. */
-export function summaryOf({ changes }: Schemas['ConfigDraft']) {
+export function summaryOf({ changes, decision }: Schemas['ConfigDraft']) {
   const { action, dataId, gray } = changes[0]!;
   const verb = gray ? grayVerbs[action] : verbs[action];
   const change = `${t(verb)} ${dataId}${gray ? ` (${gray.name})` : ''}`;
-  return changes.length > 1 ? t('{change}, and {n} more', { change, n: changes.length - 1 }) : change;
+  const n = (decision?.keys ?? changes.length) - 1;
+  return n > 0 ? t('{change}, and {n} more', { change, n }) : change;
 }
 
 /** Why the caller cannot approve. */
@@ -45,8 +47,20 @@ export function staleText(cause: string) {
     : t('This content was deleted after the draft was made.');
 }
 
-export const goneText = (id: number) =>
-  t(
-    'Draft {id} has been approved or discarded, or your account may not see it. If it was published, the history has a version whose reason begins with “draft {id}”.',
-    { id },
-  );
+const decisions = {
+  approved: '{user} approved draft {id}.',
+  discarded: '{user} discarded draft {id}.',
+  replaced: '{user} replaced draft {id} by draft {successor}.',
+} as const;
+
+/** What became of a draft that no longer waits, as far as that is known. */
+export function goneText(id: number, decided?: Schemas['ConfigDraft']) {
+  if (!decided?.decision)
+    return t(
+      'Draft {id} has been approved or discarded, or your account may not see it. If it was published, the history has a version whose reason begins with “draft {id}”.',
+      { id },
+    );
+  const { outcome, by, reason, successor = '' } = decided.decision;
+  const fact = t(decisions[outcome], { id, successor, user: authorOf({ author: by }) });
+  return reason ? `${fact} ${t('Reason: {reason}', { reason })}` : fact;
+}

@@ -1,2 +1,0 @@
-// The dialogs of configurations and drafts. kit/dialogs.js describes a case.
-export default {};

@@ -76,19 +76,28 @@ for (const [locale, viewport, details] of [
       await cluster.publish({ ...key, content: text('first-one', 1, 1) });
       await ui.open(at('/config', key));
       ui.editor = page.locator('.cm-content');
-      for (const [line, typed] of [['password', '-mine'], ['pool', '0'], ['end', '\nmine=1']]) await ui.append(line, typed);
+      for (const [line, typed] of [
+        ['password', '-mine'],
+        ['pool', '0'],
+        ['end', '\nmine=1'],
+      ])
+        await ui.append(line, typed);
       await cluster.publish({ ...key, content: text('their-one', 1, 2, '\ntheirs=1') });
       await ui.button(merge).press('Enter');
       const overlaps = ui.dialog.getByRole('radiogroup');
       await expect(overlaps).toHaveCount(2);
       await expect(overlaps.first().locator('.cm-changedLine')).toHaveText(['password=••••••', 'password=••••••']);
       await expect(ui.button(use)).toBeDisabled();
+      await expect(overlaps.first().locator('.cm-changedLine').last()).toBeInViewport();
       expect(await ui.dialog.innerHTML()).not.toMatch(/(their|first|unchanged)-one/);
       expect(await ui.dialog.evaluate((dialog) => dialog.scrollWidth - dialog.clientWidth)).toBe(0);
       await expectAccessible(page, 'merge');
       await ui.shoot(`merge-${locale}-${viewport.width}`);
       await ui.button(reveal, ui.dialog).press('Enter');
-      await expect(overlaps.first().locator('.cm-changedLine')).toHaveText(['password=their-one', 'password=first-one-mine']);
+      await expect(overlaps.first().locator('.cm-changedLine')).toHaveText([
+        'password=their-one',
+        'password=first-one-mine',
+      ]);
       await expect(ui.dialog).not.toContainText('unchanged-one');
 
       await overlaps.first().getByRole('textbox').last().focus();

@@ -182,7 +182,13 @@ function Sides({ overlap, version, inTheirs, inMine, revealed }: SidesProps) {
     const side = (label: string, lines: string[], { spans }: Secrets, [from, to]: Range): Side => {
       const isRevealed = (i: number) => revealed && i >= above && i < above + to - from;
       const secrets = spans.slice(from - above, to + below).map((line, i) => (isRevealed(i) ? [] : line));
-      return { label, lines: lines.slice(from - above, to + below), secrets, first: from - above + 1 };
+      return {
+        label,
+        lines: lines.slice(from - above, to + below),
+        secrets,
+        first: from - above + 1,
+        changed: [above, above + to - from],
+      };
     };
     const label = t('Theirs: revision {n}, by {user}', { n: version.revision, user: authorOf(version) });
     return [side(label, theirs, inTheirs, overlap.theirs), side(t('Your text'), mine, inMine, overlap.mine)];

@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { DataTable, type Column } from '../../ui/DataTable';
 import { Panel } from '../../ui/layout';
 import { Notice, Status } from '../../ui/status';
-import { Ago, Captioned, UserText } from '../../ui/text';
+import { Ago, Captioned, Hint, UserText } from '../../ui/text';
 import { authorOf } from '../config/words';
 import type { Draft } from './review';
 import { goneText, summaryOf, t } from './words';
@@ -35,7 +35,9 @@ export function Decided({ drafts }: { drafts: Draft[] }) {
       <Notice tone={isApproved(last) ? 'plain' : 'warn'}>
         <Group gap="0 12px">
           <UserText text={`${summaryOf(last)}: ${goneText(last.id, last)}`} max={1400} />
-          <Ago time={last.decision!.time} />
+          <Hint>
+            <Ago time={last.decision!.time} />
+          </Hint>
           {rows.length > 1 && (
             <Anchor
               component="button"

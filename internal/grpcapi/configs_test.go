@@ -96,6 +96,28 @@ func TestConfigNotify_RepeatsEnd(t *testing.T) {
 	})
 }
 
+// The Python SDK, told of a change just before a reconnect, reads it on the new connection and does not listen there.
+func TestConfigNotify_PromptsPythonToListenToWhatItHasOnlyRead(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		w := startConfigs(t, nil)
+		java, python := w.dialConfigs(), w.open()
+		python.SetUp(strings.Replace(grpcclient.ConfigSetup(nil), "Nacos-Java-Client:v3.2.1", "Nacos-Python-Client:v2.0.0", 1))
+		python.Push("SetupAckRequest")
+		java.PublishConfig(shopConfig, "v1", nil)
+		java.QueryConfig(shopConfig)
+		python.QueryConfig(shopConfig)
+		equal(t, "pushes while the SDK still handles its read", len(pushedWithin(python, 500*time.Millisecond)), 0)
+		pushes := pushedWithin(python, time.Minute)
+		equal(t, "pushes after a read", len(pushes), 1)
+		equal(t, "the push's key", pushes[0]["dataId"].(string), shopConfig.DataID)
+		equal(t, "pushes to Java", len(pushedWithin(java, 0)), 0)
+		equal(t, "listeners", w.listeners(shopConfig), 0)
+
+		python.QueryConfig(shopConfig)
+		equal(t, "pushes after another read", len(pushedWithin(python, time.Minute)), 0)
+	})
+}
+
 func TestConfigNotify_LargeContentIsPacedAndDelaysNoList(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		w := startConfigs(t, func(o *grpcapi.Options) { o.Conn.PushBudget = 1 << 20 })

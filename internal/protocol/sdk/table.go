@@ -13,7 +13,7 @@ var (
 	golang = GRPC{RedoesInRounds: true, KeepsReturnedList: true, NeedsLiveTarget: true, StaysWhenNotReady: true}
 	// Python misspells the option that would raise gRPC's default limit of a message.
 	python = GRPC{Redo: 30 * time.Second, SlowRedo: true, SeesTypedFailures: true, IgnoresMoves: true, MaxMessage: 4 << 20,
-		HasWorkers: true, ConnectsTwice: true, ReplacesWithin: 20 * time.Second} // its other attempt takes about 8 s
+		HasWorkers: true, SkipsListenAfterRead: true, ConnectsTwice: true, ReplacesWithin: 20 * time.Second} // its other attempt takes about 8 s
 	// A library whose source was not read gets the longest redo of the others.
 	unread = GRPC{Redo: python.Redo}
 	// Of Rust 0.9.1, only the handlers of a server's requests were read.

@@ -43,6 +43,9 @@ type GRPC struct {
 	StaysWhenNotReady bool
 	// ConnectsTwice says that it reconnects twice at once after an outage, and closes or forgets one of the connections.
 	ConnectsTwice bool
+	// SkipsListenAfterRead says that it takes a configuration as watched once it has read a change, even if it has
+	// reconnected between the listen and the read. It then misses further changes for five minutes.
+	SkipsListenAfterRead bool
 	// HasWorkers says that its applications often run several processes on one port, each with a connection.
 	HasWorkers bool
 	// ReplacesWithin is how soon after a reconnect it may close the new connection for yet another one; 0 if it never does.

@@ -36,6 +36,7 @@ type client struct {
 	mu       sync.Mutex
 	listener *configservice.Listener // nil before the first listen
 	left     bool
+	prompted []configservice.Name
 }
 
 // Join makes a connection known, with the address, name and labels of its first message. leave ends its watches.

@@ -1,5 +1,5 @@
 // Package configs translates the gRPC requests about configurations for configservice, and its
-// notifications into pushes. Handler.Run is its only goroutine.
+// notifications into pushes. Handler.Run is its only lasting goroutine.
 package configs
 
 import (
@@ -127,6 +127,7 @@ func (c *call) query() (*payload.Payload, error) {
 		return nil, err
 	}
 	c.client.conn.State().Reads.Note(c.Key(), content != nil)
+	c.client.promptToListen(c.Name)
 	if content == nil {
 		return configmsg.Failed(c.in.Type, configmsg.ErrorAbsent, "config data not exist"), nil
 	}

@@ -38,7 +38,7 @@ type serviceQuery struct {
 	Q        string   `query:"q" doc:"Part of a name or group in any case, with * for any text; an IP, its start or IP:PORT; or metadata key=value."`
 	IP       string   `query:"ip" doc:"The IP, or IP:PORT, of any instance."`
 	Metadata []string `query:"metadata,explode" maxItems:"16" doc:"key=value or key, of the service or an instance."`
-	Health   string   `query:"health" enum:"healthy,unhealthy,empty" doc:"One unhealthy instance makes it unhealthy."`
+	Health   string   `query:"health" enum:"healthy,unhealthy,empty" doc:"One unhealthy instance makes it unhealthy, and so does having none that is available."`
 	Sort     string   `query:"sort" enum:"name,unhealthy,instances,changed,dependents" default:"name" doc:"unhealthy puts those services first; the others after it the highest. dependents implies detail."`
 	Offset   int      `query:"offset" minimum:"0" doc:"Skips so many matches, to jump into the list."`
 	Detail   bool     `query:"detail" doc:"Adds dependents, versions, zones and problems. It asks all members."`
@@ -65,7 +65,7 @@ func healthOf(s *registry.Service) string {
 	switch {
 	case s.Served().Len() == 0:
 		return "empty"
-	case slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return !in.Healthy }):
+	case topology.Serving(s.Served()) == 0, slices.ContainsFunc(s.Instances(), func(in *registry.Instance) bool { return !in.Healthy }):
 		return "unhealthy"
 	}
 	return "healthy"

@@ -44,6 +44,7 @@ func Service(s *registry.Service) apiv1.Service {
 		out.Clusters = append(out.Clusters, apiv1.ServiceCluster{Name: c.Name, ClusterSpec: ClusterSpec(c)})
 	}
 	Count(&out.Counts, s)
+	out.Unavailable = s.Len() > 0 && topology.Serving(s.Served()) == 0
 	if source, borrows := s.Source(); borrows {
 		out.Borrowed = &apiv1.Borrowed{From: fallback.From(s), Source: ServiceKey(source), Serving: topology.Serving(s.Served())}
 	}

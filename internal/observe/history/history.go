@@ -36,6 +36,11 @@ type Line struct {
 	written Written
 }
 
+// isRollout reports whether instances have made way for others. One that has crashed did not.
+func (l *Line) isRollout() bool {
+	return len(l.left) > 0 && l.renewed && l.counts[timeline.Evicted]+l.counts[timeline.Disconnected] == 0
+}
+
 // fold adds the next older event of a run.
 func (l *Line) fold(e *timeline.Event) {
 	l.began = e.Time
@@ -72,7 +77,7 @@ func Events(events []*timeline.Event, gaps map[registry.ServiceKey]int64, outage
 		}
 		l.fold(e)
 		l.Kind = kind
-		if len(l.left) > 0 && l.renewed && !outages.touch(e.Service, l.began, l.Time.UnixMilli()) {
+		if l.isRollout() && !outages.touch(e.Service, l.began, l.Time.UnixMilli()) {
 			l.Kind = apiv1.ChangeRollout
 		}
 		l.Partial = folds && gaps[e.Service] >= e.Time

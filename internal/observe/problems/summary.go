@@ -16,7 +16,7 @@ var outageTexts = map[string]string{
 	outbox.ByDeregistration: "its last instance deregistered",
 	outbox.ByDisconnection:  "its last instance lost its connection without deregistering",
 	outbox.ByExpiry:         "its last instance stopped sending heartbeats",
-	outbox.ByHealth:         "its last instance is unhealthy",
+	outbox.ByHealth:         "its last instance became unhealthy",
 	outbox.ByDisabling:      "its last instance was drained or disabled",
 	outbox.ByRestore:        "a restore removed its instances",
 	fallback.BorrowingEnded: "it has no available instance, and no longer uses a fallback",

@@ -55,6 +55,7 @@ type Service struct {
 	Writable  bool             `json:"writable" doc:"The caller may change it and its instances."`
 	Detail    *ServiceDetail   `json:"detail,omitempty" doc:"Only in a list with detail=true."`
 
+	Unavailable  bool      `json:"unavailable,omitempty" doc:"It has instances, but each is unhealthy, disabled or of weight 0."`
 	MinInstances *int      `json:"minInstances,omitempty" doc:"Absent if it is not set; see /service/minimum."`
 	Borrowed     *Borrowed `json:"borrowed,omitempty" doc:"Present while its consumers get the instances of a fallback. The counts are those of its own."`
 }

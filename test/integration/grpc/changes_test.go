@@ -64,9 +64,20 @@ func TestChanges_ReplacingInstancesThatDoNotServeIsNoRollout(t *testing.T) {
 		old.Close()
 		c.pass(3 * time.Minute)
 		c.start("tax").provides("tax", "10.0.0.3")
-		next.Close()
+		next.Deregister("tax", "10.0.0.2")
 		c.pass(time.Second)
 		listed(c, target, "rollout; instances; outage; override", func(l apiv1.Change) string { return l.Kind })
+	})
+}
+
+func TestChanges_ACrashIsNoRollout(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		c := openCompany(t, 1, nil)
+		target := changesFromNow(c)
+		c.start("tax").provides("tax", "10.0.0.1")
+		c.start("tax").provides("tax", "10.0.0.2").Close()
+		c.pass(time.Second)
+		listed(c, target, "instances", func(l apiv1.Change) string { return l.Kind })
 	})
 }
 

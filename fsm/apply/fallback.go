@@ -47,8 +47,8 @@ func deleteBorrower(t *txn.Tx, svc *registry.Service, cleanup bool) command.Resu
 func unlessFallback(t *txn.Tx, namespace string) error {
 	for _, r := range t.State.Fallbacks.All() {
 		if r.Namespace == namespace {
-			return registry.ErrNamespaceNotEmpty.Because(r.String() + " has a fallback: remove it first, with rollcall namespaces set " +
-				strings.Replace(r.String(), "/", " -g ", 1) + " --fallback none, and let the services that used it be cleaned up")
+			return registry.ErrNamespaceNotEmpty.Because(r.String()+" has a fallback: remove it first, with rollcall namespaces set "+
+				strings.Replace(r.String(), "/", " -g ", 1)+" --fallback none, and let the services that used it be cleaned up").Caused(registry.CauseHasFallback, r)
 		}
 	}
 	return nil

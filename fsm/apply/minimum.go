@@ -17,7 +17,7 @@ func serviceMinimum(t *txn.Tx, c command.ServiceMinimum) command.Result {
 	svc, wanted := t.Services.Get(c.Key), minimumText(c.MinInstances)
 	switch n := c.MinInstances; {
 	case n != nil && (*n < 0 || *n > registry.MaxInstances):
-		return t.Refuse(registry.Invalid("minInstances", wanted, "must be from 0 to "+strconv.Itoa(registry.MaxInstances)))
+		return t.Refuse(registry.Invalid("minInstances", wanted, "must be from 0 to "+strconv.Itoa(registry.MaxInstances)).Caused(registry.CauseOutOfRange, registry.MaxInstances))
 	case svc == nil && n == nil:
 		return t.Refuse(registry.ErrServiceNotFound)
 	case svc != nil && minimumText(svc.MinInstances) == wanted:

@@ -1,7 +1,7 @@
 package apply
 
 import (
-	"strconv"
+	"github.com/dustin/go-humanize/english"
 
 	"github.com/rollcall-io/rollcall/fsm/txn"
 	"github.com/rollcall-io/rollcall/internal/codec"
@@ -47,7 +47,7 @@ func namespaceDelete(t *txn.Tx, c command.NamespaceDelete) command.Result {
 	configs := liveConfigsIn(t, c.ID)
 	set := dependents.Of(c.ID, &t.State.Configs.View, t.State.Accounts, t.State.Fallbacks)
 	if n := len(t.State.StandingDrains.In(c.ID)); n > 0 { // clients can register there again at any time
-		return t.Refuse(registry.ErrNamespaceNotEmpty.Because("namespace holds " + strconv.Itoa(n) + " standing drains"))
+		return t.Refuse(registry.ErrNamespaceNotEmpty.Because("namespace holds "+english.Plural(n, "standing drain", "")).Caused(registry.CauseHasStandingDrains, n))
 	}
 	if err := unlessFallback(t, c.ID); err != nil {
 		return t.Refuse(err)
@@ -58,10 +58,10 @@ func namespaceDelete(t *txn.Tx, c command.NamespaceDelete) command.Result {
 		return t.Refuse(registry.ErrNamespaceNotFound)
 	}
 	if services > 0 {
-		return t.Refuse(registry.ErrNamespaceNotEmpty.Because("namespace holds " + strconv.Itoa(services) + " services"))
+		return t.Refuse(registry.ErrNamespaceNotEmpty.Because("namespace holds "+english.Plural(services, "service", "")).Caused(registry.CauseHasServices, services))
 	}
 	if configs > 0 {
-		return t.Refuse(registry.ErrNamespaceNotEmpty.Because("namespace holds " + strconv.Itoa(configs) + " configurations"))
+		return t.Refuse(registry.ErrNamespaceNotEmpty.Because("namespace holds "+english.Plural(configs, "configuration", "")).Caused(registry.CauseHasConfigs, configs))
 	}
 	if t.State.Rules().EndsNamespaceAccess() {
 		if err := set.Refusal(c); err != nil {

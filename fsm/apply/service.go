@@ -1,8 +1,9 @@
 package apply
 
 import (
-	"strconv"
 	"strings"
+
+	"github.com/dustin/go-humanize/english"
 
 	"github.com/rollcall-io/rollcall/fsm/apply/instances"
 	"github.com/rollcall-io/rollcall/fsm/txn"
@@ -76,7 +77,7 @@ func serviceDelete(t *txn.Tx, c command.ServiceDelete) command.Result {
 	svc := t.Services.Get(c.Key)
 	// Programs that do not know minimums delete empty services, which is just when the alarm is needed.
 	if c.IfRevision == 0 && svc != nil && svc.Len() == 0 && svc.MinInstances != nil {
-		return t.Refuse(registry.ErrInvalid.Because("service has a minimum of instances: unset it first, with rollcall services set NAME --min-instances none"))
+		return t.Refuse(registry.ErrInvalid.Because("service has a minimum of instances: unset it first, with rollcall services set NAME --min-instances none").Caused(registry.CauseHasMinimum))
 	}
 	if _, borrows := svc.Source(); borrows && svc.Len() == 0 {
 		return deleteBorrower(t, svc, c.IfRevision != 0)
@@ -93,7 +94,7 @@ func serviceDelete(t *txn.Tx, c command.ServiceDelete) command.Result {
 	case c.IfRevision != 0 && (svc.Revision != c.IfRevision || svc.Manual || svc.MinInstances != nil || svc.Len() > 0):
 		return t.Refuse(registry.ErrGuardFailed)
 	case svc.Len() > 0:
-		return t.Refuse(registry.ErrServiceNotEmpty.Because("service has " + strconv.Itoa(svc.Len()) + " instances"))
+		return t.Refuse(registry.ErrServiceNotEmpty.Because("service has "+english.Plural(svc.Len(), "instance", "")).Caused(registry.CauseHasInstances, svc.Len()))
 	}
 	kind := timeline.ServiceDeleted
 	if c.IfRevision != 0 {

@@ -111,9 +111,12 @@ func (r NamespaceRef) validate() error {
 	if r.ID == registry.DefaultNamespace {
 		return registry.Invalid("namespace", r.ID, "the default namespace cannot be changed")
 	}
+	if len(r.ID) > registry.MaxNamespace {
+		return registry.TooLong("namespace", r.ID, registry.MaxNamespace)
+	}
 	if !form.NamespaceID(r.ID, registry.MaxNamespace) {
 		return registry.Invalid("namespace", r.ID,
-			fmt.Sprintf("must be at most %d letters, digits, _ and -", registry.MaxNamespace))
+			fmt.Sprintf("must be at most %d letters, digits, _ and -", registry.MaxNamespace)).Caused(registry.CauseBadCharacters, "_-")
 	}
 	return nil
 }

@@ -61,6 +61,8 @@ type Violation struct {
 	Form  string
 	// Length is that of a value that is TooLong and is not shown, with its unit.
 	Length string
+	// signs are what a Malformed name may have beside letters and digits.
+	signs string
 }
 
 func (v *Violation) Error() string {
@@ -71,7 +73,20 @@ func (v *Violation) Error() string {
 }
 
 // Unwrap is the violation as a *registry.Error.
-func (v *Violation) Unwrap() error { return registry.Invalid(v.Field, v.Value, v.reason()) }
+func (v *Violation) Unwrap() error {
+	invalid := registry.Invalid(v.Field, v.Value, v.reason())
+	switch {
+	case v.Problem == Missing:
+		return invalid.Caused(registry.CauseBlank)
+	case v.Problem == TooLong:
+		return invalid.Caused(registry.CauseTooLong, v.Limit)
+	case v.Problem == TooMany:
+		return invalid.Caused(registry.CauseTooMany, v.Limit)
+	case v.signs != "":
+		return invalid.Caused(registry.CauseBadCharacters, v.signs)
+	}
+	return invalid
+}
 
 func (v *Violation) reason() (reason string) {
 	switch v.Problem {
@@ -203,7 +218,7 @@ func name(field, value string, limit int, signs string) error {
 	for _, c := range []byte(value) {
 		letter, digit := c|0x20 >= 'a' && c|0x20 <= 'z', c >= '0' && c <= '9'
 		if !letter && !digit && strings.IndexByte(signs, c) < 0 {
-			return &Violation{Field: field, Value: value, Problem: Malformed, Form: "made of letters, digits and " + signs}
+			return &Violation{Field: field, Value: value, Problem: Malformed, Form: "made of letters, digits and " + signs, signs: signs}
 		}
 	}
 	return nil

@@ -1,6 +1,9 @@
 package registry
 
-import "strings"
+import (
+	"fmt"
+	"strings"
+)
 
 // Code classifies an Error. Codes travel between nodes: the numbers are for good.
 type Code uint8
@@ -46,6 +49,9 @@ type Error struct {
 	Field  string // the parameter at fault, if any
 	Value  string // what came, shortened to at most 128 bytes
 	Reason string
+	// Cause is empty unless the Reason is an everyday one. Argument is the number or name that such a Reason has in it.
+	Cause    Cause
+	Argument string
 }
 
 // The sentinels. Operations return them, or Errors of the same code with more words.
@@ -53,11 +59,11 @@ var (
 	// ErrInvalid says that a value is outside its rules; see Invalid.
 	ErrInvalid = &Error{Code: CodeInvalid, Reason: "invalid value"}
 	// ErrServiceNotFound says that a command needs a service that does not exist.
-	ErrServiceNotFound = &Error{Code: CodeServiceNotFound, Reason: "service not found"}
+	ErrServiceNotFound = &Error{Code: CodeServiceNotFound, Reason: "service not found", Cause: CauseServiceNotFound}
 	// ErrInstanceNotFound says that a command needs an instance that does not exist.
-	ErrInstanceNotFound = &Error{Code: CodeInstanceNotFound, Reason: "instance not found"}
+	ErrInstanceNotFound = &Error{Code: CodeInstanceNotFound, Reason: "instance not found", Cause: CauseInstanceNotFound}
 	// ErrServiceExists refuses the creation of a service that is there.
-	ErrServiceExists = &Error{Code: CodeServiceExists, Reason: "service already exists"}
+	ErrServiceExists = &Error{Code: CodeServiceExists, Reason: "service already exists", Cause: CauseServiceExists}
 	// ErrServiceNotEmpty refuses the deletion of a service that has instances.
 	ErrServiceNotEmpty = &Error{Code: CodeServiceNotEmpty, Reason: "service has instances"}
 	// ErrKindMismatch refuses a request that names the other kind, ephemeral or
@@ -71,8 +77,8 @@ var (
 	ErrTooManyInstances = &Error{Code: CodeTooManyInstances, Reason: "service is full"}
 	// ErrNamespaceNotFound, ErrNamespaceExists and ErrNamespaceNotEmpty belong to the
 	// namespace records.
-	ErrNamespaceNotFound = &Error{Code: CodeNamespaceNotFound, Reason: "namespace not found"}
-	ErrNamespaceExists   = &Error{Code: CodeNamespaceExists, Reason: "namespace already exists"}
+	ErrNamespaceNotFound = &Error{Code: CodeNamespaceNotFound, Reason: "namespace not found", Cause: CauseNamespaceNotFound}
+	ErrNamespaceExists   = &Error{Code: CodeNamespaceExists, Reason: "namespace already exists", Cause: CauseNamespaceExists}
 	ErrNamespaceNotEmpty = &Error{Code: CodeNamespaceNotEmpty, Reason: "namespace holds services"}
 	// ErrGuardFailed says that a conditional command (revision, term, cluster id)
 	// met another state than the one it was made for. State is unchanged.
@@ -81,8 +87,8 @@ var (
 	ErrUnsupported = &Error{Code: CodeUnsupported, Reason: "not supported by all members yet"}
 
 	// ErrUserExists and ErrUserNotFound belong to the accounts.
-	ErrUserExists   = &Error{Code: CodeUserExists, Reason: "user already exists"}
-	ErrUserNotFound = &Error{Code: CodeUserNotFound, Reason: "user not found"}
+	ErrUserExists   = &Error{Code: CodeUserExists, Reason: "user already exists", Cause: CauseUserExists}
+	ErrUserNotFound = &Error{Code: CodeUserNotFound, Reason: "user not found", Cause: CauseUserNotFound}
 
 	// ErrSessionClosed refuses a publish of a session that was closed: its connection is to be
 	// ended, so that the client makes a new one.
@@ -104,7 +110,7 @@ var (
 	// ErrNotReady says that this node has not caught up since its start.
 	ErrNotReady = &Error{Code: CodeNotReady, Reason: "node is not ready"}
 	// ErrDiskFull refuses writes while the data directory is nearly full.
-	ErrDiskFull = &Error{Code: CodeDiskFull, Reason: "disk is nearly full"}
+	ErrDiskFull = &Error{Code: CodeDiskFull, Reason: "disk is nearly full", Cause: CauseDiskFull}
 	// ErrShuttingDown says that this node is stopping; nothing was proposed.
 	ErrShuttingDown = &Error{Code: CodeShuttingDown, Reason: "node is shutting down"}
 	// ErrTimeout says that a wait without side effects ended by its deadline.
@@ -125,9 +131,16 @@ func (e *Error) Is(target error) bool {
 	return ok && t.Code == e.Code
 }
 
-// Because is e with another reason; the code stays.
+// Because is e with another reason and without a cause; the code stays.
 func (e *Error) Because(reason string) *Error {
 	return &Error{Code: e.Code, Field: e.Field, Value: e.Value, Reason: reason}
+}
+
+// Caused is e with a cause, and with the argument that the cause takes, if any.
+func (e *Error) Caused(cause Cause, argument ...any) *Error {
+	caused := *e
+	caused.Cause, caused.Argument = cause, fmt.Sprint(argument...)
+	return &caused
 }
 
 // Invalid is an ErrInvalid that names the field, what came and why it is refused.

@@ -50,7 +50,7 @@ func ValidateServiceKey(k ServiceKey) error {
 		return Invalid("serviceName", k.Grouped, "must be group@@name, both not empty")
 	}
 	if !onlyRunes(k.Grouped, namePunctuation) {
-		return Invalid("serviceName", k.Grouped, "may only have letters, digits and "+namePunctuation)
+		return Invalid("serviceName", k.Grouped, "may only have letters, digits and "+namePunctuation).Caused(CauseBadCharacters, namePunctuation)
 	}
 	return nil
 }
@@ -72,7 +72,7 @@ func ValidateCluster(name string) error {
 		return TooLong("clusterName", name, MaxCluster)
 	}
 	if name == "" || !onlyRunes(name, "-") {
-		return Invalid("clusterName", name, "may only have letters, digits and -")
+		return Invalid("clusterName", name, "may only have letters, digits and -").Caused(CauseBadCharacters, "-")
 	}
 	return nil
 }
@@ -80,7 +80,7 @@ func ValidateCluster(name string) error {
 // ValidateWeight checks a weight as it comes from a request: 0 to 10000.
 func ValidateWeight(w float64) error {
 	if math.IsNaN(w) || w < 0 || w > MaxWeight {
-		return Invalid("weight", strconv.FormatFloat(w, 'g', -1, 64), "must be a number from 0 to 10000")
+		return Invalid("weight", strconv.FormatFloat(w, 'g', -1, 64), "must be a number from 0 to 10000").Caused(CauseOutOfRange, MaxWeight)
 	}
 	return nil
 }
@@ -88,7 +88,7 @@ func ValidateWeight(w float64) error {
 // ValidateMetadata checks the size of a metadata set and that it is UTF-8.
 func ValidateMetadata(m Metadata) error {
 	if n := m.Size(); n > MaxMetadata {
-		return Invalid("metadata", fmt.Sprintf("%d bytes", n), fmt.Sprintf("keys and values must not exceed %d bytes", MaxMetadata))
+		return Invalid("metadata", fmt.Sprintf("%d bytes", n), fmt.Sprintf("keys and values must not exceed %d bytes", MaxMetadata)).Caused(CauseTooLong, MaxMetadata)
 	}
 	for _, p := range m {
 		if !utf8.ValidString(p.Key) || !utf8.ValidString(p.Value) {
@@ -113,7 +113,7 @@ func ValidateApp(app string) error {
 // ValidateProtectThreshold checks a service's threshold: 0 to 1.
 func ValidateProtectThreshold(t float64) error {
 	if math.IsNaN(t) || t < 0 || t > 1 {
-		return Invalid("protectThreshold", strconv.FormatFloat(t, 'g', -1, 64), "must be a number from 0 to 1")
+		return Invalid("protectThreshold", strconv.FormatFloat(t, 'g', -1, 64), "must be a number from 0 to 1").Caused(CauseOutOfRange, 1)
 	}
 	return nil
 }
@@ -155,7 +155,7 @@ func ValidateLoggedSpec(s Spec) (bad []string, err error) {
 
 // TooLong is the ErrInvalid for a value of more than limit bytes.
 func TooLong(field, value string, limit int) error {
-	return Invalid(field, value, fmt.Sprintf("has %d bytes, the limit is %d", len(value), limit))
+	return Invalid(field, value, fmt.Sprintf("has %d bytes, the limit is %d", len(value), limit)).Caused(CauseTooLong, limit)
 }
 
 // onlyRunes tells whether s holds ASCII letters, digits and the bytes of also.
@@ -191,13 +191,13 @@ func Plain(s string) bool {
 // with or without brackets, and so do we.
 func ValidateIP(ip string) error {
 	if ip == "" {
-		return Invalid("ip", ip, "must not be empty")
+		return Invalid("ip", ip, "must not be empty").Caused(CauseBlank)
 	}
 	if len(ip) > MaxIP {
 		return TooLong("ip", ip, MaxIP)
 	}
 	if reason := malformed(ip); reason != "" {
-		return Invalid("ip", ip, reason)
+		return Invalid("ip", ip, reason).Caused(CauseBadAddress)
 	}
 	return nil
 }

@@ -117,7 +117,7 @@ func (a *API) changePassword(c *rest.Call, in *passwordChange) (apiv1.PasswordRe
 	}
 	id, err := c.Authenticate(name, in.Body.OldPassword)
 	if auth.Refused(err) || id.APIToken() != "" || err == nil && id.Name != name { // not 401: the caller's token is still good
-		err = &apiv1.Error{Code: apiv1.CodeForbidden, Field: "oldPassword", Message: "the old password is wrong"}
+		err = &apiv1.Error{Code: apiv1.CodeForbidden, Field: "oldPassword", Cause: apiv1.CauseWrongOldPassword, Message: "the old password is wrong"}
 	}
 	if err != nil {
 		return apiv1.PasswordResult{}, err

@@ -17,7 +17,7 @@ func (a *API) deleteUser(c *rest.Call, in *UserRef) (apiv1.Withdrawn, error) {
 	before, user := a.Accounts(), a.SignIn.StoredName(in.User)
 	result, err := c.Commit(command.UserDelete{Name: in.User})
 	if errors.Is(err, registry.ErrInvalid) && a.Accounts().Has(in.User, account.RoleAdmin) {
-		err = registry.Invalid("user", in.User, "is an administrator: take "+account.RoleAdmin+" away first")
+		err = registry.Invalid("user", in.User, "is an administrator: take "+account.RoleAdmin+" away first").Caused(registry.CauseAdministrator)
 	}
 	if err != nil {
 		return apiv1.Withdrawn{}, err

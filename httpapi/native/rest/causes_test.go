@@ -17,7 +17,8 @@ func TestTranslate_AddsACauseAndKeepsTheCode(t *testing.T) {
 		code, cause string
 	}{
 		{registry.ErrUnsupported.Because("in any words"), apiv1.CodeUnavailable, apiv1.CauseUnsupported},
-		{registry.ErrDiskFull, apiv1.CodeUnavailable, ""},
+		{registry.ErrDiskFull, apiv1.CodeUnavailable, string(registry.CauseDiskFull)},
+		{registry.ErrUserExists.Because("in other words"), apiv1.CodeExists, ""},
 		{outside.RoleKept{Refusal: invalid}, apiv1.CodeInvalid, apiv1.CauseRoleKept},
 		{invalid, apiv1.CodeInvalid, ""},
 		{anonymous.Use.Advise(auth.ErrUnknownUser, true), apiv1.CodeUnauthenticated, apiv1.CauseAdminLogin},

@@ -94,7 +94,11 @@ func Translate(err error) apiv1.Error {
 		}
 		renamed := *e
 		renamed.Field = cmp.Or(fieldNames[e.Field], e.Field)
-		return apiv1.Error{Code: code, Message: renamed.Error(), Field: renamed.Field, Cause: causeOf(err)}
+		out := apiv1.Error{Code: code, Message: renamed.Error(), Field: renamed.Field, Cause: causeOf(err)}
+		if e.Cause != "" {
+			out.Cause, out.Value, out.Argument = string(e.Cause), e.Value, e.Argument
+		}
+		return out
 	}
 	if e, ok := errors.AsType[*request.Error](err); ok && middlewareCodes[e.Status] != "" {
 		return apiv1.Error{Code: middlewareCodes[e.Status], Message: e.Text}
@@ -106,6 +110,7 @@ func Translate(err error) apiv1.Error {
 	case hasAdvice:
 		e := Translate(advised.Refusal)
 		e.Message += ". " + advised.Advice
+		e.Cause = "" // that of the refusal would hide the advice
 		if advised.AdvisesAdminLogin() {
 			e.Cause = apiv1.CauseAdminLogin
 		}
@@ -113,13 +118,13 @@ func Translate(err error) apiv1.Error {
 	case errors.As(err, new(*outside.Unavailable)):
 		return apiv1.Error{Code: apiv1.CodeUnavailable, Message: err.Error()}
 	case errors.Is(err, auth.ErrDenied):
-		return apiv1.Error{Code: apiv1.CodeForbidden, Message: "none of your roles permits this: ask an administrator"}
+		return apiv1.Error{Code: apiv1.CodeForbidden, Cause: apiv1.CauseNotPermitted, Message: "none of your roles permits this: ask an administrator"}
 	case errors.Is(err, auth.ErrUnknownUser):
-		return apiv1.Error{Code: apiv1.CodeUnauthenticated, Message: "missing or wrong user name or password"}
+		return apiv1.Error{Code: apiv1.CodeUnauthenticated, Cause: apiv1.CauseWrongPassword, Message: "missing or wrong user name or password"}
 	case errors.Is(err, auth.ErrSignatureInvalid), errors.Is(err, auth.ErrSignatureExpired):
 		return apiv1.Error{Code: apiv1.CodeUnauthenticated, Message: err.Error()}
 	case auth.Refused(err):
-		return apiv1.Error{Code: apiv1.CodeUnauthenticated, Message: "the token is invalid or expired: log in again"}
+		return apiv1.Error{Code: apiv1.CodeUnauthenticated, Cause: apiv1.CauseLoginEnded, Message: "the token is invalid or expired: log in again"}
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
 		return apiv1.Error{Code: apiv1.CodeOutcomeUnknown, Message: "the request ended early; it may still take effect"}
 	}

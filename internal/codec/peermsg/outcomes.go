@@ -170,7 +170,7 @@ func encodeFault(e *registry.Error) *peerpb.Fault {
 	if e == nil {
 		return nil
 	}
-	return &peerpb.Fault{Code: uint32(e.Code), Field: e.Field, Value: e.Value, Reason: e.Reason}
+	return &peerpb.Fault{Code: uint32(e.Code), Field: e.Field, Value: e.Value, Reason: e.Reason, Cause: string(e.Cause), Argument: e.Argument}
 }
 
 func decodeFault(m *peerpb.Fault) (*registry.Error, error) {
@@ -180,5 +180,6 @@ func decodeFault(m *peerpb.Fault) (*registry.Error, error) {
 	if m.Code == 0 || m.Code > math.MaxUint8 {
 		return nil, fmt.Errorf("answer holds error code %d", m.Code)
 	}
-	return &registry.Error{Code: registry.Code(m.Code), Field: m.Field, Value: m.Value, Reason: m.Reason}, nil
+	return &registry.Error{Code: registry.Code(m.Code), Field: m.Field, Value: m.Value, Reason: m.Reason,
+		Cause: registry.Cause(m.Cause), Argument: m.Argument}, nil
 }

@@ -33,7 +33,7 @@ func (g *Gate) judgeConfigs(v usage.View, d *usage.Demand, p pending, purging bo
 		if needs += adds; limit != 0 && adds > 0 && held.Needed()-purgeable(namespace)+p.configs[namespace]+adds > limit {
 			return &refusal{limitConfigBytes, fmt.Sprintf(
 				"quota exceeded: namespace %q has a quota of %d bytes for configurations, holds %d in contents and %d in previous or deleted ones, and this request adds %d",
-				namespace, limit, held.Contents+p.configs[namespace], held.History-held.Spare, adds), registry.ErrTooManyInstances}
+				namespace, limit, held.Contents+p.configs[namespace], held.History-held.Spare, adds), errQuota}
 		}
 	}
 	needs -= d.Frees

@@ -170,7 +170,7 @@ func (g *Gate) decide(c command.Command, ahead int64, d *usage.Demand) (ticket T
 		}
 		if refused != nil {
 			g.refusals.WithLabelValues(refused.limit).Inc()
-			err = refused.kind.Because(refused.reason)
+			err = refused.kind.Because(refused.reason).Caused(refused.kind.Cause)
 			return
 		}
 		ticket = Ticket{gate: g, checked: g.inFlight.add(c, *d), adds: max(d.Adds.Bytes, 0)}

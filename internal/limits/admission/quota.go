@@ -11,6 +11,8 @@ import (
 // others have taken.
 const returnFactor = 2
 
+var errQuota = registry.ErrTooManyInstances.Caused(registry.CauseQuotaExceeded)
+
 // judgeQuota refuses a demand that raises what a namespace holds above a limit.
 func judgeQuota(l *usage.Ledger, limit registry.Amount, d *usage.Demand, inFlight registry.Amount) *refusal {
 	namespace := d.Service.Namespace
@@ -29,7 +31,7 @@ func judgeQuota(l *usage.Ledger, limit registry.Amount, d *usage.Demand, inFligh
 		}
 		if q.limit != 0 && q.adds > 0 && q.held+q.adds > most {
 			return &refusal{q.name, fmt.Sprintf("quota exceeded: namespace %q has a quota of %d %s, holds %d, and this request adds %d",
-				namespace, q.limit, q.unit, q.held, q.adds), registry.ErrTooManyInstances}
+				namespace, q.limit, q.unit, q.held, q.adds), errQuota}
 		}
 	}
 	return nil

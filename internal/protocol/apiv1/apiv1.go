@@ -67,12 +67,14 @@ type ErrorResponse struct {
 
 // Error says why a request failed.
 type Error struct {
-	Code    string `json:"code" doc:"Stable name of the failure, such as not_found."`
-	Message string `json:"message" doc:"Explanation for people."`
-	Field   string `json:"field,omitempty" doc:"The parameter or body field at fault."`
-	Cause   string `json:"cause,omitempty" doc:"Narrows the code, if present. unsupported: a member or the feature level is too old. admin_login: administration from this address needs a login. role_kept: the binding is gone, but a group still gives the role."`
-	Line    int    `json:"line,omitempty" doc:"Of a syntax error, from 1."`
-	Column  int    `json:"column,omitempty" doc:"Of a syntax error, from 1, in characters."`
+	Code     string `json:"code" doc:"Stable name of the failure, such as not_found."`
+	Message  string `json:"message" doc:"Explanation for people."`
+	Field    string `json:"field,omitempty" doc:"The parameter or body field at fault."`
+	Cause    string `json:"cause,omitempty" doc:"Narrows the code, if present. unsupported: a member or the feature level is too old. admin_login: administration from this address needs a login. role_kept: the binding is gone, but a group still gives the role. Others name everyday refusals, such as user_exists or too_long."`
+	Value    string `json:"value,omitempty" doc:"With a cause: what the field had, perhaps shortened."`
+	Argument string `json:"argument,omitempty" doc:"With a cause: the limit, count or name that the message has, such as 128 for too_long."`
+	Line     int    `json:"line,omitempty" doc:"Of a syntax error, from 1."`
+	Column   int    `json:"column,omitempty" doc:"Of a syntax error, from 1, in characters."`
 }
 
 // Error returns the message.
@@ -87,11 +89,15 @@ func (e *Error) Retryable() bool {
 	return false
 }
 
-// The values of Error.Cause.
+// The values of Error.Cause, beside those of registry.Cause.
 const (
-	CauseUnsupported = "unsupported"
-	CauseAdminLogin  = "admin_login"
-	CauseRoleKept    = "role_kept"
+	CauseUnsupported      = "unsupported"
+	CauseAdminLogin       = "admin_login"
+	CauseRoleKept         = "role_kept"
+	CauseWrongPassword    = "wrong_password"
+	CauseWrongOldPassword = "wrong_old_password"
+	CauseLoginEnded       = "login_ended"
+	CauseNotPermitted     = "not_permitted"
 )
 
 // The values of Error.Code, each with its HTTP status.

@@ -161,7 +161,7 @@ func (a *Accounts) SetUser(u User) (*Accounts, error) {
 // An administrator stays: ErrInvalid.
 func (a *Accounts) DropUser(name string) (*Accounts, error) {
 	if a.Has(name, RoleAdmin) {
-		return a, registry.Invalid("username", name, "is an administrator")
+		return a, registry.Invalid("username", name, "is an administrator").Caused(registry.CauseAdministrator)
 	}
 	if _, found := a.User(name); !found {
 		return a, nil
@@ -227,7 +227,7 @@ func (a *Accounts) Allow(p Permission) (*Accounts, error) {
 		return a, err
 	}
 	if !a.RoleExists(p.Role) {
-		return a, registry.Invalid("role", p.Role, "no such role")
+		return a, registry.Invalid("role", p.Role, "no such role").Caused(registry.CauseRoleNotFound)
 	}
 	return a.AllowAhead(p)
 }

@@ -27,7 +27,7 @@ func (a *Accounts) SetAdmin(user string, admin bool) (*Accounts, error) {
 	next := *a
 	next.Bindings = without(a.Bindings, b)
 	if a.Key != "" && !slices.ContainsFunc(a.Users, func(u User) bool { return u.Hash != NoPassword && next.Has(u.Name, RoleAdmin) }) {
-		return a, registry.Invalid("username", user, "is the last administrator: first give "+RoleAdmin+" to another user who has a password")
+		return a, registry.Invalid("username", user, "is the last administrator: first give "+RoleAdmin+" to another user who has a password").Caused(registry.CauseLastAdministrator)
 	}
 	return &next, nil
 }

@@ -104,7 +104,7 @@ func (a *Accounts) AddToken(t *APIToken) (*Accounts, error) {
 		return a, err
 	}
 	if a.Token(t.Name) != nil {
-		return a, registry.Invalid("name", t.Name, "is taken: revoke that token or choose another name")
+		return a, registry.Invalid("name", t.Name, "is taken: revoke that token or choose another name").Caused(registry.CauseTokenExists)
 	}
 	if len(a.Tokens) >= MaxTokens {
 		return a, full("name", t.Name, "API tokens", MaxTokens)

@@ -70,11 +70,11 @@ func validateRole(role string) error { return validateWord("role", role, MaxRole
 func validateWord(field, value string, limit int) error {
 	switch {
 	case value == "":
-		return registry.Invalid(field, value, "must not be empty")
+		return registry.Invalid(field, value, "must not be empty").Caused(registry.CauseBlank)
 	case len(value) > limit:
 		return registry.TooLong(field, value, limit)
 	case strings.TrimSpace(value) != value || !registry.Plain(value):
-		return registry.Invalid(field, value, "has blanks at its ends, control characters, or is not UTF-8")
+		return registry.Invalid(field, value, "has blanks at its ends, control characters, or is not UTF-8").Caused(registry.CausePadded)
 	}
 	return nil
 }

@@ -122,7 +122,7 @@ func (a *Authority) Hash(ctx context.Context, password string) (string, error) {
 		return "", err
 	}
 	if utf8.RuneCountInString(password) < a.minPassword {
-		return "", registry.ErrInvalid.Because(fmt.Sprintf("the password must have at least %d characters", a.minPassword))
+		return "", registry.ErrInvalid.Because(fmt.Sprintf("the password must have at least %d characters", a.minPassword)).Caused(registry.CauseShortPassword, a.minPassword)
 	}
 	if err := a.turns.take(ctx, caller{}); err != nil {
 		return "", err

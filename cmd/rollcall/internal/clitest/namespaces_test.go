@@ -77,8 +77,8 @@ func TestNamespaceDelete_NamesEachDependentAndStops(t *testing.T) {
 
 func TestNamespaceDelete_SaysFirstThatANamespaceIsInUse(t *testing.T) {
 	atSite(t, nil, func(s *site) {
-		s.says("namespaces delete prod", cli.ExitFailure, "^[^\n]*namespace holds 1 services")
-		s.says("namespaces delete prod --allow dependents", cli.ExitFailure, "namespace holds 1 services")
+		s.says("namespaces delete prod", cli.ExitFailure, "^[^\n]*namespace holds 1 service")
+		s.says("namespaces delete prod --allow dependents", cli.ExitFailure, "namespace holds 1 service")
 		s.says("export", 0, `prod:\*:\*`)
 	})
 }
@@ -125,7 +125,7 @@ func TestNamespaceDelete_OfNacosEndsAccessButSparesDraftsFallbacksAndTokens(t *t
 
 func TestNamespaceDelete_DuringAnUpgradeRefusesToLeaveAccessBehind(t *testing.T) {
 	atSite(t, func(o *server.Options) { o.MaxFeatureLevel = command.LevelNamespaceAccess - 1 }, func(s *site) {
-		s.says("namespaces delete prod", cli.ExitFailure, "namespace holds 1 services")
+		s.says("namespaces delete prod", cli.ExitFailure, "namespace holds 1 service")
 		exportsThen()(s)
 		s.makeOld("token")
 		for _, line := range []string{"namespaces delete old", "apply -f all.yaml --prune --dry-run"} {

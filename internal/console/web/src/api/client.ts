@@ -13,11 +13,9 @@ export class ApiError extends Error {
   constructor(
     message: string,
     readonly status: number,
-    /** The node's code for a refusal that its status does not tell apart. */
-    readonly cause?: string,
-    readonly code?: string,
+    readonly refusal?: Schemas['Error'],
   ) {
-    super(message);
+    super(message, { cause: refusal?.cause });
   }
 }
 
@@ -37,7 +35,7 @@ const writes = ({ method }: Request, path: string) => method !== 'GET' && !/\/(p
 
 /** Whether a write rested on a state that is no longer the present one. */
 export const isConflict = (error: unknown) =>
-  hasStatus(error, 412) || (error instanceof ApiError && error.code === 'exists');
+  hasStatus(error, 412) || (error instanceof ApiError && error.refusal?.code === 'already_exists');
 
 export const changedMeanwhile = () => t('Someone else changed this meanwhile. Check the new values and try again.');
 
@@ -62,7 +60,7 @@ api.use({
     const unknown = [502, 504].includes(response.status) || body.error?.code === 'outcome_unknown';
     if (unknown && writes(request, schemaPath)) throw new LostResponse();
     const message = response.status === 412 ? changedMeanwhile() : body.error?.message;
-    throw new ApiError(message ?? `HTTP ${response.status}`, response.status, body.error?.cause, body.error?.code);
+    throw new ApiError(message ?? `HTTP ${response.status}`, response.status, body.error);
   },
 });
 

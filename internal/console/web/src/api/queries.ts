@@ -41,7 +41,8 @@ export function useApi<Path extends ReadPath>(path: Path, query?: QueryOf<Path>,
     ...pace(everyMs),
     placeholderData: keepPreviousData,
   });
-  return useOutcome({ error: result.error, data: result.data as MethodResponse<typeof api, 'get', Path> | undefined });
+  const data = result.data as MethodResponse<typeof api, 'get', Path> | undefined;
+  return { ...useOutcome({ error: result.error, data }), answered: result.isFetched };
 }
 
 /** Keeps the error of a query that has no data while it is polled again; the library would clear it. */

@@ -58,6 +58,8 @@ export const useMayReadAI = (namespace?: string) => useMayUse('ai', 'r', namespa
 export const useMayChangeConfigs = (namespace?: string) =>
   [useMayUse('config', 'w', namespace), useMayUse('config', 'd', namespace)].includes(true);
 
+export const useReadsNothing = () => ![useMayUseServices('r'), useMayUseConfigs('r'), useMayReadAI()].includes(true);
+
 /** Whether the caller may read MCP servers or agents, and nothing else. */
 export function useReadsOnlyAI() {
   const others = [useMayUseServices('r'), useMayUseConfigs('r')];

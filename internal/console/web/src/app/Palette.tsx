@@ -1,7 +1,7 @@
 import { Box, Button, Combobox, Kbd, Modal, TextInput, useCombobox } from '@mantine/core';
 import { useDebouncedValue, useHotkeys, useInputState } from '@mantine/hooks';
 import { Search } from 'lucide-react';
-import { useEffect, useState } from 'react';
+import { useEffect, useState, type KeyboardEvent } from 'react';
 import { useLocation } from 'wouter';
 import { api, bodyOf, withQuery } from '../api/client';
 import { useSnapshot } from '../api/configs';
@@ -69,28 +69,35 @@ const limit = 8;
 function useApplications(text: string) {
   const [settled] = useDebouncedValue(text, 300);
   const read = () => bodyOf(api.GET('/applications', { ...withQuery({ q: text, limit }), signal: requestDeadline() }));
-  return useSnapshot(['applications', text], read, { enabled: text !== '' && settled === text }).data;
+  const { data, isFetched } = useSnapshot(['applications', text], read, { enabled: text !== '' && settled === text });
+  return { data, answered: isFetched || text === '' };
 }
 
 /** MCP servers and agents are searched in the present namespace only. */
 function useAI(text: string) {
   const [namespace] = useParam('namespace');
   const read = () => bodyOf(api.GET('/ai', { ...withQuery({ namespace, q: text, limit }), signal: requestDeadline() }));
-  return useSnapshot(['ai', namespace, text], read, { enabled: useMayReadAI(namespace) && text !== '' }).data;
+  const enabled = useMayReadAI(namespace) && text !== '';
+  const { data, isFetched } = useSnapshot(['ai', namespace, text], read, { enabled });
+  return { data, answered: isFetched || !enabled };
 }
 
 /** A service that is down may have been cleaned up, so that a search finds only its namesake in another namespace. */
 function useDownServices(text: string) {
-  const problems = useApi('/problems', { kind: 'down', limit: maxRows }).data?.items ?? [];
-  return problems.filter((p) => text && p.service.toLowerCase().includes(text.toLowerCase())).slice(0, limit);
+  const { data, answered } = useApi('/problems', { kind: 'down', limit: maxRows });
+  const named = (data?.items ?? []).filter((p) => text && p.service.toLowerCase().includes(text.toLowerCase()));
+  return { data: named.slice(0, limit), answered };
 }
 
 function useMatches(text: string) {
-  const services = useApi('/services', { q: text, limit }).data;
-  const configs = useApi('/configs', { search: text, limit }).data;
-  const applications = useApplications(text);
-  const ai = useAI(text);
-  const down = useDownServices(text);
+  const early = [
+    useApi('/services', { q: text, limit }),
+    useApi('/configs', { search: text, limit }),
+    useDownServices(text),
+  ] as const;
+  const late = [useApplications(text), useAI(text)] as const;
+  const [{ data: services }, { data: configs }, { data: down }] = early;
+  const [{ data: applications }, { data: ai }] = late;
   const label = useNamespaceLabel();
   const place = ({ namespace, group }: { namespace: string; group: string }) => `${label(namespace)} / ${group}`;
   const pages = useSections().filter(({ title }) => text && t(title).toLowerCase().includes(text.toLowerCase()));
@@ -103,7 +110,7 @@ function useMatches(text: string) {
     place: `${place(s)} · ${term('down')}`,
   });
   // What comes late stands last, so that it never moves the option that Enter is about to choose, except for the very name that was typed.
-  const matches = [
+  const first = [
     ...(whole ? [host(text)] : []),
     ...down.filter((s) => s.service === text).map(outage),
     ...(services?.items ?? [])
@@ -115,6 +122,9 @@ function useMatches(text: string) {
       place: `${t('Configuration')} · ${place(c)}`,
     })),
     ...pages.map(({ href, title }) => ({ href, name: t(title), place: t('Page') })),
+  ];
+  const matches = [
+    ...first.toSorted((a, b) => Number(b.name === text) - Number(a.name === text)),
     ...(ai?.items ?? []).map((entry) => ({
       href: aiLink(entry),
       name: entry.name,
@@ -132,6 +142,8 @@ function useMatches(text: string) {
   ];
   return {
     matches,
+    /** The first match belongs to the text, and no response that is under way can displace it. */
+    settled: [...early, ...(first.length > 0 ? [] : late)].every(({ answered }) => answered),
     cut: hosts.length > limit || [services, configs, ai, applications].some((page) => page?.next),
     suggestion: services?.suggestion ?? applications?.suggestion ?? ai?.suggestion,
   };
@@ -150,13 +162,24 @@ function exposeSelection(list: HTMLDivElement) {
 function Finder({ onCancel, onFollow }: { onCancel: () => void; onFollow: () => void }) {
   const [, navigate] = useLocation();
   const [text, setText] = useInputState('');
-  const { matches, cut, suggestion } = useMatches(text.trim());
+  const { matches, settled, cut, suggestion } = useMatches(text.trim());
   const combobox = useCombobox({ opened: true });
   useEffect(() => void combobox.selectFirstOption(), [text, matches[0]?.href]);
   const go = (href: string) => {
     navigate(href);
     onFollow();
   };
+  const [enteredAt, setEnteredAt] = useState<string>();
+  const deferEnter = (event: KeyboardEvent) => {
+    if (event.key !== 'Enter' || event.nativeEvent.isComposing || settled) return;
+    event.stopPropagation();
+    setEnteredAt(text);
+  };
+  useEffect(() => {
+    if (enteredAt === undefined || (enteredAt === text && !settled)) return;
+    setEnteredAt(undefined);
+    if (enteredAt === text && matches[0]) go(matches[0].href);
+  });
   return (
     <Combobox store={combobox} onOptionSubmit={go}>
       <Combobox.EventsTarget>
@@ -166,6 +189,7 @@ function Finder({ onCancel, onFollow }: { onCancel: () => void; onFollow: () => 
           placeholder={t('Service, application, data ID, IP, IP:port or key=value')}
           value={text}
           onChange={setText}
+          onKeyDownCapture={deferEnter}
           onKeyUp={({ key }) => key === 'Escape' && onCancel()}
         />
       </Combobox.EventsTarget>
@@ -182,7 +206,7 @@ function Finder({ onCancel, onFollow }: { onCancel: () => void; onFollow: () => 
       {cut && (
         <Hint>{t('Only the first {n} of each kind are shown. Type more to find the others.', { n: limit })}</Hint>
       )}
-      {matches.length === 0 && (
+      {settled && matches.length === 0 && (
         <Empty>
           <div>{t('Nothing matches.')}</div>
           <Suggestion name={suggestion} onChoose={setText} />

@@ -1,10 +1,12 @@
 import { Anchor, AppShell, Box, Burger, Group } from '@mantine/core';
 import { useDisclosure } from '@mantine/hooks';
 import { Notifications } from '@mantine/notifications';
-import { Redirect, Route, Switch } from 'wouter';
+import { Redirect, Route, Switch, useLocation } from 'wouter';
+import { useReadsNothing } from '../api/session';
 import { DialogOutlet } from '../change/ChangeDialog';
 import { t } from '../i18n';
 import { Empty, Page } from '../ui/layout';
+import { Notice } from '../ui/status';
 import { ConnectionMark, ConnectionWarning } from './connection';
 import { AccountControls, Brand } from './controls';
 import { NamespaceChoice } from './NamespaceChoice';
@@ -70,6 +72,13 @@ export function Shell() {
 function Routes() {
   useReadableNamespace();
   const sections = useSections();
+  const [here] = useLocation();
+  if (useReadsNothing() && !sections.some(({ path }) => path === here))
+    return (
+      <Page title={t('No permission')}>
+        <Notice tone="warn">{t('You have no permission in any namespace. Ask an administrator.')}</Notice>
+      </Page>
+    );
   return (
     <Switch>
       {[...sections, ...subpages].map(({ path, View }) => (

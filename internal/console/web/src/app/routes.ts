@@ -24,6 +24,7 @@ import {
   useMayReadAI,
   useMayUseServices,
   useOffersAdministration,
+  useReadsNothing,
   useReadsOnlyAI,
   useReadsOnlyConfigs,
 } from '../api/session';
@@ -138,6 +139,10 @@ export function useSectionPath() {
 
 export const isScoped = (path: string) => sections.some((section) => section.path === path && section.scoped);
 
+/** Whether a page always covers all namespaces. */
+export const spansAll = (path: string) =>
+  ['/', '/host', '/clients', '/client', '/namespaces', '/nodes', '/settings'].includes(path);
+
 export const isAdministration = (path: string) =>
   sections.some((section) => section.path === path && section.adminOnly);
 
@@ -156,6 +161,7 @@ export function useSections() {
   const onlyConfigs = useReadsOnlyConfigs();
   const readsAI = useMayReadAI();
   const onlyAI = useReadsOnlyAI();
+  const nothing = useReadsNothing();
   const [namespace] = useParam('namespace');
   const chosen = useChosenNamespace();
   const hrefOf = ({ path, scoped }: Section) => {
@@ -166,6 +172,8 @@ export function useSections() {
   return sections
     .filter(({ adminOnly, clusterWide }) => (admin || !adminOnly) && (readsAll || !clusterWide))
     .filter(({ registry }) => !(registry && onlyConfigs))
-    .filter(({ path, registry, configs }) => (path === '/ai' ? readsAI : !(onlyAI && (registry || configs))))
+    .filter(({ path, registry, configs }) =>
+      path === '/ai' ? readsAI : !((onlyAI || nothing) && (registry || configs)),
+    )
     .map((section) => ({ ...section, href: hrefOf(section) }));
 }

@@ -53,7 +53,8 @@ function QuestionForm({ namespace, ...question }: Question) {
   const [fields, bind] = useFields(question);
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    navigate(link('/explain', { namespace, ...fields }));
+    const trimmed = Object.entries(fields).map(([name, text]) => [name, text.trim()]);
+    navigate(link('/explain', { namespace, ...Object.fromEntries(trimmed) }));
   };
   const protocols = [
     { value: 'v2', label: 'Nacos 2.x, 3.x (gRPC)' },

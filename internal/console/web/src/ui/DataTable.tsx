@@ -1,9 +1,10 @@
 import { Box, Button, Checkbox, Group, Table, UnstyledButton } from '@mantine/core';
 import { ArrowDown, ArrowUp, ChevronsUpDown } from 'lucide-react';
-import { useState, type ReactElement, type ReactNode } from 'react';
+import type { ReactElement, ReactNode } from 'react';
 import { t, type Message } from '../i18n';
 import { sortByAddress } from './addresses';
 import { Empty } from './layout';
+import { usePlace } from './place';
 import { Hint } from './text';
 
 export interface Column<Row> {
@@ -59,8 +60,9 @@ function sorted<Row>(rows: Row[], sortBy: Column<Row>['sortBy'], order?: Order) 
 /** A table in pages, which turns into cards on a phone. */
 export function DataTable<Row>(props: Props<Row>) {
   const { rows, columns, rowKey, addressOf, selection, empty = 'Nothing here yet.' } = props;
-  const [wanted, setPage] = useState(0);
-  const [sort, setSort] = useState<{ title: Message; order: Order }>();
+  const titles = columns.map(({ title }) => title).join();
+  const [wanted, setPage] = usePlace(`page of ${titles}`, 0);
+  const [sort, setSort] = usePlace<{ title: Message; order: Order } | undefined>(`order of ${titles}`, undefined);
   if (rows.length === 0) return <Empty>{typeof empty === 'string' ? t(empty) : empty}</Empty>;
   const pages = Math.ceil(rows.length / pageSize);
   const page = Math.min(wanted, pages - 1);

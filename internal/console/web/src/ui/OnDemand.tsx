@@ -1,5 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
-import type { ReactNode } from 'react';
+import { useEffect, type ReactNode } from 'react';
+import { api } from '../api/client';
 import { t } from '../i18n';
 import { Loaded } from './status';
 
@@ -25,8 +26,27 @@ export function OnDemand<Module>({ name, load, children }: Props<Module>) {
 }
 
 /** A page in a script of its own. The pages of services and configurations stay in the first script, which outlives its node. */
-export const pageOnDemand = (name: string, load: () => Promise<() => ReactNode>) => (): ReactNode => (
-  <OnDemand name={name} load={async () => ({ View: await load() })}>
-    {({ View }) => <View />}
-  </OnDemand>
-);
+export const pageOnDemand = (name: string, load: () => Promise<() => ReactNode>) => (): ReactNode => {
+  const script = useScript(name, async () => ({ View: await load() }));
+  return (
+    <>
+      <Loaded query={script}>{({ View }) => <View />}</Loaded>
+      {script.isError && <ReloadOnceTheNodeAnswers />}
+    </>
+  );
+};
+
+/** Whether the user has followed a link in this document. One that was just loaded would fail again, and reload for ever. */
+let hasNavigated = false;
+addEventListener('pushState', () => (hasNavigated = true));
+
+/** Chromium does not repeat an import that has failed. A page that never appeared has nothing to lose by a reload. */
+function ReloadOnceTheNodeAnswers() {
+  const { isFetchedAfterMount, isSuccess } = useQuery({
+    queryKey: ['node answers'],
+    queryFn: () => api.GET('/whoami').then(() => true),
+  });
+  const answers = isFetchedAfterMount && isSuccess;
+  useEffect(() => void (answers && hasNavigated && location.reload()), [answers]);
+  return null;
+}

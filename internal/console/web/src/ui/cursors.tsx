@@ -1,10 +1,10 @@
-import { useState } from 'react';
 import { Pager, pageSize } from './DataTable';
+import { usePlace } from './place';
 
 /** The pages of a list that the server cuts. Another filter starts at the first page. */
 export function useCursors(filter: unknown) {
   const scope = JSON.stringify(filter);
-  const [trail, setTrail] = useState({ scope, cursors: [] as string[] });
+  const [trail, setTrail] = usePlace(`cursors of ${scope}`, { scope, cursors: [] as string[] });
   const cursors = trail.scope === scope ? trail.cursors : [];
   const turn = (page: number, next?: string) => {
     if (page < cursors.length) setTrail({ scope, cursors: cursors.slice(0, page) });

@@ -57,10 +57,18 @@ export function RuleHint({ namespace, name, author, reason, until }: Schemas['St
   );
 }
 
-type Counts = Pick<Schemas['Service'], 'instances' | 'healthy' | 'unhealthy' | 'disabled'>;
+type Counts = Pick<Schemas['Service'], 'instances' | 'healthy' | 'unhealthy' | 'disabled' | 'unavailable'>;
 
-export function HealthStatus({ instances, healthy, unhealthy, disabled, borrows }: Counts & { borrows?: boolean }) {
+export function HealthStatus({
+  instances,
+  healthy,
+  unhealthy,
+  disabled,
+  unavailable,
+  borrows,
+}: Counts & { borrows?: boolean }) {
   if (instances === 0) return <Status tone="plain">{t(borrows ? 'falls back' : 'empty')}</Status>;
+  if (unavailable && healthy > 0) return <Status tone="warn">{t('none available')}</Status>;
   if (unhealthy > 0) return <Status tone={healthy > 0 ? 'warn' : 'bad'}>{t('{n} unhealthy', { n: unhealthy })}</Status>;
   if (disabled > 0) return <Status tone="plain">{t('{n} disabled', { n: disabled })}</Status>;
   return <Status tone="good">{t('healthy')}</Status>;

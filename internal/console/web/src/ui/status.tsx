@@ -3,7 +3,7 @@ import { CircleAlert, CircleCheck, Info, TriangleAlert } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { isRefusal } from '../api/client';
 import { t } from '../i18n';
-import { sentence } from '../i18n/sentences';
+import { errorText } from '../i18n/errors';
 import { Empty } from './layout';
 import { UserText } from './text';
 
@@ -34,7 +34,7 @@ export function ErrorNotice({ error }: { error: Error | null }) {
   return (
     error && (
       <Notice tone="bad">
-        <UserText text={sentence(error.message)} max={600} />
+        <UserText text={errorText(error)} max={600} />
       </Notice>
     )
   );

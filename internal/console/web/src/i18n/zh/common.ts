@@ -18,6 +18,8 @@ export default {
     '每类仅显示前 {n} 项，继续输入可找到其他项。',
   'and {n} more': '另有 {n} 个',
   '?': '？',
+  'No permission': '没有权限',
+  'You have no permission in any namespace. Ask an administrator.': '你在所有命名空间中都没有权限，请联系管理员。',
   'This part could not be loaded. Reload the page.': '此部分加载失败，请刷新页面。',
   'Total: {n}': '共 {n} 项',
   Search: '搜索',

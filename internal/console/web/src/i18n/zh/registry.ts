@@ -46,7 +46,12 @@ export default {
     '0 表示允许没有实例，例如定时任务。留空表示不设置。',
   '“{value}” is not a whole number from 0 to {max}.': '“{value}”不是 0 到 {max} 之间的整数。',
   Outages: '服务中断',
-  'still down': '尚未恢复',
+  now: '至今',
+  stopped: '已停止',
+  'none available': '均不可用',
+  'In other namespaces:': '在其他命名空间中：',
+  'You have no permission to read the services of this namespace. Ask an administrator.':
+    '你无权读取该命名空间的服务，请联系管理员。',
   repeatedly: '反复发生',
   'Changed just before:': '故障前刚变更的配置：',
   Consumers: '消费者',

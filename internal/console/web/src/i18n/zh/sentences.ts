@@ -108,7 +108,7 @@ const outages = table({
   deregistered: '最后一个实例已注销',
   disconnected: '最后一个实例未注销就断开了连接',
   expired: '最后一个实例停止了心跳',
-  unhealthy: '最后一个实例不健康',
+  unhealthy: '最后一个实例变为不健康',
   disabled: '最后一个实例被下线或禁用',
   standing_drain: '没有可用实例',
   source_down: '自身没有可用实例，回退来源也失去了最后一个实例',
@@ -390,8 +390,6 @@ const patterns: [RegExp, string][] = [
     /^(.+) may not change all that this standing drain can cover, (.+): narrow.*/,
     '$1 无权修改该下线规则可能涵盖的全部服务（$2）：请限定分组或服务，或联系管理员',
   ],
-  [/.*namespace holds (\d+) standing drains$/, '该命名空间还有 $1 条下线规则'],
-  [/.*?(\S+) has a fallback: remove it first.*/, '$1 还有回退规则：请先移除'],
   [
     /.*service (?:falls back to|is borrowed from) (.+) by a (?:rule|fallback).*/,
     '该服务回退到 $1，没有可删除的自有内容',

@@ -14,6 +14,7 @@ import { Status, type Tone } from '../../ui/status';
 import { Ago, Hint, maxName, UserText } from '../../ui/text';
 import { kindNames } from '../ai/words';
 import './changes.css';
+import { useIsHarmless } from './harmless';
 
 type Change = Schemas['Change'];
 
@@ -54,12 +55,20 @@ function Subject(change: Change) {
   );
 }
 
+function LastingOutage(change: Change) {
+  return useIsHarmless(change) ? (
+    <Status tone="plain">{t('stopped')}</Status>
+  ) : (
+    <Status tone="bad">{t('outage')}</Status>
+  );
+}
+
 function ChangeItem({ change }: { change: Change }) {
   const { namespace, group = '', event: { ip, port = 0 } = {} } = change;
   const [label, tone] = labelOf(change);
   return (
     <li>
-      <Status tone={tone}>{label}</Status>
+      {change.outage && !change.outage.ended ? <LastingOutage {...change} /> : <Status tone={tone}>{label}</Status>}
       <div>
         <Subject {...change} />
         {namespace && (
@@ -72,7 +81,7 @@ function ChangeItem({ change }: { change: Change }) {
         {ip && <HostAnchor address={formatAddress({ ip, port })} />} <UserText text={changeText(change)} max={500} />
         {change.outage && (
           <Hint>
-            {formatTime(change.time)} – {change.outage.ended ? formatTime(change.outage.ended) : t('still down')}
+            {formatTime(change.time)} – {change.outage.ended ? formatTime(change.outage.ended) : t('now')}
           </Hint>
         )}
       </div>

@@ -8,6 +8,7 @@ import { useApi } from '../../api/queries';
 import { useMayChangeConfigs, useMayUseConfigs } from '../../api/session';
 import { configLink, defaultGroup, link, useParam } from '../../app/location';
 import { useNamespaceLabel } from '../../app/namespaces';
+import { ConfigsElsewhere } from '../../app/FoundElsewhere';
 import { OtherNamespaces } from '../../app/OtherNamespaces';
 import { ChangeButton } from '../../change/ChangeButton';
 import { ChangeDialog } from '../../change/ChangeDialog';
@@ -252,6 +253,7 @@ function ConfigList({ filter, deleted, selected }: ListProps) {
               rowKey={(config) => configLink(config)}
               empty={<NoRows filtered={filter.search || filter.content || filter.group}>{t(firstStep)}</NoRows>}
             />
+            {total === 0 && filter.search && <ConfigsElsewhere text={filter.search} />}
             {total === 0 && !deleted && <OtherNamespaces of="configs" />}
             {pager(next, total)}
           </>

@@ -56,7 +56,7 @@ export function NodesPage() {
   return (
     <Page title={t('Nodes')}>
       {quorum && (
-        <Notice tone={quorum.healthy === quorum.voters ? 'good' : 'warn'}>
+        <Notice tone={quorum.healthy === quorum.voters ? 'good' : quorum.healthy >= quorum.needed ? 'warn' : 'bad'}>
           {t('Healthy voters: {healthy} of {voters}. A majority needs {needed}.', quorum)}
         </Notice>
       )}

@@ -3,8 +3,8 @@ import { Link } from 'wouter';
 import type { Schemas } from '../../api/client';
 import { contextPath, prefix } from '../../api/paths';
 import { useApi } from '../../api/queries';
-import { useCaller, useMayUseConfigs } from '../../api/session';
-import { useLink } from '../../app/location';
+import { useCaller, useMayUseConfigs, useMayUseServices } from '../../api/session';
+import { defaultNamespace, useLink } from '../../app/location';
 import { t } from '../../i18n';
 import { formatCount } from '../../i18n/format';
 import { Empty, Page, Panel } from '../../ui/layout';
@@ -28,7 +28,7 @@ export function OverviewPage() {
     >
       <Problems cluster={cluster} />
       {useMayUseConfigs('r') && <AllDrafts />}
-      {data?.services === 0 && <FirstSteps />}
+      {useMayUseServices('w', defaultNamespace) && data?.services === 0 && <FirstSteps />}
       <RecentChanges />
       {data && <Tiles {...data} />}
       {data && <RaftLine {...data} />}

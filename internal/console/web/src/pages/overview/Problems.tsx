@@ -2,6 +2,7 @@ import { useEffect } from 'react';
 import type { Schemas } from '../../api/client';
 import { useApi } from '../../api/queries';
 import { t } from '../../i18n';
+import { errorText } from '../../i18n/errors';
 import { formatCount } from '../../i18n/format';
 import { useCursors } from '../../ui/cursors';
 import { pageSize } from '../../ui/DataTable';
@@ -48,7 +49,7 @@ export function Problems({ cluster }: { cluster: Answer<Schemas['Cluster']> }) {
     <>
       {error && (
         <Notice tone="bad">
-          {t('It is not known whether there are problems now.')} <UserText text={error.message} max={600} />
+          {t('It is not known whether there are problems now.')} <UserText text={errorText(error)} max={600} />
         </Notice>
       )}
       <MirrorNotices ailing={data?.mirrors} />

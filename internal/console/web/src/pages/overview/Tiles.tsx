@@ -1,7 +1,6 @@
 import { SimpleGrid } from '@mantine/core';
-import { api, bodyOf, withQuery, type Schemas } from '../../api/client';
-import { useSnapshot } from '../../api/configs';
-import { requestDeadline, useApi } from '../../api/queries';
+import type { Schemas } from '../../api/client';
+import { slowPollMs, useApi } from '../../api/queries';
 import { useMayUseConfigs, useMayUseServices } from '../../api/session';
 import { useLink } from '../../app/location';
 import { useNamespaces } from '../../app/namespaces';
@@ -11,22 +10,17 @@ import { Stat } from '../../ui/layout';
 
 const figure = (n?: number) => (n === undefined ? '–' : formatCount(n));
 
-/** Counting applications walks every subscription, so it is done once, when the page opens. */
-function useApplicationCount() {
-  const read = () => bodyOf(api.GET('/applications', { ...withQuery({ limit: 1 }), signal: requestDeadline() }));
-  return useSnapshot(['applications'], read).data?.total;
-}
-
 /** The totals of all namespaces. Each leads to its list. */
 export function Tiles({ services, instances, unhealthy, disabled, overrides, nodes }: Schemas['Cluster']) {
   const link = useLink();
   const configs = useNamespaces()?.reduce((sum, one) => sum + one.configs, 0);
+  const applications = useApi('/applications', { limit: 1 }, slowPollMs).data;
   const rules = useApi('/standing-drains', { limit: 1 }).data;
   const clients = nodes.reduce((sum, { grpc }) => sum + (grpc?.connections ?? 0), 0);
   return (
     <SimpleGrid cols={{ base: 2, xs: 4, lg: 8 }} spacing="xs">
       <Stat label={t('Services')} value={figure(services)} href={link('/services', {})} />
-      <Stat label={t('Applications')} value={figure(useApplicationCount())} href={link('/applications', {})} />
+      <Stat label={t('Applications')} value={figure(applications?.total)} href={link('/applications', {})} />
       <Stat label={t('Instances')} value={figure(instances)} href={link('/instances', {})} />
       <Stat
         label={t('Unhealthy')}

@@ -4,12 +4,15 @@ import { useVirtualizer } from '@tanstack/react-virtual';
 import { memo, useEffect, useRef, useState, type ReactNode } from 'react';
 import { api, bodyOf, withQuery, type Schemas } from '../../api/client';
 import { pace, requestDeadline, slowPollMs, useOutcome, type QueryOf } from '../../api/queries';
+import { useMayUseServices } from '../../api/session';
+import { ServicesElsewhere } from '../../app/FoundElsewhere';
 import { serviceLink } from '../../app/location';
 import { t } from '../../i18n';
 import { formatCount, revealControls } from '../../i18n/format';
 import { SortButton } from '../../ui/DataTable';
 import { Empty } from '../../ui/layout';
 import { NoRows } from '../../ui/NoRows';
+import { usePlace } from '../../ui/place';
 import { Loaded } from '../../ui/status';
 import { Suggestion } from '../../ui/Suggestion';
 import { Hint } from '../../ui/text';
@@ -70,12 +73,16 @@ interface Props {
 /** Renders and loads only the rows around the viewport, so its cost does not grow with the registry. */
 export function ServiceTable({ filter, onSort, problems, otherwise }: Props) {
   const scroller = useRef<HTMLDivElement>(null);
-  const [first, setFirst] = useState(0);
+  const [first, setFirst] = usePlace('first service', 0);
+  const resumeAt = useRef(first);
   const { loaded, details } = useRowsAround(first, filter);
   const { items = [], total = 0, offset = 0, suggestion } = loaded.data ?? {};
   // A problem of some consumers says nothing about a service that serves.
   const own = problems.filter(
-    ({ kind, serving, borrowedFrom }) => kind === 'degraded' || (kind !== 'behind' && serving === 0 && !borrowedFrom),
+    ({ kind, serving, borrowedFrom }) =>
+      kind === 'degraded' ||
+      (kind === 'down' && !borrowedFrom) ||
+      (kind !== 'behind' && serving === 0 && !borrowedFrom),
   );
   const kinds = new Map(own.toReversed().map((problem) => [serviceLink(problem), problem.kind]));
   const columns = useColumns(items.map((service) => ({ ...service, detail: details.get(serviceLink(service)) })));
@@ -86,7 +93,12 @@ export function ServiceTable({ filter, onSort, problems, otherwise }: Props) {
     getScrollElement: () => scroller.current,
     onChange: ({ range }) => setFirst(range?.startIndex ?? 0),
   });
-  useEffect(() => void scroller.current?.scrollTo(0, 0), [filter.q, filter.health, filter.sort]);
+  const mayRead = useMayUseServices('r', filter.namespace);
+  const hasRows = total > 0;
+  useEffect(() => {
+    scroller.current?.scrollTo(0, resumeAt.current * rowHeight);
+    if (hasRows) resumeAt.current = 0;
+  }, [filter.q, filter.health, filter.sort, hasRows]);
   return (
     <>
       <div
@@ -124,10 +136,16 @@ export function ServiceTable({ filter, onSort, problems, otherwise }: Props) {
             <Empty>
               <NoRows filtered={filter.q || filter.health}>
                 {t(
-                  'No services yet. Point a Nacos client at this address and namespace, and its service appears here.',
+                  mayRead
+                    ? 'No services yet. Point a Nacos client at this address and namespace, and its service appears here.'
+                    : 'You have no permission to read the services of this namespace. Ask an administrator.',
                 )}
               </NoRows>
-              <Suggestion name={suggestion} />
+              {filter.q && (
+                <ServicesElsewhere text={filter.q}>
+                  <Suggestion name={suggestion} />
+                </ServicesElsewhere>
+              )}
               {otherwise}
             </Empty>
           )

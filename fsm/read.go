@@ -276,5 +276,12 @@ func (r *Reader) TimelineGaps(since int64) (all int64, byService map[registry.Se
 	return r.state.Timeline.Start(), r.state.Timeline.Gaps(since)
 }
 
+// CheckTag is what Apply would say now of a condition that is a tag, at any feature level.
+func (r *Reader) CheckTag(c command.Command, want uint64) error {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return r.state.CheckTag(c, want, r.state.Reg.Service)
+}
+
 // IsMirror reports whether a link writes the services of a namespace.
 func (r *Reader) IsMirror(namespace string) bool { return Inspector{r}.Mirrors().Has(namespace) }

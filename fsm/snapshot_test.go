@@ -158,6 +158,7 @@ func TestApply_LogsOfLaterLevels(t *testing.T) {
 	replay(t, "log-v26.txt")
 	replay(t, "log-v27.txt")
 	replay(t, "log-v28-reasons.txt")
+	replay(t, "log-v28-tags.txt")
 }
 
 func replay(t *testing.T, name string) {

@@ -22,7 +22,7 @@ var errCrossOrigin = &request.Error{Status: http.StatusForbidden,
 
 // nativeRoutes are the routes of /api/v1, watch apart.
 func (s *Server) nativeRoutes() []request.Route {
-	env := &rest.Env{Auth: s.opts.Auth, Authenticate: s.auth.login, Writer: s.opts.Writer,
+	env := &rest.Env{Auth: s.opts.Auth, Authenticate: s.auth.login, Writer: s.opts.Writer, Tags: s.opts.Reader,
 		Audit: s.opts.Audit, AuditLogin: s.auth.recordOutsideLogin}
 	endpoints := slices.Concat(s.opts.Native, s.configEndpoints(), nativeai.Endpoints(s.ai.BindAI))
 	return append(rest.Routes(env, endpoints), request.Get(apiv1.Prefix+"/status", request.Figures, s.status).In(request.DialectNative))

@@ -33,6 +33,7 @@ import (
 // Reader reads the state of this node. Services and instances that it returns are
 // immutable. All methods are safe for concurrent use; only WaitApplied blocks.
 type Reader interface {
+	rest.Tags
 	// Service is the service of a key, nil when there is none.
 	Service(registry.ServiceKey) *registry.Service
 	// Instance is a registered instance, nil when there is none.

@@ -181,10 +181,8 @@ func apply(t *txn.Tx, logged command.Kind, e *command.Envelope) command.Result {
 	if err := cmp.Or(checkNameLevel(t, c), checkAddressLevel(t, c), checkMirror(t, c)); err != nil {
 		return t.Refuse(err)
 	}
-	if e.IfRevision != nil {
-		if err := checkRevision(t, c, *e.IfRevision); err != nil {
-			return t.Refuse(err)
-		}
+	if err := checkCondition(t, c, e); err != nil {
+		return t.Refuse(err)
 	}
 	return do(t, c)
 }

@@ -9,7 +9,17 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
 
-// checkRevision is the condition of command.IfRevision.
+// checkCondition is the condition of command.IfRevision, if the envelope of c has one.
+func checkCondition(t *txn.Tx, c command.Command, e *command.Envelope) error {
+	switch {
+	case e.IfRevision == nil:
+		return nil
+	case e.ComparesTag() && t.State.Rules().ComparesTags():
+		return t.State.CheckTag(c, *e.IfRevision, t.Services.Get)
+	}
+	return checkRevision(t, c, *e.IfRevision)
+}
+
 func checkRevision(t *txn.Tx, c command.Command, want uint64) error {
 	if create, is := c.(command.ServiceCreate); is && want == 0 && t.Services.Get(create.Key).OnlyBorrows() {
 		return nil

@@ -121,3 +121,6 @@ func (r Rules) EndsRulesByClock() bool { return r >= command.LevelKeptDrafts }
 
 // EndsNamespaceAccess reports whether the access that names only one namespace ends with it. Otherwise it stays.
 func (r Rules) EndsNamespaceAccess() bool { return r >= command.LevelNamespaceAccess }
+
+// ComparesTags reports whether a condition can be a tag. Otherwise it is a revision, which only instances, services and overrides have.
+func (r Rules) ComparesTags() bool { return r >= command.LevelTags }

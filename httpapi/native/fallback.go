@@ -7,6 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/tag"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 	"github.com/rollcall-io/rollcall/internal/traffic/planner"
@@ -26,8 +27,14 @@ func (h fallbacks) endpoints() []rest.Endpoint {
 	)
 }
 
-type putFallback struct {
+// FallbackChange is the input of a conditional change to a fallback.
+type FallbackChange struct {
 	apiv1.FallbackQuery
+	rest.Conditional
+}
+
+type putFallback struct {
+	FallbackChange
 	Body apiv1.FallbackSpec
 }
 
@@ -52,19 +59,19 @@ func (h fallbacks) put(c *rest.Call, in *putFallback) (apiv1.Result, error) {
 	if len(in.Body.Sources) == 0 {
 		return apiv1.Result{}, registry.Invalid("sources", "", "must name at least one; DELETE removes the fallback")
 	}
-	return h.commit(c, in.FallbackQuery, in.Body.Sources)
+	return h.commit(c, in.FallbackChange, in.Body.Sources)
 }
 
-func (h fallbacks) delete(c *rest.Call, in *apiv1.FallbackQuery) (apiv1.Result, error) {
+func (h fallbacks) delete(c *rest.Call, in *FallbackChange) (apiv1.Result, error) {
 	return h.commit(c, *in, nil)
 }
 
-func (h fallbacks) commit(c *rest.Call, q apiv1.FallbackQuery, sources []string) (apiv1.Result, error) {
-	rule, err := h.ruleFrom(c, q, sources)
+func (h fallbacks) commit(c *rest.Call, in FallbackChange, sources []string) (apiv1.Result, error) {
+	rule, err := h.ruleFrom(c, in.FallbackQuery, sources)
 	if err != nil {
 		return apiv1.Result{}, err
 	}
-	return c.Commit(*rule)
+	return in.Commit(c, *rule)
 }
 
 // plan fails where the change would be refused.
@@ -73,7 +80,8 @@ func (h fallbacks) plan(c *rest.Call, q *apiv1.SourcesQuery) (out apiv1.Fallback
 	if err != nil {
 		return out, err
 	}
-	out.Present, out.Sources = h.Inspector.Fallbacks().Get(rule.Scope).Names(), rule.Names()
+	present := h.Inspector.Fallbacks().Get(rule.Scope)
+	out.Present, out.Sources, out.Tag = present.Names(), rule.Names(), tag.Fallback(present)
 	f, err := h.forecast(c, []planner.Change{planner.Fallback{Rule: rule}})
 	if err != nil {
 		return out, err

@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/tag"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/security/auth"
@@ -42,6 +43,7 @@ func (h namespaces) list(c *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.Na
 	for _, record := range h.State.Namespaces() {
 		n := entry(record.ID)
 		n.Name, n.Description, n.Manual = record.Name, record.Description, true
+		n.Tag = tag.Namespace(record)
 	}
 	rules, borrowing := h.Inspector.Fallbacks(), map[*fallback.Rule]int{}
 	for _, s := range h.servicesIn(c, Scope{}) {
@@ -57,7 +59,7 @@ func (h namespaces) list(c *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.Na
 		scope.Group = cmp.Or(r.Group, auth.Any)
 		if borrowing[r] > 0 || c.May(auth.Read, scope) {
 			n := entry(r.Namespace)
-			n.Fallbacks = append(n.Fallbacks, apiv1.Fallback{Group: r.Group, FallbackSpec: apiv1.FallbackSpec{Sources: r.Names()}, Borrowing: borrowing[r]})
+			n.Fallbacks = append(n.Fallbacks, apiv1.Fallback{Group: r.Group, FallbackSpec: apiv1.FallbackSpec{Sources: r.Names()}, Borrowing: borrowing[r], Tag: tag.Fallback(r)})
 		}
 	}
 	for _, m := range h.mirrors() {
@@ -123,6 +125,7 @@ func (r NamespaceRef) validate() error {
 
 type putNamespace struct {
 	NamespaceRef
+	rest.Conditional
 	Body apiv1.NamespaceSpec
 }
 
@@ -132,7 +135,7 @@ func (h namespaces) put(c *rest.Call, in *putNamespace) (apiv1.Result, error) {
 		return apiv1.Result{}, err
 	}
 	_, exists := form.NamespaceRecord(h.State.Namespaces(), n.ID)
-	return upsert(c, rest.Conditional{}, exists,
+	return upsert(c, in.Conditional, exists,
 		command.NamespaceCreate{Namespace: n}, command.NamespaceUpdate{Namespace: n})
 }
 
@@ -142,6 +145,8 @@ func (h namespaces) plan(_ *rest.Call, in *NamespaceRef) (plan apiv1.NamespacePl
 	}
 	outlook := h.State.Dependents(in.ID)
 	plan = apiv1.NamespacePlan{Dependents: view.Dependents(outlook.Set), Stops: []apiv1.Stop{}}
+	record, _ := form.NamespaceRecord(h.State.Namespaces(), in.ID)
+	plan.Tag = tag.Deletion(record, outlook.Set)
 	plan.KeepsAccess = outlook.Level < command.LevelNamespaceAccess
 	if !outlook.InUse {
 		plan.Stops = apiv1.DependentStops(in.ID, plan.Dependents)
@@ -151,6 +156,7 @@ func (h namespaces) plan(_ *rest.Call, in *NamespaceRef) (plan apiv1.NamespacePl
 
 type deleteNamespace struct {
 	NamespaceRef
+	rest.Conditional
 	Allow string `query:"allow" enum:"dependents" doc:"Also end what the plan names. Without it, a namespace with dependents gets 409."`
 }
 
@@ -163,5 +169,5 @@ func (h namespaces) delete(c *rest.Call, in *deleteNamespace) (apiv1.Result, err
 	if err := h.State.Dependents(in.ID).Check(deletion); err != nil {
 		return apiv1.Result{}, err
 	}
-	return c.Commit(deletion)
+	return in.Commit(c, deletion)
 }

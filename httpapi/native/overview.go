@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/tag"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/timeline"
 	"github.com/rollcall-io/rollcall/internal/security/auth"
@@ -134,9 +135,11 @@ var switchDescriptions = map[string]string{
 func (h overview) switches(_ *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.Switch], error) {
 	defaults := view.Metadata(registry.DefaultSwitches().Pairs())
 	key := func(b []byte, p registry.Pair) []byte { return rest.ByName(b, p.Key) }
-	return rest.Paginate(*paging, slices.Values(h.State.Switches().Pairs()), key, func(p registry.Pair) apiv1.Switch {
+	present := h.State.Switches()
+	return rest.Paginate(*paging, slices.Values(present.Pairs()), key, func(p registry.Pair) apiv1.Switch {
 		s := apiv1.Switch{
-			Name: p.Key, Type: "integer", Value: p.Value, Default: defaults[p.Key], Description: switchDescriptions[p.Key]}
+			Name: p.Key, Type: "integer", Value: p.Value, Default: defaults[p.Key], Description: switchDescriptions[p.Key],
+			Tag: tag.Switch(present, p.Key)}
 		if p.Value == "true" || p.Value == "false" {
 			s.Type = "boolean"
 		}
@@ -145,6 +148,7 @@ func (h overview) switches(_ *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.
 }
 
 type putSwitch struct {
+	rest.Conditional
 	Name string `query:"name" required:"true" example:"healthCheckTimes"`
 	Body apiv1.SwitchValue
 }
@@ -154,5 +158,5 @@ func (h overview) putSwitch(c *rest.Call, in *putSwitch) (apiv1.Result, error) {
 	if err != nil {
 		return apiv1.Result{}, err
 	}
-	return c.Commit(cmd)
+	return in.Commit(c, cmd)
 }

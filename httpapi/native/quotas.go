@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/limits/quotaedit"
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/tag"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/security/auth"
@@ -57,13 +58,15 @@ func (h Quotas) list(c *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.Namesp
 	slices.Sort(ids)
 	ids = slices.DeleteFunc(slices.Compact(ids), func(id string) bool { return !c.May(auth.Read, auth.Namespace(id)) })
 	return rest.Paginate(*paging, slices.Values(ids), rest.ByName, func(id string) apiv1.NamespaceQuota {
-		return apiv1.NamespaceQuota{Namespace: id, Quota: view.Quota(quotas.Get(id)), Used: apiv1.Usage(used[id]), Configs: apiv1.ConfigUsage(configs[id])}
+		return apiv1.NamespaceQuota{Namespace: id, Quota: view.Quota(quotas.Get(id)), Used: apiv1.Usage(used[id]), Configs: apiv1.ConfigUsage(configs[id]),
+			Tag: tag.Quota(quotas.Get(id))}
 	})
 }
 
-// QuotaRef selects a namespace, which need not exist.
+// QuotaRef selects a namespace, which need not exist, for a change of its quota.
 type QuotaRef struct {
 	Namespace string `query:"namespace" required:"true" example:"staging"`
+	rest.Conditional
 }
 
 type putQuota struct {
@@ -87,7 +90,7 @@ func (h Quotas) patch(c *rest.Call, in *patchQuota) (apiv1.Result, error) {
 		return apiv1.Result{}, err
 	}
 	const keep = quotaedit.Keep
-	return c.Commit(command.QuotaSet{Quota: patched(in, apiv1.Quota{Instances: keep, Services: keep, Bytes: keep, ConfigBytes: keep})})
+	return in.Commit(c, command.QuotaSet{Quota: patched(in, apiv1.Quota{Instances: keep, Services: keep, Bytes: keep, ConfigBytes: keep})})
 }
 
 // patched is a quota with the limits that a patch names, and others for the rest.

@@ -196,15 +196,16 @@ func (h services) delete(c *rest.Call, in *deleteService) (apiv1.Result, error) 
 
 type putMinimum struct {
 	rest.ServiceRef
+	rest.Conditional
 	Body apiv1.ServiceMinimum
 }
 
 func (h services) putMinimum(c *rest.Call, in *putMinimum) (apiv1.Result, error) {
-	return c.Commit(command.ServiceMinimum{Key: in.ServiceKey(), MinInstances: &in.Body.MinInstances})
+	return in.Commit(c, command.ServiceMinimum{Key: in.ServiceKey(), MinInstances: &in.Body.MinInstances})
 }
 
-func (h services) deleteMinimum(c *rest.Call, in *rest.ServiceRef) (apiv1.Result, error) {
-	return c.Commit(command.ServiceMinimum{Key: in.ServiceKey()})
+func (h services) deleteMinimum(c *rest.Call, in *deleteService) (apiv1.Result, error) {
+	return in.Commit(c, command.ServiceMinimum{Key: in.ServiceKey()})
 }
 
 type putCluster struct {

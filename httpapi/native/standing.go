@@ -8,6 +8,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/tag"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/security/auth"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
@@ -97,6 +98,7 @@ func describeRule(r *standing.Rule) apiv1.StandingDrain {
 	return apiv1.StandingDrain{
 		DrainSelector: apiv1.DrainSelector{Namespace: r.Namespace, Group: r.Group, Service: r.Service, Select: r.Terms},
 		Name:          r.String(), Terms: apiv1.Terms{Reason: r.Reason, Author: r.Author, Until: apiv1.Time(r.Until)}, Since: apiv1.Time(r.Since),
+		Tag: tag.StandingDrain(r),
 	}
 }
 
@@ -144,8 +146,14 @@ func (h standingDrains) list(c *rest.Call, q *overrideQuery) (apiv1.Page[apiv1.C
 	return rest.Paginate(q.Paging, slices.Values(found), key, func(d apiv1.CountedDrain) apiv1.CountedDrain { return d })
 }
 
-type putStandingDrain struct {
+// StandingChange is the input of a conditional change to a standing drain.
+type StandingChange struct {
 	apiv1.SelectorQuery
+	rest.Conditional
+}
+
+type putStandingDrain struct {
+	StandingChange
 	Body *apiv1.DrainSpec
 }
 
@@ -159,15 +167,15 @@ func (h standingDrains) put(c *rest.Call, in *putStandingDrain) (out apiv1.Stand
 	if err := cmp.Or(badEnd, err, h.room(c, s)); err != nil {
 		return out, err
 	}
-	if out.Result, err = c.Commit(standing.Change{Rule: *rule}); err != nil {
+	if out.Result, err = in.Commit(c, standing.Change{Rule: *rule}); err != nil {
 		return out, err
 	}
 	out.Outcome, out.CountedDrain = apiv1.Drained, countRule(cmp.Or(h.Inspector.StandingDrains().Get(s), rule), h.covered(c, s))
 	return out, nil
 }
 
-func (h standingDrains) end(c *rest.Call, in *apiv1.SelectorQuery) (out apiv1.StandingDrainResult, err error) {
-	s, err := h.selectorFrom(c, *in, auth.Write)
+func (h standingDrains) end(c *rest.Call, in *StandingChange) (out apiv1.StandingDrainResult, err error) {
+	s, err := h.selectorFrom(c, in.SelectorQuery, auth.Write)
 	if err != nil {
 		return out, err
 	}
@@ -175,11 +183,12 @@ func (h standingDrains) end(c *rest.Call, in *apiv1.SelectorQuery) (out apiv1.St
 		return out, err
 	}
 	rule := standing.Rule{Selector: *s}
-	if out.Result, err = c.Commit(standing.Change{Rule: rule, End: true}); err != nil {
+	if out.Result, err = in.Commit(c, standing.Change{Rule: rule, End: true}); err != nil {
 		return out, err
 	}
 	services, rules := h.covered(c, s), h.Inspector.StandingDrains()
 	out.Outcome, out.CountedDrain = apiv1.NotDrained, countRule(&rule, services)
+	out.Tag = 0
 	if out.Changed {
 		out.Outcome = apiv1.DrainEnded
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/tag"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 )
@@ -16,8 +17,11 @@ import (
 func (a *API) users(_ *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.User], error) {
 	accounts := a.Accounts()
 	names := rest.Map(accounts.Users, func(u account.User) string { return u.Name })
-	return rest.Paginate(*paging, slices.Values(names), rest.ByName,
-		func(name string) apiv1.User { return view.User(accounts, name) })
+	return rest.Paginate(*paging, slices.Values(names), rest.ByName, func(name string) apiv1.User {
+		user := view.User(accounts, name)
+		user.Tag = tag.User(accounts, name)
+		return user
+	})
 }
 
 // hashed validates an account and hashes its password, which may wait for its turn.
@@ -35,7 +39,7 @@ func (a *API) createUser(c *rest.Call, in *credentials) (apiv1.Result, error) {
 	return c.Commit(command.UserCreate{User: user})
 }
 
-func (a *API) setPassword(c *rest.Call, name, password string, dryRun bool) (out apiv1.PasswordResult, err error) {
+func (a *API) setPassword(c *rest.Call, cond rest.Conditional, name, password string, dryRun bool) (out apiv1.PasswordResult, err error) {
 	user, err := a.hashed(c, name, password)
 	if err != nil {
 		return out, err
@@ -56,7 +60,7 @@ func (a *API) setPassword(c *rest.Call, name, password string, dryRun bool) (out
 		out.Changed = err == nil
 		return out, err
 	}
-	out.Result, err = c.Commit(command.UserUpdate{User: user})
+	out.Result, err = cond.Commit(c, command.UserUpdate{User: user})
 	return out, err
 }
 
@@ -67,6 +71,7 @@ type UserRef struct {
 
 type passwordReset struct {
 	UserRef
+	rest.Conditional
 	DryRun bool `query:"dryRun" doc:"Only tell whether the password is new, and would end logins."`
 	Body   apiv1.Password
 }
@@ -77,7 +82,7 @@ func (a *API) resetPassword(c *rest.Call, in *passwordReset) (apiv1.PasswordResu
 	if in.User == c.Request.Caller.Name && c.Enforced() {
 		return apiv1.PasswordResult{}, errOwnPassword
 	}
-	return a.setPassword(c, in.User, in.Body.Password, in.DryRun)
+	return a.setPassword(c, in.Conditional, in.User, in.Body.Password, in.DryRun)
 }
 
 func (a *API) roles(_ *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.Role], error) {

@@ -122,5 +122,5 @@ func (a *API) changePassword(c *rest.Call, in *passwordChange) (apiv1.PasswordRe
 	if err != nil {
 		return apiv1.PasswordResult{}, err
 	}
-	return a.setPassword(c, id.Name, in.Body.Password, in.DryRun)
+	return a.setPassword(c, rest.Conditional{}, id.Name, in.Body.Password, in.DryRun)
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/tag"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
@@ -20,6 +21,7 @@ func (a *API) tokens(_ *rest.Call, paging *rest.Paging) (apiv1.Page[apiv1.APITok
 	names := rest.Map(accounts.Tokens, func(t *account.APIToken) string { return t.Name })
 	return rest.Paginate(*paging, slices.Values(names), rest.ByName, func(name string) apiv1.APIToken {
 		t := view.APIToken(accounts.Token(name))
+		t.Tag = tag.Token(accounts.Token(name))
 		t.Expired = !a.Now().Before(t.ExpiresAt)
 		_, t.OldKey = accounts.Keys.Kept(name)
 		return t
@@ -52,12 +54,13 @@ func (a *API) createToken(c *rest.Call, in *struct{ Body apiv1.APITokenRequest }
 }
 
 type tokenRef struct {
+	rest.Conditional
 	Name string `query:"name" required:"true" maxLength:"64" example:"prometheus"`
 }
 
 // revokeToken fails for an unknown name: a typing mistake must not look like a revocation.
 func revokeToken(c *rest.Call, in *tokenRef) (apiv1.Result, error) {
-	result, err := c.Commit(command.TokenRevoke{Name: in.Name})
+	result, err := in.Commit(c, command.TokenRevoke{Name: in.Name})
 	if err == nil && !result.Changed {
 		err = rest.Errorf(apiv1.CodeNotFound, "no API token has this name: give the name, not the secret")
 	}

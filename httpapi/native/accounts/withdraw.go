@@ -13,9 +13,14 @@ import (
 	"github.com/rollcall-io/rollcall/internal/security/signin"
 )
 
-func (a *API) deleteUser(c *rest.Call, in *UserRef) (apiv1.Withdrawn, error) {
+type userDeletion struct {
+	UserRef
+	rest.Conditional
+}
+
+func (a *API) deleteUser(c *rest.Call, in *userDeletion) (apiv1.Withdrawn, error) {
 	before, user := a.Accounts(), a.SignIn.StoredName(in.User)
-	result, err := c.Commit(command.UserDelete{Name: in.User})
+	result, err := in.Commit(c, command.UserDelete{Name: in.User})
 	if errors.Is(err, registry.ErrInvalid) && a.Accounts().Has(in.User, account.RoleAdmin) {
 		err = registry.Invalid("user", in.User, "is an administrator: take "+account.RoleAdmin+" away first").Caused(registry.CauseAdministrator)
 	}

@@ -14,12 +14,19 @@ import (
 // maxReason bounds the reason of a change, in bytes.
 const maxReason = 1024
 
+// Tags checks conditions in this node's state, for a cluster whose Apply cannot yet. No method blocks.
+type Tags interface {
+	FeatureLevel() uint32
+	CheckTag(c command.Command, want uint64) error
+}
+
 // Env is what the calls of one server share. All of it is safe for concurrent use.
 type Env struct {
 	Auth *auth.Authority
 	// Authenticate checks credentials, and slows those who guess.
 	Authenticate func(*request.Context, auth.Credentials) (auth.Identity, error)
 	Writer       request.Proposer
+	Tags         Tags
 	// Audit records a change that is not a command; nil records nothing.
 	Audit func(ctx context.Context, action, target string, before, after any, err error)
 	// AuditLogin records a login that Authenticate did not decide.

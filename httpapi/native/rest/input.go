@@ -44,7 +44,7 @@ func (r InstanceRef) validate() error {
 
 // Conditional holds the condition of a change.
 type Conditional struct {
-	IfMatch string `header:"If-Match" doc:"Change only if the item has this revision; 0 means that it must not exist."`
+	IfMatch string `header:"If-Match" doc:"Change only if the item has this revision or tag; 0 means that it must not exist."`
 }
 
 // Revision returns the revision that the change requires, nil without a condition. The error is an
@@ -60,14 +60,25 @@ func (cond Conditional) Revision() (*uint64, error) {
 	return &revision, nil
 }
 
-// Commit commits cmd under the condition, which the state machine checks atomically.
+// Commit commits cmd under the condition, which the state machine checks atomically. Below command.LevelTags, this
+// node checks a tag just before.
 func (cond Conditional) Commit(c *Call, cmd command.Command) (apiv1.Result, error) {
 	revision, err := cond.Revision()
 	if err != nil {
 		return apiv1.Result{}, err
 	}
-	if revision != nil {
-		cmd = command.IfRevision(cmd, *revision)
+	if revision == nil {
+		return c.Commit(cmd)
+	}
+	conditional := command.IfRevision(cmd, *revision)
+	if !command.Open(conditional).ComparesTag() || c.env.Tags.FeatureLevel() >= command.LevelTags {
+		return c.Commit(conditional)
+	}
+	if err := c.Request.CatchUp(c); err != nil {
+		return apiv1.Result{}, err
+	}
+	if err := c.env.Tags.CheckTag(cmd, *revision); err != nil {
+		return apiv1.Result{}, err
 	}
 	return c.Commit(cmd)
 }

@@ -3,6 +3,7 @@ package view
 import (
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/tag"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/traffic/fallback"
 )
@@ -39,9 +40,10 @@ func Service(s *registry.Service) apiv1.Service {
 	out := apiv1.Service{
 		ServiceKey: ServiceKey(s.Key), ServiceSpec: ServiceSpec(s.ServiceSpec), Manual: s.Manual, MinInstances: s.MinInstances,
 		Clusters: []apiv1.ServiceCluster{}, ChangedAt: apiv1.Time(s.Stamp), Revision: s.Revision,
+		Tag: tag.Service(s), MinimumTag: tag.Minimum(s.MinInstances),
 	}
 	for _, c := range s.Clusters {
-		out.Clusters = append(out.Clusters, apiv1.ServiceCluster{Name: c.Name, ClusterSpec: ClusterSpec(c)})
+		out.Clusters = append(out.Clusters, apiv1.ServiceCluster{Name: c.Name, ClusterSpec: ClusterSpec(c), Tag: tag.Cluster(c)})
 	}
 	Count(&out.Counts, s)
 	out.Unavailable = s.Len() > 0 && topology.Serving(s.Served()) == 0

@@ -65,8 +65,10 @@ func init() {
 	bodies[command.KindAttempt] = row("attempt", 1, writeAttempt, readAttempt)
 }
 
+func envelopeHolds(k command.Kind) bool { return k.Recorded() || k.HasTag() }
+
 func writeEnvelope(e *wire.Encoder, c command.Envelope) {
-	if c.Command == nil || !c.Command.CommandKind().Recorded() {
+	if c.Command == nil || !envelopeHolds(c.Command.CommandKind()) {
 		e.Err = wire.Unencodable("command", fmt.Sprintf("%T", c.Command), "takes neither a note nor a condition")
 		return
 	}
@@ -89,7 +91,7 @@ func readEnvelope(d *wire.Decoder) (c command.Envelope) {
 		d.Fail("Envelope", 1, "is missing")
 		return c
 	}
-	c.Command = read(d, "Envelope", command.Kind.Recorded)
+	c.Command = read(d, "Envelope", envelopeHolds)
 	d.Finish("Command", outer)
 	c.Note.Origin = value.ReadOrigin(d, 2)
 	for range d.Count(5) {

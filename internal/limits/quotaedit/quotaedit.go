@@ -52,6 +52,12 @@ func New(cluster Cluster, state State) *Editor {
 	return &Editor{cluster: cluster, state: state, turn: make(chan struct{}, 1)}
 }
 
+// change is the question to the leader. It has a condition only from command.LevelTags on, when every leader reads that.
+type change struct {
+	registry.Quota
+	IfTag *uint64 `json:",omitempty"`
+}
+
 // outcome is the leader's response.
 type outcome struct {
 	Index   uint64
@@ -61,7 +67,8 @@ type outcome struct {
 
 // Propose commits a command. A command.QuotaSet may have Keep as a limit, which the leader replaces by the present one.
 func (e *Editor) Propose(ctx context.Context, cmd command.Command) (command.Result, error) {
-	set, ok := cmd.(command.QuotaSet)
+	envelope := command.Open(cmd)
+	set, ok := envelope.Command.(command.QuotaSet)
 	if !ok {
 		return e.cluster.Propose(ctx, cmd)
 	}
@@ -72,7 +79,7 @@ func (e *Editor) Propose(ctx context.Context, cmd command.Command) (command.Resu
 		if _, err := e.cluster.ReadIndex(finding); err != nil {
 			return command.Result{}, err
 		}
-		result, err := e.askLeader(ctx, set)
+		result, err := e.askLeader(ctx, change{set.Quota, envelope.IfRevision})
 		if !errors.Is(err, registry.ErrNotLeader) && !errors.Is(err, registry.ErrNoLeader) {
 			return result, err
 		}
@@ -84,10 +91,10 @@ func (e *Editor) Propose(ctx context.Context, cmd command.Command) (command.Resu
 	}
 }
 
-func (e *Editor) askLeader(ctx context.Context, set command.QuotaSet) (command.Result, error) {
+func (e *Editor) askLeader(ctx context.Context, q change) (command.Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, 3*stepTimeout)
 	defer cancel()
-	o, err := gather.Leader[outcome](ctx, e.cluster.QueryLeader, Topic, set.Quota)
+	o, err := gather.Leader[outcome](ctx, e.cluster.QueryLeader, Topic, q)
 	switch {
 	case errors.Is(err, registry.ErrNoLeader):
 		return command.Result{}, err
@@ -103,7 +110,7 @@ func (e *Editor) askLeader(ctx context.Context, set command.QuotaSet) (command.R
 
 // Answer serves Topic.
 func (e *Editor) Answer(ctx context.Context, question []byte) ([]byte, error) {
-	var q registry.Quota
+	var q change
 	if err := json.Unmarshal(question, &q); err != nil {
 		return nil, err
 	}
@@ -116,7 +123,7 @@ func (e *Editor) Answer(ctx context.Context, question []byte) ([]byte, error) {
 }
 
 // decide reads and replaces a quota within one term, so no other leader can have changed it in between.
-func (e *Editor) decide(ctx context.Context, q registry.Quota) (command.Result, error) {
+func (e *Editor) decide(ctx context.Context, q change) (command.Result, error) {
 	waiting, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	select {
@@ -132,7 +139,8 @@ func (e *Editor) decide(ctx context.Context, q registry.Quota) (command.Result, 
 	if err := e.catchUp(waiting); err != nil {
 		return command.Result{}, err
 	}
-	return e.cluster.ProposeAsLeader(context.WithoutCancel(ctx), term, e.complete(q))
+	cmd := command.Envelope{IfRevision: q.IfTag}.Holding(e.complete(q.Quota))
+	return e.cluster.ProposeAsLeader(context.WithoutCancel(ctx), term, cmd)
 }
 
 // catchUp waits until all that is in the log has been applied, also a change whose outcome was unknown.

@@ -56,6 +56,7 @@ type User struct {
 	GroupRoles []string `json:"groupRoles,omitempty" doc:"The roles that the user's groups gave at the last login."`
 	Issuer     string   `json:"issuer,omitempty" doc:"With the subject, the identity in OpenID Connect."`
 	Subject    string   `json:"subject,omitempty"`
+	Tag        uint64   `json:"tag,omitempty" doc:"For If-Match. It changes with the password."`
 }
 
 // UserFingerprint lets whoever has a password hash see whether it is a user's.
@@ -118,6 +119,7 @@ type APIToken struct {
 	ExpiresAt time.Time `json:"expiresAt"`
 	Expired   bool      `json:"expired,omitempty"`
 	OldKey    bool      `json:"oldKey,omitempty" doc:"This access key derives from a signing key that has been replaced, so an old backup reveals its secret."`
+	Tag       uint64    `json:"tag,omitempty" doc:"For If-Match."`
 }
 
 // TokenUse is an API token that is in use.

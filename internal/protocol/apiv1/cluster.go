@@ -23,6 +23,7 @@ type Switch struct {
 	Value       string `json:"value"`
 	Default     string `json:"default"`
 	Description string `json:"description"`
+	Tag         uint64 `json:"tag,omitempty" doc:"For If-Match."`
 }
 
 // SwitchValue is the body that sets a switch.

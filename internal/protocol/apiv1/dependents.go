@@ -16,7 +16,8 @@ type NamespacePlan struct {
 	Dependents []NamespaceDependent `json:"dependents,omitempty"`
 	Stops      []Stop               `json:"stops" doc:"Empty while services, configurations, standing drains or its own fallback prevent the deletion."`
 	// KeepsAccess is for a rolling upgrade.
-	KeepsAccess bool `json:"keepsAccess,omitempty" doc:"The feature level is below 27, so any permission, token or fallback among the dependents prevents the deletion."`
+	KeepsAccess bool   `json:"keepsAccess,omitempty" doc:"The feature level is below 27, so any permission, token or fallback among the dependents prevents the deletion."`
+	Tag         uint64 `json:"tag,omitempty" doc:"For If-Match: the deletion then ends nothing that this plan does not name."`
 }
 
 // maxNamedDependents bounds the names in one stop.

@@ -9,7 +9,8 @@ type FallbackSpec struct {
 type Fallback struct {
 	Group string `json:"group,omitempty" doc:"Absent for the fallback of all groups that have none of their own."`
 	FallbackSpec
-	Borrowing int `json:"borrowing" doc:"The services that use it now, and that the caller may read."`
+	Borrowing int    `json:"borrowing" doc:"The services that use it now, and that the caller may read."`
+	Tag       uint64 `json:"tag,omitempty" doc:"For If-Match."`
 }
 
 // Borrowed says where the list of a service comes from.
@@ -45,6 +46,7 @@ type FallbackPlan struct {
 	ListSwitches
 	Judgement
 	Incomplete []string `json:"incomplete,omitempty" doc:"Why there may be more consumers."`
+	Tag        uint64   `json:"tag,omitempty" doc:"That of the present fallback, for If-Match. Absent, which means 0, without one."`
 }
 
 // MatchesNothing is the warning of a wait whose standing drain concerns no service.

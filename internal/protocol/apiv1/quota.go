@@ -44,6 +44,7 @@ type NamespaceQuota struct {
 	Quota     Quota       `json:"quota"`
 	Used      Usage       `json:"used"`
 	Configs   ConfigUsage `json:"configs,omitzero"`
+	Tag       uint64      `json:"tag,omitempty" doc:"For If-Match. Absent, which means 0, without a limit."`
 }
 
 // StateBudget is the size of the replicated state and its limit.

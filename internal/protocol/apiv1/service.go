@@ -19,6 +19,7 @@ type Namespace struct {
 
 	Fallbacks []Fallback `json:"fallbacks,omitempty" doc:"That of the namespace, then those of its groups."`
 	Mirror    *Mirror    `json:"mirror,omitempty" doc:"Present if a link writes its services. Its problem is only for those who may read the whole namespace."`
+	Tag       uint64     `json:"tag,omitempty" doc:"For If-Match. Absent, which means 0, unless an operator created it."`
 }
 
 // Counts are numbers of instances. Healthy and Unhealthy add up to Instances.
@@ -58,6 +59,8 @@ type Service struct {
 	Unavailable  bool      `json:"unavailable,omitempty" doc:"It has instances, but each is unhealthy, disabled or of weight 0."`
 	MinInstances *int      `json:"minInstances,omitempty" doc:"Absent if it is not set; see /service/minimum."`
 	Borrowed     *Borrowed `json:"borrowed,omitempty" doc:"Present while its consumers get the instances of a fallback. The counts are those of its own."`
+	Tag          uint64    `json:"tag,omitempty" doc:"For If-Match. It changes only with the threshold, the metadata and the selector."`
+	MinimumTag   uint64    `json:"minimumTag,omitempty" doc:"For If-Match on /service/minimum."`
 }
 
 // ServiceMinimum is how many instances a service needs.
@@ -69,6 +72,7 @@ type ServiceMinimum struct {
 type ServiceCluster struct {
 	Name string `json:"name"`
 	ClusterSpec
+	Tag uint64 `json:"tag,omitempty" doc:"For If-Match. It ignores the checker's headers and password."`
 }
 
 // ClusterSpec is what an operator sets on a cluster of a service.

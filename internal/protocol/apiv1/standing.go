@@ -16,6 +16,7 @@ type StandingDrain struct {
 	Name string `json:"name" doc:"The selector as one text, without the namespace."`
 	Terms
 	Since time.Time `json:"since,omitzero"`
+	Tag   uint64    `json:"tag,omitempty" doc:"For If-Match."`
 }
 
 // CountedDrain is a standing drain with what it holds now, as far as the caller may read that.

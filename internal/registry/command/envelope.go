@@ -5,7 +5,7 @@ import (
 )
 
 // Envelope is a command with a note for the timeline, a condition, or both. It holds only kinds
-// that are Recorded, so envelopes do not nest.
+// that are Recorded or HasTag, so envelopes do not nest.
 // As fields of the commands themselves, note and condition would need a second version of each.
 type Envelope struct {
 	Command Command
@@ -42,11 +42,37 @@ func (k Kind) Recorded() bool {
 		k == KindStandingDrain || k == KindFallback || k == KindHostDrain
 }
 
+// MinTag is the lowest tag of anything that exists. No revision reaches it.
+const MinTag = 1 << 52
+
+// HasTag tells whether the target of a kind has a tag, which package tag computes from its settings.
+func (k Kind) HasTag() bool {
+	switch k {
+	case KindServiceMinimum, KindNamespaceCreate, KindNamespaceUpdate, KindNamespaceDelete, KindQuotaSet, KindSwitchSet,
+		KindFallback, KindStandingDrain, KindUserUpdate, KindUserDelete, KindTokenRevoke:
+		return true
+	}
+	return k.changesService()
+}
+
+func (k Kind) changesService() bool { return k >= KindServiceCreate && k <= KindClusterUpdate }
+
+// ComparesTag tells whether the condition is a tag. A service has both a tag and a revision.
+func (e Envelope) ComparesTag() bool {
+	if e.IfRevision == nil || e.Command == nil {
+		return false
+	}
+	if e.Command.CommandKind().changesService() {
+		return *e.IfRevision >= MinTag
+	}
+	return e.Command.CommandKind().HasTag()
+}
+
 // IfRevision makes c conditional: Apply refuses it with ErrGuardFailed unless its target has that
 // revision, where 0 means that the target does not exist. The target is the instance of a Register,
 // Update, Patch or Deregister; the service of a ServiceCreate, ServiceUpdate, ServiceDelete,
-// ClusterUpdate or MetadataBatch; the override of an OverrideSet or OverrideClear. Any other
-// command is ErrInvalid.
+// ClusterUpdate or MetadataBatch; the override of an OverrideSet or OverrideClear. From
+// LevelTags on, the number is a tag where Envelope.ComparesTag says so. Any other command is ErrInvalid.
 func IfRevision(c Command, revision uint64) Command {
 	e := Open(c)
 	e.IfRevision = &revision
@@ -59,6 +85,15 @@ func Open(c Command) Envelope {
 		return e
 	}
 	return Envelope{Command: c}
+}
+
+// Holding is e with another command. Without a note or a condition, it is that command alone.
+func (e Envelope) Holding(c Command) Command {
+	if e.IfRevision == nil && e.Note.Origin == (registry.Origin{}) {
+		return c
+	}
+	e.Command = c
+	return e
 }
 
 // Annotate puts c into an envelope with a note. It returns c as it is when the note is nil, the

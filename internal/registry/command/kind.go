@@ -236,6 +236,9 @@ const LevelEncryptedPeers = 28
 // LevelReasons is the feature level from which the timeline keeps the reason that was given for a change.
 const LevelReasons = 28
 
+// LevelTags is the feature level from which a condition can name the tag of settings.
+const LevelTags = 28
+
 // Level is the feature level that a kind needs. Below it the kind must not be proposed:
 // members of an older version stop at an entry that they cannot read.
 func (k Kind) Level() uint32 {

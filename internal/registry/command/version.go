@@ -84,6 +84,9 @@ func LevelOf(c Command) uint32 {
 	if level := Open(c).Note.Level(); level != 0 {
 		return level
 	}
+	if Open(c).ComparesTag() {
+		return LevelTags
+	}
 	if c, is := c.(TokenCreate); is && c.Token.ConfigAction != "" {
 		return LevelConfigs
 	}

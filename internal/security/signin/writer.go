@@ -27,17 +27,18 @@ type Writer struct {
 
 // Propose passes every other command on as it is.
 func (w Writer) Propose(ctx context.Context, c command.Command) (command.Result, error) {
-	switch c := c.(type) {
+	envelope := command.Open(c)
+	switch c := envelope.Command.(type) {
 	case command.UserCreate:
 		return w.setPassword(ctx, c, c.User)
 	case command.UserUpdate:
-		return w.setPassword(ctx, c, c.User)
+		return w.setPassword(ctx, envelope.Holding(c), c.User)
 	case command.RoleAdd:
 		if c.Binding.Role != account.RoleAdmin { // which this command must not grant
 			return w.bind(ctx, c, c.Binding)
 		}
 	case command.UserDelete:
-		return w.Next.Propose(ctx, command.UserDelete{Name: w.Service.StoredName(c.Name)})
+		return w.Next.Propose(ctx, envelope.Holding(command.UserDelete{Name: w.Service.StoredName(c.Name)}))
 	case command.RoleRemove:
 		c.Binding.User = w.Service.StoredName(c.Binding.User)
 		return w.unbind(ctx, c, c.Binding)

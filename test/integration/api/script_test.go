@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -13,10 +14,12 @@ import (
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
 )
 
+var tagField = regexp.MustCompile(`"tag":(\d+)`)
+
 // TestScripts plays each file of testdata against a fresh node. A step is a line
 // `USER METHOD TARGET [BODY]`, lines `+ Header: value`, and a line `= STATUS [JSON]` (see contains in harness_test.go).
 // The users are admin, and alice and bob, who have no roles.
-// $ETAG, $NEXT, $DRAFT and $KEY are those of the last answer that had one. Together the scripts must make every
+// $ETAG, $TAG, $NEXT, $DRAFT and $KEY are those of the last answer that had one. Together the scripts must make every
 // kind of change; TestEveryRoute_ChecksPermissions makes every read.
 func TestScripts(t *testing.T) {
 	files, played := must(filepath.Glob("testdata/*.txt")), 0
@@ -58,6 +61,9 @@ func play(c *client, file string) {
 				c.t.Errorf("%s:%d: %v\n got %d %swant %s", file, i+1, step, a.Status, a.Body, rest)
 			}
 			vars["ETAG"] = cmp.Or(a.Header.Get("ETag"), vars["ETAG"])
+			if tags := tagField.FindAllStringSubmatch(a.Body, -1); tags != nil {
+				vars["TAG"] = tags[len(tags)-1][1]
+			}
 			if strings.Contains(a.Body, `"secret":"`) {
 				c.tokens["token"] = decode[apiv1.NewAPIToken](a).Secret
 			}

@@ -25,6 +25,8 @@ type Request struct {
 	Path   string // escaped, with /api/v1; see Path
 	Query  url.Values
 	Header http.Header
+	// IfTag makes a write fail with 412 unless its target has this tag. It takes the place of Header; see Unchanged.
+	IfTag *uint64
 	// Body is sent as JSON. Upload instead opens a raw body, once for each attempt.
 	Body   any
 	Upload func() (io.ReadCloser, error)
@@ -72,6 +74,9 @@ func (c *Client) Get(ctx context.Context, path string, query url.Values, answer 
 // Do sends r and decodes the JSON answer, unless answer is nil. The error is an *Error for a
 // refusal, or matches ErrUnavailable or ErrOutcomeUnknown.
 func (c *Client) Do(ctx context.Context, r Request, answer any) error {
+	if r.IfTag != nil {
+		return c.doIfTag(ctx, r, answer)
+	}
 	var body []byte
 	resp, err := c.failover(ctx, r, func(resp *http.Response) (err error) {
 		defer resp.Body.Close()

@@ -37,9 +37,9 @@ func (s session) missingRecords(ctx context.Context, from *source, sel selection
 func (s session) createRecords(ctx context.Context, records []registry.Namespace) error {
 	for _, n := range records {
 		err := s.API.Do(ctx, api.Request{Method: http.MethodPut, Path: api.Path("namespace"), Query: api.Query("namespace", n.ID, "reason", s.Reason()),
-			Body: apiv1.NamespaceSpec{Name: n.Name, Description: n.Description}}, new(apiv1.Result))
+			Body: apiv1.NamespaceSpec{Name: n.Name, Description: n.Description}, IfTag: new(uint64)}, new(apiv1.Result))
 		switch status := api.Status(err); {
-		case err == nil:
+		case err == nil, api.IsOutdated(err): // a record that somebody has made meanwhile stays
 		case status == http.StatusForbidden:
 			s.Note("Namespace %s did not get its name %q: that takes an administrator. Clients do not need it.", n.ID, n.Name)
 		case status == http.StatusBadRequest:

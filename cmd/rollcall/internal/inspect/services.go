@@ -208,21 +208,23 @@ func newServiceSet() *cobra.Command {
 				return setService(ctx, s, key.ServiceKey, writes)
 			}
 		}
-		var svc apiv1.Service
-		query := api.ServiceQuery(key.ServiceKey)
-		err := s.API.Get(ctx, api.Path("service"), query, &svc)
-		if err != nil && !api.IsNotFound(err) {
-			return err
-		}
-		if f.Changed("threshold") {
-			svc.ProtectThreshold = *threshold
-		}
-		if svc.Metadata, err = EditMetadata(svc.Metadata, *edits); err != nil {
-			return err
-		}
-		// No If-Match: the revision of a busy service changes with every instance.
-		put := api.Request{Method: http.MethodPut, Path: api.Path("service"), Query: query, Body: svc.ServiceSpec}
-		return setService(ctx, s, key.ServiceKey, append([]api.Request{put}, writes...))
+		return api.Rereading(func() error {
+			var svc apiv1.Service
+			query := api.ServiceQuery(key.ServiceKey)
+			err := s.API.Get(ctx, api.Path("service"), query, &svc)
+			if err != nil && !api.IsNotFound(err) {
+				return err
+			}
+			condition := api.Unchanged(err == nil, svc.Tag)
+			if f.Changed("threshold") {
+				svc.ProtectThreshold = *threshold
+			}
+			if svc.Metadata, err = EditMetadata(svc.Metadata, *edits); err != nil {
+				return err
+			}
+			put := api.Request{Method: http.MethodPut, Path: api.Path("service"), Query: query, Body: svc.ServiceSpec, IfTag: condition}
+			return setService(ctx, s, key.ServiceKey, append([]api.Request{put}, writes...))
+		})
 	})
 }
 

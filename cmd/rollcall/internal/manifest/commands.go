@@ -347,5 +347,8 @@ func nextStep(err error) string {
 	if is && slices.Contains(refusals, refusal.Status) && refusal.Code != apiv1.CodeExists {
 		return "The cluster refuses this change. Remove the cause or correct the file; apply then continues from here"
 	}
+	if api.IsOutdated(err) {
+		return "Somebody else has changed it. See their change with rollcall diff, and run apply again to replace it"
+	}
 	return "Run apply again to continue"
 }

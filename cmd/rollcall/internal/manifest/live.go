@@ -25,11 +25,13 @@ type live struct {
 	mirrors api.Mirrors
 	// heldRoles are the roles that can get permissions.
 	heldRoles map[string]bool
+	// tags has the conditions for changes, by the id of the resource.
+	tags map[string]uint64
 }
 
 // readLive reads one namespace or, if scope is empty, all. It leaves out the accounts.
 func readLive(ctx context.Context, c *api.Client, scope string) (*live, error) {
-	l := &live{unhealthy: map[apiv1.InstanceKey]bool{}, manifest: manifest{
+	l := &live{unhealthy: map[apiv1.InstanceKey]bool{}, tags: map[string]uint64{}, manifest: manifest{
 		APIVersion: version, Namespaces: []namespace{}, Services: []service{}, Instances: []instance{},
 	}}
 	namespaces, err := api.List[apiv1.Namespace](ctx, c, api.Path("namespaces"), nil)
@@ -42,9 +44,14 @@ func readLive(ctx context.Context, c *api.Client, scope string) (*live, error) {
 			continue
 		}
 		l.addFallbacks(n)
+		for _, f := range n.Fallbacks {
+			l.noteTag((&fallbackEntry{Namespace: n.ID, Group: unlessEmpty(f.Group)}).resource(), f.Tag)
+		}
 		if n.Manual && n.ID != registry.DefaultNamespace {
 			n.Name = cmp.Or(n.Name, n.ID) // as normalize does; the Nacos routes can store an empty one
-			l.Namespaces = append(l.Namespaces, namespace{ID: n.ID, NamespaceSpec: n.NamespaceSpec})
+			entry := namespace{ID: n.ID, NamespaceSpec: n.NamespaceSpec}
+			l.Namespaces = append(l.Namespaces, entry)
+			l.noteTag(entry.resource(), n.Tag)
 		}
 	}
 	if err := l.readServices(ctx, c, scope); err != nil {
@@ -56,15 +63,32 @@ func readLive(ctx context.Context, c *api.Client, scope string) (*live, error) {
 	if err := l.readStandingDrains(ctx, c, scope); err != nil {
 		return nil, err
 	}
-	l.Overrides, err = api.List[override](ctx, c, api.Path("overrides"), api.Query("namespace", scope))
-	return l, err
+	return l, l.readOverrides(ctx, c, scope)
+}
+
+func (l *live) readOverrides(ctx context.Context, c *api.Client, scope string) error {
+	type revised struct {
+		override
+		Revision uint64 `json:"revision"`
+	}
+	all, err := api.List[revised](ctx, c, api.Path("overrides"), api.Query("namespace", scope))
+	l.Overrides = []override{}
+	for _, o := range all {
+		l.Overrides = append(l.Overrides, o.override)
+		l.noteTag(o.resource(), o.Revision)
+	}
+	return err
 }
 
 func (l *live) readServices(ctx context.Context, c *api.Client, scope string) (err error) {
 	l.services, err = api.List[apiv1.Service](ctx, c, api.Path("services"), api.Query("namespace", scope))
 	l.services = slices.DeleteFunc(l.services, func(s apiv1.Service) bool { return l.mirrors[s.Namespace] != nil })
 	for _, s := range l.services {
+		resources := serviceOf(s, s.Clusters).resources()
+		l.noteTag(resources[0], s.Tag)
 		for i := range s.Clusters {
+			l.noteTag(resources[1+i], s.Clusters[i].Tag)
+			s.Clusters[i].Tag = 0 // no file has it
 			s.Clusters[i].Checker = effective(s.Clusters[i].Checker)
 		}
 		if clusters := slices.DeleteFunc(s.Clusters, hasDefaults); s.Manual || len(clusters) > 0 {
@@ -123,6 +147,9 @@ func (l *live) readAccounts(ctx context.Context, c *api.Client) error {
 		entry.Roles = slices.DeleteFunc(u.Roles, func(role string) bool { return role == account.RoleAdmin })
 		if u.Source == apiv1.SourceOIDC {
 			entry.Issuer, entry.Subject = u.Issuer, u.Subject
+		}
+		if u.Source == "" {
+			l.noteTag(entry.resources()[0], u.Tag)
 		}
 		if u.Source != "" {
 			l.people = append(l.people, entry)

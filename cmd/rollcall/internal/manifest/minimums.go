@@ -62,7 +62,9 @@ func (l *live) exportMinimums() {
 func withMinimums(others []change, want manifest, l *live) []change {
 	var lowered, raised []change
 	present := map[apiv1.ServiceKey]any{}
+	conditions := map[apiv1.ServiceKey]*uint64{}
 	for _, s := range l.services {
+		conditions[s.ServiceKey] = api.Unchanged(true, s.MinimumTag)
 		if s.MinInstances != nil {
 			present[s.ServiceKey] = *s.MinInstances
 		}
@@ -77,6 +79,7 @@ func withMinimums(others []change, want manifest, l *live) []change {
 			f.New = *n
 		}
 		c := change{update, "minimum", serviceName(s.ServiceKey), []field{f}, api.SetMinimum(s.ServiceKey, n)}
+		c.request.IfTag = conditions[s.ServiceKey]
 		old, _ := f.Old.(int)
 		switch {
 		case f.Old == f.New:

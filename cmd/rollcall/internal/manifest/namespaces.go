@@ -38,7 +38,7 @@ func passDependents(ctx context.Context, s *cli.Session, changes []change) error
 		return err
 	}
 	for i, d := range deletions {
-		changes[i].request = d.Request(s)
+		changes[i].request.Query = d.Request(s).Query // not the plan's tag, since earlier changes may remove dependents
 	}
 	return nil
 }

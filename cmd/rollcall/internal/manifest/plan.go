@@ -53,16 +53,16 @@ func plan(want manifest, l *live, prune bool) []change {
 		old, found := unlisted[id]
 		delete(unlisted, id)
 		if fields := compare(flatten(old), flatten(r.spec)); !found && !r.implicit {
-			changes = append(changes, change{create, r.kind, r.name, fields, r.put})
+			changes = append(changes, change{create, r.kind, r.name, fields, l.guarded(r, r.put)})
 		} else if found && len(fields) > 0 {
-			changes = append(changes, change{update, r.kind, r.name, fields, r.put})
+			changes = append(changes, change{update, r.kind, r.name, fields, l.guarded(r, r.put)})
 		}
 	}
 	if prune {
 		writes := len(changes)
 		for r := range l.resources(l) {
 			if _, found := unlisted[r.id()]; found {
-				changes = append(changes, change{remove, r.kind, r.name, nil, r.remove})
+				changes = append(changes, change{remove, r.kind, r.name, nil, l.removal(r)})
 			}
 		}
 		slices.Reverse(changes[writes:])

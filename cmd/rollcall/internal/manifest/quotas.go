@@ -13,6 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/tag"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/text/input"
 )
@@ -130,7 +131,9 @@ func withQuotas(others []change, want, have []quota, prune bool) []change {
 		switch {
 		case listed[q.Namespace]:
 		case prune && want != nil:
-			first = append(first, change{remove, kindQuota, q.Namespace, nil, q.resource().remove})
+			removal := q.resource().remove
+			removal.IfTag = quotaTag(q.limits)
+			first = append(first, change{remove, kindQuota, q.Namespace, nil, removal})
 		default:
 			targets = append(targets, q)
 		}
@@ -168,5 +171,12 @@ func appendQuotaChange(changes []change, namespace string, from, to apiv1.Quota)
 	if from.ConfigBytes != 0 { // a PUT that does not name this limit keeps it
 		after.put.Body = apiv1.QuotaPut{Instances: to.Instances, Services: to.Services, Bytes: to.Bytes, ConfigBytes: &to.ConfigBytes}
 	}
+	after.put.IfTag = quotaTag(from)
 	return append(changes, change{action, kindQuota, namespace, compare(flatten(before.spec), flatten(after.spec)), after.put})
+}
+
+// quotaTag is computed here, because the second change of a quota rests on the first, and not on what was read.
+func quotaTag(q apiv1.Quota) *uint64 {
+	limits := registry.Amount{Instances: q.Instances, Services: q.Services, Bytes: q.Bytes}
+	return new(tag.Quota(registry.Quota{Limit: limits, ConfigBytes: q.ConfigBytes}))
 }

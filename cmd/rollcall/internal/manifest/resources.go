@@ -65,7 +65,7 @@ func (m *manifest) resources(l *live) iter.Seq[resource] {
 			}
 		}
 		for _, n := range m.Namespaces {
-			add(newResource("namespace", n.ID, api.Query("namespace", n.ID), n.NamespaceSpec))
+			add(n.resource())
 		}
 		for _, s := range m.Services {
 			add(s.resources()...)
@@ -96,6 +96,10 @@ func serviceName(k apiv1.ServiceKey) string { return k.Namespace + "/" + k.Group
 
 func instanceName(k apiv1.InstanceKey) string {
 	return serviceName(k.ServiceKey) + " " + net.JoinHostPort(registry.BareIP(k.IP), strconv.Itoa(int(k.Port))) + " " + k.Cluster
+}
+
+func (n namespace) resource() resource {
+	return newResource("namespace", n.ID, api.Query("namespace", n.ID), n.NamespaceSpec)
 }
 
 func (s service) resources() []resource {

@@ -64,7 +64,9 @@ func (d *standingDrain) resource() resource {
 func (l *live) readStandingDrains(ctx context.Context, c *api.Client, scope string) error {
 	all, err := c.StandingDrains(ctx, apiv1.ServiceKey{Namespace: scope})
 	for _, d := range all {
-		l.StandingDrains = append(l.StandingDrains, standingDrain{d.Namespace, unlessEmpty(d.Group), unlessEmpty(d.Service), d.Select, d.Reason, d.Until})
+		entry := standingDrain{d.Namespace, unlessEmpty(d.Group), unlessEmpty(d.Service), d.Select, d.Reason, d.Until}
+		l.StandingDrains = append(l.StandingDrains, entry)
+		l.noteTag(entry.resource(), d.Tag)
 	}
 	return err
 }

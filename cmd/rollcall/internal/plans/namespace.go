@@ -58,5 +58,5 @@ func (d Deletion) Request(s *cli.Session) api.Request {
 	if len(d.Stops) > 0 && !d.Unknown && s.Allows(apiv1.StopDependents) {
 		query.Set("allow", apiv1.StopDependents)
 	}
-	return api.Request{Method: http.MethodDelete, Path: api.Path("namespace"), Query: query}
+	return api.Request{Method: http.MethodDelete, Path: api.Path("namespace"), Query: query, IfTag: api.Unchanged(true, d.Tag)}
 }

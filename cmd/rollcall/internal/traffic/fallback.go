@@ -114,10 +114,14 @@ func (c *fallbackChange) planLines(limit int) []string {
 // commit asks, and then writes. The name goes first, because the plan has checked the rule for everything but the memory budget.
 func (c *fallbackChange) commit(ctx context.Context, s *cli.Session) error {
 	n, err := findNamespace(ctx, s, c.Namespace)
-	inForce := slices.Equal(c.Present, c.Sources)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
+	}
+	inForce := slices.Equal(c.Present, c.Sources)
+	if err := unlessTaken(s, n, !inForce && len(c.Present) > 0); err != nil {
+		return err
+	}
+	switch {
 	case !inForce:
 		if err := s.RequireAdmin(ctx, "change a fallback"); err != nil { // an open cluster would take the name
 			return err
@@ -145,6 +149,7 @@ func (c *fallbackChange) commit(ctx context.Context, s *cli.Session) error {
 
 func (c *fallbackChange) send(ctx context.Context, s *cli.Session) (err error) {
 	r := api.Request{Method: http.MethodDelete, Path: api.Path("fallback"), Query: api.Query("namespace", c.Namespace, "group", c.Group)}
+	r.IfTag = api.Unchanged(len(c.Present) > 0, c.Tag)
 	done := "Removed the fallback of " + c.subject()
 	if len(c.Sources) > 0 {
 		r.Method, r.Body = http.MethodPut, apiv1.FallbackSpec{Sources: c.Sources}

@@ -90,7 +90,8 @@ func newNamespaceSet() *cobra.Command {
 		Use:     "set ID",
 		Aliases: []string{"create"},
 		Short:   "Create a namespace, or change its name, description or fallback",
-		Long: `Create a namespace or change it; what you do not name stays.
+		Long: `Create a namespace or change it; what you do not name stays. As create, the command
+refuses to change a namespace that exists.
 
 With --fallback, the consumers of a service that has no available instance here get those of the
 first source that has some. A source is NAMESPACE or, with --group, also NAMESPACE/GROUP. This
@@ -129,12 +130,28 @@ cluster is down but its providers run. It cannot bring back a mirror that has be
 				return cli.Usagef("--%s needs --fallback", name)
 			}
 		}
-		n, err := findNamespace(ctx, s, args[0])
-		if err != nil {
-			return err
-		}
-		return s.Change(ctx, namespaceWrite(s, n), "Set namespace %s", n.ID)
+		return api.Rereading(func() error {
+			n, err := findNamespace(ctx, s, args[0])
+			if err != nil {
+				return err
+			}
+			if err := unlessTaken(s, n, false); err != nil {
+				return err
+			}
+			return s.Change(ctx, namespaceWrite(s, n), "Set namespace %s", n.ID)
+		})
 	})
+}
+
+// unlessTaken keeps create from changing a namespace that somebody has created. A repeat changes nothing, and passes.
+func unlessTaken(s *cli.Session, n apiv1.Namespace, replacesFallback bool) error {
+	renames := n.Manual && editedSpec(s, n) != n.NamespaceSpec
+	differs := renames || replacesFallback
+	if s.Cmd.CalledAs() != "create" || !differs {
+		return nil
+	}
+	return fmt.Errorf("namespace %s exists already with other settings, under the name %q, so nothing was changed. "+
+		"Choose another id, or change it with rollcall namespaces set", n.ID, n.Name)
 }
 
 // findNamespace returns only the id for one that does not exist.
@@ -146,11 +163,17 @@ func findNamespace(ctx context.Context, s *cli.Session, id string) (apiv1.Namesp
 	return apiv1.Namespace{ID: id}, err
 }
 
-// namespaceWrite stores a namespace with what --name and --description change.
-func namespaceWrite(s *cli.Session, n apiv1.Namespace) api.Request {
+// editedSpec is that of a namespace with what --name and --description change.
+func editedSpec(s *cli.Session, n apiv1.Namespace) apiv1.NamespaceSpec {
 	n.Name = cmp.Or(s.Cmd.Flag("name").Value.String(), n.Name)
 	if f := s.Cmd.Flag("description"); f.Changed {
 		n.Description = f.Value.String()
 	}
-	return api.Request{Method: http.MethodPut, Path: api.Path("namespace"), Query: api.Query("namespace", n.ID), Body: n.NamespaceSpec}
+	return n.NamespaceSpec
+}
+
+// namespaceWrite stores the edited namespace, unless it has changed since n was read.
+func namespaceWrite(s *cli.Session, n apiv1.Namespace) api.Request {
+	return api.Request{Method: http.MethodPut, Path: api.Path("namespace"), Query: api.Query("namespace", n.ID),
+		Body: editedSpec(s, n), IfTag: api.Unchanged(n.Manual, n.Tag)}
 }

@@ -66,7 +66,7 @@ func (d standingDrain) run(ctx context.Context) error {
 	}
 	results := make([]standingResult, len(namespaces))
 	for i, namespace := range namespaces {
-		results[i] = d.send(ctx, namespace, plan.reasonIn(namespace))
+		results[i] = d.send(ctx, namespace, plan.presentIn(namespace))
 	}
 	if d.undoing && !slices.ContainsFunc(results, func(r standingResult) bool { return r.Changed || r.err != nil }) {
 		if err := d.unlessMistyped(ctx); err != nil {
@@ -121,11 +121,12 @@ func (d standingDrain) namespaces(ctx context.Context) (ids []string, err error)
 	return slices.Compact(slices.Sorted(slices.Values(ids))), err
 }
 
-func (d standingDrain) send(ctx context.Context, namespace, oldReason string) (out standingResult) {
+func (d standingDrain) send(ctx context.Context, namespace string, present apiv1.StandingDrain) (out standingResult) {
 	out.DrainSelector, out.Name = d.in(namespace), d.selector.String()
 	r := api.Request{Method: http.MethodDelete, Path: api.Path("standing-drain"), Query: api.SelectorQuery(out.DrainSelector)}
-	r.Query.Set("reason", cmp.Or(d.Reason(), oldReason))
+	r.Query.Set("reason", cmp.Or(d.Reason(), present.Reason))
 	if !d.undoing {
+		r.IfTag = api.Unchanged(present.Name != "", present.Tag)
 		r.Method, r.Body = http.MethodPut, apiv1.DrainSpec{For: apiv1.Duration(d.edit.limit)}
 	}
 	out.err = d.API.Do(ctx, r, &out.StandingDrainResult)

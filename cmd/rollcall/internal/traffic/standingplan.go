@@ -104,12 +104,12 @@ func namespacesOf(plan apiv1.DrainPlan) (ids []string) {
 	return slices.Compact(ids)
 }
 
-// reasonIn is that of the rule which a namespace has already, or "".
-func (all *standingPlan) reasonIn(namespace string) string {
+// presentIn is the rule that a namespace has already, or the zero value.
+func (all *standingPlan) presentIn(namespace string) apiv1.StandingDrain {
 	if i := slices.IndexFunc(all.Present, func(r apiv1.StandingDrain) bool { return r.Namespace == namespace }); i >= 0 {
-		return all.Present[i].Reason
+		return all.Present[i]
 	}
-	return ""
+	return apiv1.StandingDrain{}
 }
 
 // doubts are the signs that the command does something else than its user thinks.

@@ -211,7 +211,7 @@ test('the deletion of a namespace names what depends on it', async ({ ui, cluste
   await expect(ui.row('retired')).toContainText('no instances');
 
   await cluster.call('POST /configs/changes', {}, { changes: [{ action: 'delete', ...key }] });
-  await expect(ui.row('retired')).toContainText('empty');
+  await expect(ui.row('retired')).toContainText(/0.*history.*no instances/);
   await ui.openDialog('Delete', ui.row('retired'));
   await expect(ui.stop('dependents')).toContainText('retired/DEFAULT_GROUP/orders.yaml');
   await ui.pass('dependents');

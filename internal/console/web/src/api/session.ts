@@ -1,6 +1,6 @@
 import { createContext, use } from 'react';
 import { t } from '../i18n';
-import { api, bodyOf, consoleHeader, hasStatus, type Schemas } from './client';
+import { api, bodyOf, consoleHeader, hasStatus, LostResponse, type Schemas } from './client';
 import { prefix } from './paths';
 
 export const CallerContext = createContext<
@@ -87,10 +87,44 @@ async function tokenFor(body: Schemas['Credentials']) {
   return login;
 }
 
-/** The change revokes the caller's tokens, so this logs in again. */
-export async function changePassword(user: string, body: Schemas['PasswordChange']) {
-  await api.PUT('/whoami/password', { body });
-  await setCookie((await tokenFor({ user, password: body.password })).token);
+/** The latest change of the caller's password. Until it has ended, the cookie may hold a revoked token. */
+let renewal: Promise<unknown> | undefined;
+
+api.use({
+  async onResponse({ request, response }) {
+    if (!renewal || response.status !== 401 || request.method !== 'GET') return;
+    await renewal;
+    return fetch(request);
+  },
+});
+
+/** Whether a password is the caller's present one. If so, this has logged in with it. */
+export async function renewLogin(user: string, password: string) {
+  try {
+    const { token } = await bodyOf(api.POST('/login', { body: { user, password } }));
+    if (token) await setCookie(token);
+    return Boolean(token);
+  } catch (error) {
+    if (hasStatus(error, 401)) return false;
+    throw error;
+  }
+}
+
+async function replacePassword(user: string, body: Schemas['PasswordChange']) {
+  try {
+    await api.PUT('/whoami/password', { body });
+  } catch (error) {
+    if (!(error instanceof LostResponse)) throw error;
+  }
+  const renewed = await renewLogin(user, body.password).catch(() => false);
+  if (!renewed) throw new LostResponse();
+}
+
+/** The change revokes the caller's tokens, so this logs in again. That also shows what a lost response would have said. */
+export function changePassword(user: string, body: Schemas['PasswordChange']) {
+  const change = replacePassword(user, body);
+  renewal = change.catch(() => {});
+  return change;
 }
 
 export async function logInWith({ token }: Schemas['Token']) {

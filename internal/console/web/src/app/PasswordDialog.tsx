@@ -1,5 +1,5 @@
 import { TextInput } from '@mantine/core';
-import { changePassword, useCaller } from '../api/session';
+import { changePassword, renewLogin, useCaller } from '../api/session';
 import { usePasswordRule } from '../api/signin';
 import { ChangeDialog } from '../change/ChangeDialog';
 import { useFields } from '../change/fields';
@@ -22,6 +22,7 @@ export function PasswordDialog() {
       )}
       withoutReason
       invalid={differs}
+      isStored={() => renewLogin(user, change.password)}
       apply={() => changePassword(user, change)}
     >
       <TextInput

@@ -1,6 +1,7 @@
 import { Button, Checkbox, Group, List, Stack } from '@mantine/core';
 import { useState } from 'react';
 import { api, withQuery, type Schemas } from '../api/client';
+import { readNow } from '../api/present';
 import { useApi } from '../api/queries';
 import { useOffersAdministration } from '../api/session';
 import { ChangeDialog, openDialog } from '../change/ChangeDialog';
@@ -70,6 +71,7 @@ function EndWaitDialog() {
       effect={t('From now on, clients delete their copies of configurations that the cluster lacks. This is final.')}
       danger
       invalid={!hold.data || (refused.length > 0 && !accepted)}
+      isStored={async () => !(await readNow('/configs/hold')).protection}
       apply={(reason) => api.DELETE('/configs/hold', withQuery({ reason }))}
     >
       <Loaded query={hold}>{(held) => <Copies {...held} />}</Loaded>

@@ -8,7 +8,8 @@ import { createStore } from '../store';
 import { ErrorNotice } from '../ui/status';
 import { Hint, UserText } from '../ui/text';
 import { announce, announceUnseen, hideUnseen, type Report } from './announce';
-import { useAttempt, type Change } from './attempt';
+import { useAttempt } from './attempt';
+import { useBasis, type BasedChange } from './basis';
 import { guardEnter } from './enter';
 
 const current = createStore<ReactNode>(null);
@@ -60,7 +61,7 @@ function showNext(dialog: ReactNode, inPlace: boolean) {
 
 export const DialogOutlet = () => current.use();
 
-interface Props<Result> extends Change<Result> {
+interface Props<Result> extends BasedChange<Result> {
   /** Identifies the dialog in every language. Each name has a case in test/console/dialogs. */
   name: string;
   /** The verb: title of the dialog and label of its button. */
@@ -75,7 +76,6 @@ interface Props<Result> extends Change<Result> {
   danger?: boolean;
   /** Holds the change back while a field shows an error. */
   invalid?: boolean;
-  undo?: (result: Result) => Promise<unknown>;
   /** What the result has to say beyond "done". */
   report?: (result: Result) => Report | undefined;
   /** Runs once the change is known to be stored, unless the dialog has been closed. */
@@ -95,11 +95,11 @@ interface Props<Result> extends Change<Result> {
 
 /** Every change passes through this dialog: it asks for the reason and shows a refusal in place. */
 export function ChangeDialog<Result>(props: Props<Result>) {
-  const { name, action, subject, effect, danger, invalid, undo, next, withoutReason, wide, alternative, children } =
-    props;
+  const { name, action, subject, effect, danger, invalid, next, withoutReason, wide, alternative, children } = props;
   const [reason, setReason] = useState(props.typedReason ?? '');
   const id = useId();
-  const change = useAttempt(props, {
+  const { undo, ...based } = useBasis(props);
+  const change = useAttempt(based, {
     onUnseen: (error) => announceUnseen(id, action, subject, error),
     onSuccess: async (success, isOpen) => {
       await refresh();
@@ -109,9 +109,8 @@ export function ChangeDialog<Result>(props: Props<Result>) {
         closeDialog();
         props.onStored?.();
       }
-      if ('found' in success) return announce(action, subject, { ...success.found, recovered: true });
-      const { result } = success;
-      announce(action, subject, { undo: undo && (async () => void (await undo(result))), ...props.report?.(result) });
+      const report = 'found' in success ? { ...success.found, recovered: true } : props.report?.(success.result);
+      announce(action, subject, { undo, ...report });
     },
   });
   // What is sent stays as it is until its outcome is known. Without a reason field, that would take the focus away.

@@ -25,6 +25,7 @@ export function MetadataEditor({ description, value: pairs, onChange }: Props) {
               placeholder={t('Key')}
               value={key}
               onChange={(event) => onChange(pairs.with(i, [event.target.value, value]))}
+              onBlur={() => key !== key.trim() && onChange(pairs.with(i, [key.trim(), value]))}
             />
             <TextInput
               flex={3}

@@ -1,7 +1,9 @@
 import { NativeSelect, TextInput } from '@mantine/core';
 import { api, withQuery, type Schemas } from '../api/client';
+import { findNow } from '../api/present';
 import { useApi } from '../api/queries';
 import { useOffersAdministration } from '../api/session';
+import { basisOf, type Condition } from '../change/basis';
 import { ChangeButton } from '../change/ChangeButton';
 import { ChangeDialog } from '../change/ChangeDialog';
 import { useFields } from '../change/fields';
@@ -46,16 +48,24 @@ export function SettingsPage() {
 function SwitchDialog(setting: Setting) {
   const { name, type, value: before } = setting;
   const [fields, bind] = useFields({ value: before });
-  const set = (value: string, reason: string) =>
-    api.PUT('/switch', { ...withQuery({ name, reason }), body: { value } });
+  const set = (value: string, reason: string, condition: Condition) =>
+    api.PUT('/switch', { ...withQuery({ name, reason }), ...condition, body: { value } });
+  const basis = basisOf({
+    seen: setting,
+    read: () => findNow('/switches', (other) => other.name === name),
+    values: ({ value }) => ({ [t('Value')]: value }),
+    tag: ({ tag }) => tag,
+    isMine: (present) => present?.value === (type === 'boolean' ? fields.value : String(Number(fields.value))),
+    restore: ({ value }, condition) => set(value, t('Undo'), condition),
+  });
   return (
     <ChangeDialog
       name="switch"
       action={t('Save')}
       subject={name}
       effect={switchText(setting)}
-      apply={(reason) => set(fields.value, reason)}
-      undo={() => set(before, t('Undo'))}
+      basis={basis}
+      apply={(reason, condition) => set(fields.value, reason, condition)}
     >
       {type === 'boolean' ? (
         <NativeSelect label={t('Value')} data={['true', 'false']} data-autofocus {...bind('value')} />

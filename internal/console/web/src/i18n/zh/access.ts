@@ -1,5 +1,10 @@
 /** Texts of the page Access. The first script does not carry them. */
 export default {
+  'This user exists already.': '该用户已存在。',
+  'A token with this name exists already.': '已存在同名令牌。',
+  'Set anew ({mark})': '已重设（{mark}）',
+  'Its secret was lost with the response, and cannot be shown again. Revoke the token, and create it anew.':
+    '其密钥已随响应丢失，无法再次显示。请吊销该令牌并重新创建。',
   'Read and write': '读写',
   'Read and draft': '读取和起草',
   'Read, draft and approve': '读取、起草和审批',

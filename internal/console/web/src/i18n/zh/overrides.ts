@@ -1,5 +1,7 @@
 /** Texts of the page of overrides and standing drains. The first script does not carry them. */
 export default {
+  'Drained by': '下线操作人',
+  'Drained until': '下线截止',
   'Standing drains': '下线规则',
   'Drain by selector': '按选择器下线',
   'Until it is ended': '直到手动解除',

@@ -9,6 +9,7 @@ import { Page, Panel } from '../../ui/layout';
 import { ListPanel, Truncation } from '../../ui/ListPanel';
 import { Loaded, Notice } from '../../ui/status';
 import { Captioned } from '../../ui/text';
+import { isGranted } from './basis';
 import { bindingColumns, bindingsOf } from './bindings';
 import { actionNames, RoleDialog, UserDialog } from './dialogs';
 import { PermissionDialog } from './PermissionDialog';
@@ -37,6 +38,7 @@ const permissionColumns: Column<Schemas['Permission']>[] = [
         subject={`${row.role}: ${row.resource}`}
         effect={lossOfAccess()}
         danger
+        isStored={async () => !(await isGranted(row))}
         apply={(reason) => api.DELETE('/permission', withQuery({ ...row, reason }))}
         report={reportRemoval}
       />

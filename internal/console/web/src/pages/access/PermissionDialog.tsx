@@ -2,13 +2,14 @@ import { Checkbox, NativeSelect, SimpleGrid, TextInput } from '@mantine/core';
 import { useState, type ChangeEvent } from 'react';
 import { api, bodyOf, withQuery, type Schemas } from '../../api/client';
 import { maxRows, useApi } from '../../api/queries';
-import { defaultNamespace } from '../../app/location';
+import { defaultNamespace, useParam } from '../../app/location';
 import { useNamespaceLabel, useNamespaces } from '../../app/namespaces';
 import { ChangeDialog } from '../../change/ChangeDialog';
 import { useFields } from '../../change/fields';
 import { SuggestInput } from '../../change/SuggestInput';
 import { revealControls } from '../../i18n/format';
 import { UserText } from '../../ui/text';
+import { isGranted } from './basis';
 import { actionNames, adminRole } from './dialogs';
 import { t } from './words';
 
@@ -82,7 +83,10 @@ function ResourceFields({ parts, bind }: { parts: Parts; bind: Bind }) {
 /** Grants a permission that is built from lists, or typed. */
 export function PermissionDialog({ roles }: { roles: Schemas['Role'][] }) {
   const [fields, bind] = useFields<Omit<Schemas['Permission'], 'resource'>>({ role: '', action: 'r' });
-  const [parts, bindPart] = useFields<Parts>({ namespace: defaultNamespace, kind: '', group: '', name: '' });
+  const [chosen] = useParam('namespace');
+  const listed = useNamespaces()?.some(({ id }) => id === chosen) && !/[:*]/.test(chosen);
+  const namespace = listed ? chosen : defaultNamespace;
+  const [parts, bindPart] = useFields<Parts>({ namespace, kind: '', group: '', name: '' });
   const [typed, setTyped] = useState<string>();
   const resource = typed ?? resourceOf(parts);
   const names = roles.map(({ name }) => name).filter((name) => name !== adminRole);
@@ -94,6 +98,7 @@ export function PermissionDialog({ roles }: { roles: Schemas['Role'][] }) {
       action={t('Grant permission')}
       subject={resource}
       effect={names.length > 0 ? t('In a group or a name, * matches any text.') : t('Assign a role to a user first.')}
+      isStored={() => isGranted({ ...fields, resource })}
       apply={(reason) => bodyOf(api.PUT('/permission', withQuery({ ...fields, resource, reason })))}
       report={({ warning }) => ({ partly: !!warning, text: <UserText text={warning ?? resource} max={600} /> })}
     >

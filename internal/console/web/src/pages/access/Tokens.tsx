@@ -1,8 +1,10 @@
 import { Button, Checkbox, Group, Modal, NativeSelect, SimpleGrid, Stack, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { api, bodyOf, withQuery, type Schemas } from '../../api/client';
+import { findNow } from '../../api/present';
 import { maxRows, useApi } from '../../api/queries';
 import { useNamespaceLabel, useNamespaces } from '../../app/namespaces';
+import { basisOf } from '../../change/basis';
 import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
 import { ChangeDialog, closeDialog } from '../../change/ChangeDialog';
 import { useFields } from '../../change/fields';
@@ -22,6 +24,23 @@ const kindNames = { bearer: 'Bearer token', 'access-key': 'Access key (AK/SK)' }
 const allNamespaces = '*';
 const maxDays = 3650;
 
+const readToken = (token: string) => findNow('/tokens', ({ name }) => name === token);
+
+const valuesOf = ({ namespaces, action, configAction }: Pick<Token, 'namespaces' | 'action' | 'configAction'>) => ({
+  [t('Namespaces')]: namespaces.toSorted().join(', '),
+  [t('Services')]: t(accessNames[action]),
+  [t('Configurations')]: t(accessNames[configAction ?? 'none']),
+});
+
+const revocationOf = (seen: Token) =>
+  basisOf({
+    seen,
+    read: () => readToken(seen.name),
+    values: (token) => ({ ...valuesOf(token), [t('Expires')]: formatTime(token.expiresAt) }),
+    tag: ({ tag }) => tag,
+    isMine: (present) => present?.createdAt !== seen.createdAt,
+  });
+
 export function Tokens() {
   const tokens = useApi('/tokens', { limit: maxRows });
   const label = useNamespaceLabel();
@@ -38,14 +57,17 @@ export function Tokens() {
     {
       title: 'Actions',
       width: 240,
-      cell: ({ name }) => (
+      cell: (token) => (
         <ConfirmButton
           name="revoke-token"
           action={t('Revoke')}
-          subject={name}
+          subject={token.name}
           effect={t('Programs that use this token lose their access at once.')}
           danger
-          apply={(reason) => api.DELETE('/token', withQuery({ name, reason }))}
+          basis={revocationOf(token)}
+          apply={(reason, condition) =>
+            api.DELETE('/token', { ...withQuery({ name: token.name, reason }), ...condition })
+          }
         />
       ),
     },
@@ -93,12 +115,23 @@ function TokenDialog() {
   const access = Object.entries(accessNames).map(([value, name]) => ({ value, label: t(name) }));
   const kinds = Object.entries(kindNames).map(([value, name]) => ({ value, label: t(name) }));
   const useless = spec.action === 'none' && configs === 'none';
+  const lostSecret = {
+    partly: true,
+    text: t('Its secret was lost with the response, and cannot be shown again. Revoke the token, and create it anew.'),
+  };
+  const basis = basisOf({
+    read: () => readToken(spec.name),
+    values: valuesOf,
+    isMine: (present) => JSON.stringify(present && valuesOf(present)) === JSON.stringify(valuesOf(body)) && lostSecret,
+    taken: () => t('A token with this name exists already.'),
+  });
   return (
     <ChangeDialog
       name="new-token"
       action={t('Create token')}
       subject={spec.name}
       invalid={useless || namespaces.length === 0}
+      basis={basis}
       apply={(reason) => bodyOf(api.POST('/tokens', { ...withQuery({ reason }), body }))}
       next={(token) => <SecretDialog {...token} />}
     >
@@ -133,13 +166,14 @@ function NamespaceChoice(props: { value: string[]; onChange: (ids: string[]) => 
   );
 }
 
-/** A click beside the dialog does not close it: the secret cannot be shown again. */
+/** Only its button closes it: the secret cannot be shown again. */
 function SecretDialog({ name, kind, secret }: Schemas['NewAPIToken']) {
   return (
     <Modal
       opened
       onClose={closeDialog}
       closeOnClickOutside={false}
+      closeOnEscape={false}
       withCloseButton={false}
       size={520}
       title={

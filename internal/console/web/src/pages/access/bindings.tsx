@@ -2,6 +2,7 @@ import type { Schemas } from '../../api/client';
 import { ConfirmButton } from '../../change/ChangeButton';
 import type { Column } from '../../ui/DataTable';
 import { Captioned } from '../../ui/text';
+import { isBound } from './basis';
 import { lossOfAccess, reportKept, revoke } from './revoke';
 import { t } from './words';
 
@@ -39,6 +40,7 @@ export const bindingColumns: Column<Binding>[] = [
           subject={`${user}: ${role}`}
           effect={alsoGrouped ? t('A group also gives this role, so the user keeps it.') : lossOfAccess()}
           danger
+          isStored={async () => !(await isBound(role, user)) && ((alsoGrouped && reportKept('kept')) || true)}
           apply={(reason) => revoke(role, user, reason)}
           report={reportKept}
         />

@@ -1,9 +1,11 @@
 import { TextInput } from '@mantine/core';
 import { api, withQuery, type Schemas } from '../../api/client';
 import { usePasswordRule, useSignIn } from '../../api/signin';
+import { basisOf, type Condition } from '../../change/basis';
 import { ChangeDialog } from '../../change/ChangeDialog';
 import { useFields } from '../../change/fields';
 import { SuggestInput } from '../../change/SuggestInput';
+import { hasPassword, isBound, readUser, userBasis } from './basis';
 import { t } from './words';
 
 export const adminRole = 'ROLE_ADMIN';
@@ -14,12 +16,16 @@ export const tokenActionNames = { r: 'Read', w: 'Write', rw: 'Read and write' } 
 export const actionNames = { ...tokenActionNames, rd: 'Read and draft', rda: 'Read, draft and approve' } as const;
 
 /** Creates a user, or sets the password of an existing one. */
-export function UserDialog({ existing = '', hasPassword = false }: { existing?: string; hasPassword?: boolean }) {
-  const [{ user, password }, bind] = useFields({ user: existing, password: '' });
+export function UserDialog({ existing }: { existing?: Schemas['User'] }) {
+  const [{ user, password }, bind] = useFields({ user: existing?.name ?? '', password: '' });
   const rule = usePasswordRule();
-  const apply = (reason: string): Promise<unknown> =>
+  const isMine = async (present?: Schemas['User']) => present !== undefined && (await hasPassword(user, password));
+  const basis = existing
+    ? basisOf({ ...userBasis(existing), tag: ({ tag }) => tag, isMine })
+    : basisOf({ read: () => readUser(user), values: () => ({}), isMine, taken: () => t('This user exists already.') });
+  const apply = (reason: string, condition: Condition): Promise<unknown> =>
     existing
-      ? api.PUT('/user', { ...withQuery({ user, reason }), body: { password } })
+      ? api.PUT('/user', { ...withQuery({ user, reason }), ...condition, body: { password } })
       : api.POST('/users', { ...withQuery({ reason }), body: { user, password } });
   return (
     <ChangeDialog
@@ -28,12 +34,13 @@ export function UserDialog({ existing = '', hasPassword = false }: { existing?: 
       title={existing ? undefined : t('New user')}
       subject={user}
       effect={
-        hasPassword
+        existing && !existing.noPassword
           ? t(
               'A new password ends all logins. Running applications of this user lose their instances, lists and configurations until they restart with it. Move them to a second user first.',
             )
           : undefined
       }
+      basis={basis}
       apply={apply}
     >
       {!existing && <TextInput label={t('User')} required data-autofocus autoComplete="off" {...bind('user')} />}
@@ -63,6 +70,7 @@ export function RoleDialog({ users, roles }: { users: Schemas['User'][]; roles: 
       action={t('Assign role')}
       subject={role}
       effect={t('Choose a role, or type the name of a new one.')}
+      isStored={() => isBound(role, user)}
       apply={(reason) =>
         api.PUT('/role', withQuery({ user, role, subject: needsSubject ? subject.trim() : '', reason }))
       }

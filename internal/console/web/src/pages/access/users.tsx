@@ -3,10 +3,12 @@ import { api, withQuery, type Schemas } from '../../api/client';
 import { useCaller } from '../../api/session';
 import { sourceNames, useSignIn } from '../../api/signin';
 import { PasswordDialog } from '../../app/PasswordDialog';
+import { basisOf } from '../../change/basis';
 import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
 import { reportRemoval } from '../../change/removal';
 import type { Column } from '../../ui/DataTable';
 import { Captioned } from '../../ui/text';
+import { userBasis } from './basis';
 import { adminRole, UserDialog } from './dialogs';
 import { lossOfAccess, reportKept, revoke } from './revoke';
 import { t } from './words';
@@ -32,20 +34,23 @@ function PasswordButton({ user }: { user: User }) {
   const own = useCaller().user === user.name;
   if (useAwaitsLogin(user) || user.source) return null;
   return (
-    <ChangeButton label={t('Set password')}>
-      {own ? <PasswordDialog /> : <UserDialog existing={user.name} hasPassword={!user.noPassword} />}
-    </ChangeButton>
+    <ChangeButton label={t('Set password')}>{own ? <PasswordDialog /> : <UserDialog existing={user} />}</ChangeButton>
   );
 }
 
 /** What a group gives cannot be withdrawn here. */
-function AdminButton({ user: { name, roles, groupRoles } }: { user: User }) {
+function AdminButton({ user }: { user: User }) {
+  const { name, roles, groupRoles } = user;
   const [bound, grouped] = [roles.includes(adminRole), groupRoles?.includes(adminRole)];
   const grant = (reason: string) =>
     api.PUT('/role', withQuery({ role: adminRole, user: name, reason })).then(() => ({}));
   const withdrawal = grouped
     ? t('A group also gives this role, so the user keeps it.')
     : `${t('The user keeps all other roles. The last administrator cannot be withdrawn.')} ${lossOfAccess()}`;
+  const isMine = (present?: User) => {
+    if (present?.roles.includes(adminRole) !== !bound) return false;
+    return (bound && grouped && reportKept('kept')) || true;
+  };
   if (grouped && !bound) return null;
   return (
     <ConfirmButton
@@ -54,6 +59,7 @@ function AdminButton({ user: { name, roles, groupRoles } }: { user: User }) {
       subject={name}
       effect={bound ? withdrawal : t('An administrator may read and change everything, including accounts.')}
       danger={bound}
+      basis={basisOf({ ...userBasis(user), isMine })}
       apply={(reason) => (bound ? revoke(adminRole, name, reason) : grant(reason))}
       report={reportKept}
     />
@@ -90,7 +96,10 @@ export const userColumns: Column<User>[] = [
                 )
           }
           danger
-          apply={(reason) => api.DELETE('/user', withQuery({ user: user.name, reason }))}
+          basis={basisOf({ ...userBasis(user), tag: ({ tag }) => tag, isMine: (present) => !present })}
+          apply={(reason, condition) =>
+            api.DELETE('/user', { ...withQuery({ user: user.name, reason }), ...condition })
+          }
           report={reportRemoval}
         />
       </Group>

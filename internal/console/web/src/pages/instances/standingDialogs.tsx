@@ -1,12 +1,14 @@
 import { Box, SimpleGrid, Stack, Textarea, TextInput } from '@mantine/core';
 import { useInputState } from '@mantine/hooks';
-import type { ReactNode } from 'react';
+import { useRef, type ReactNode } from 'react';
 import { api, bodyOf, hasStatus, serverNow, withQuery, type Schemas } from '../../api/client';
+import { findNow, readNow } from '../../api/present';
 import { defaultGroup, serviceLink } from '../../app/location';
+import { basisOf } from '../../change/basis';
 import { ChangeDialog } from '../../change/ChangeDialog';
 import { useFields } from '../../change/fields';
 import { useStops } from '../../change/stops';
-import { formatCount, parseDuration } from '../../i18n/format';
+import { formatCount, formatTime, parseDuration } from '../../i18n/format';
 import { ruleText, sentence } from '../../i18n/sentences';
 import { NamespaceSelect } from '../../ui/filters';
 import { Place, RuleHint } from '../../ui/registry';
@@ -20,6 +22,19 @@ import { emptiedBy, usePlan } from '../service/plans';
 import { ServicePlan } from '../service/TrafficDialog';
 import { doubtsAbout, misses } from './doubts';
 import { t } from './words';
+
+/** How far the end that the node gives a drain may be from the one that the browser expects. */
+const clockSlackMs = 60_000;
+
+type Selector = Pick<Schemas['StandingDrain'], 'namespace' | 'group' | 'service' | 'select'>;
+
+const readRule = async (selector: Selector) => (await readNow('/standing-drain/plan', selector)).present;
+
+const valuesOf = (rule?: Schemas['StandingDrain']) => ({
+  [t('Reason')]: rule?.reason,
+  [t('Drained by')]: rule && `${rule.author ?? ''} ${formatTime(rule.since ?? '')}`,
+  [t('Drained until')]: rule && (rule.until ? formatTime(rule.until) : t('Until it is ended')),
+});
 
 export function SetDialog({ namespace }: { namespace: string }) {
   const [scope, bind] = useFields({ namespace, group: '', service: '' });
@@ -35,6 +50,24 @@ export function SetDialog({ namespace }: { namespace: string }) {
   if (plan?.escapes) doubts.push(sentence(plan.escapes));
   const questions = doubts.map((message) => ({ name: 'selector', message }));
   const stops = useStops(plan && { ...plan, questions: [...(plan.questions ?? []), ...questions] }, selector);
+  // A wait for a mistyped selector would say "done" while the zone still serves.
+  const report =
+    plan && misses(plan, select)
+      ? { partly: true, text: t('A term matches no instance, so a propagation check would prove nothing.') }
+      : { progress: <ConsumerProgress services={[selector]} /> };
+  const sent = useRef({ reason: '', end: Infinity });
+  const basis = basisOf({
+    key: JSON.stringify(selector),
+    seen: { rule: plan?.present },
+    read: async () => ({ rule: await readRule(selector) }),
+    values: ({ rule }) => valuesOf(rule),
+    tag: ({ rule }) => rule?.tag ?? 0,
+    isMine(present) {
+      const { reason, until } = present?.rule ?? {};
+      const sameEnd = until ? Math.abs(Date.parse(until) - sent.current.end) < clockSlackMs : !limit;
+      return reason === sent.current.reason && sameEnd && report;
+    },
+  });
   return (
     <ChangeDialog
       name="standing-drain"
@@ -44,15 +77,16 @@ export function SetDialog({ namespace }: { namespace: string }) {
       effect={t('Consumers stop receiving all matching instances, also those that start or restart later.')}
       danger={stops.needed}
       invalid={!settled || !plan || Boolean(error) || plan.readOnly || stops.missing}
-      apply={async (reason) => {
-        // A wait for a mistyped selector would say "done" while the zone still serves.
-        const missed = misses(plan!, select);
-        await api.PUT('/standing-drain', { ...withQuery({ ...selector, reason }), body: { for: limit } });
-        return missed
-          ? { partly: true, text: t('A term matches no instance, so a propagation check would prove nothing.') }
-          : { progress: <ConsumerProgress services={[selector]} /> };
+      basis={settled && plan ? basis : undefined}
+      apply={(reason, condition) => {
+        sent.current = { reason, end: limit ? serverNow() + parseDuration(limit) : Infinity };
+        return api.PUT('/standing-drain', {
+          ...withQuery({ ...selector, reason }),
+          ...condition,
+          body: { for: limit },
+        });
       }}
-      report={(report) => report}
+      report={() => report}
     >
       <Textarea
         label={t('Selector')}
@@ -88,10 +122,20 @@ export function SetDialog({ namespace }: { namespace: string }) {
 }
 
 /** An end takes no traffic away, so it does not wait for its plan. */
-export function EndDialog({ namespace, group = '', service, select, name }: Schemas['StandingDrain']) {
+export function EndDialog(seen: Schemas['StandingDrain']) {
+  const { namespace, group = '', service, select, name } = seen;
   const selector = { namespace, group, service, select };
   const planned = usePlan('/standing-drain/plan', { ...selector, end: true }, true);
   const stops = useStops(planned.plan, selector);
+  const progress = <ConsumerProgress services={[{ ...selector, end: true }]} />;
+  const sameRule = (rule: Schemas['StandingDrain']) => rule.name === name;
+  const basis = basisOf<Schemas['StandingDrain']>({
+    seen,
+    read: () => findNow('/standing-drains', sameRule, { namespace }),
+    values: valuesOf,
+    tag: ({ tag }) => tag,
+    isMine: (present) => !present && { progress },
+  });
   return (
     <ChangeDialog
       name="end-standing-drain"
@@ -99,7 +143,10 @@ export function EndDialog({ namespace, group = '', service, select, name }: Sche
       subject={ruleText(name)}
       place={<Place of={selector} />}
       invalid={planned.plan?.readOnly || hasStatus(planned.error, 403) || stops.missing}
-      apply={(reason) => bodyOf(api.DELETE('/standing-drain', withQuery({ ...selector, reason })))}
+      basis={basis}
+      apply={(reason, condition) =>
+        bodyOf(api.DELETE('/standing-drain', { ...withQuery({ ...selector, reason }), ...condition }))
+      }
       report={({ stillDisabled = 0, heldBy }) => ({
         partly: stillDisabled > 0,
         text: stillDisabled > 0 && (
@@ -110,7 +157,7 @@ export function EndDialog({ namespace, group = '', service, select, name }: Sche
             ))}
           </>
         ),
-        progress: <ConsumerProgress services={[{ ...selector, end: true }]} />,
+        progress,
       })}
     >
       <PlanView {...planned}>{stops.field}</PlanView>

@@ -1,7 +1,9 @@
 import { Group, SimpleGrid, Stack, TextInput } from '@mantine/core';
 import { api, withQuery, type Schemas } from '../../api/client';
+import { readNow } from '../../api/present';
 import { useOffersAdministration } from '../../api/session';
 import { useParam } from '../../app/location';
+import { basisOf } from '../../change/basis';
 import { ChangeButton } from '../../change/ChangeButton';
 import { ChangeDialog } from '../../change/ChangeDialog';
 import { useFields } from '../../change/fields';
@@ -19,7 +21,7 @@ import { Incomplete } from '../service/consumers';
 import { usePlan } from '../service/plans';
 import { t } from './words';
 
-type Rule = Required<Schemas['Fallback']> & { namespace: string };
+type Rule = Schemas['Fallback'] & { namespace: string; group: string };
 
 const scopeOf = ({ namespace, group }: Partial<Rule>) => [namespace, group].filter(Boolean).join('/');
 
@@ -75,6 +77,15 @@ function FallbackDialog({ namespace = '', group = '', sources, remove = false }:
   const { plan, error, settled } = usePlan('/fallback/plan', { ...scope, source }, complete);
   const questions = plan?.unknown?.map((message) => ({ name: 'unknown-source', message })) ?? [];
   const stops = useStops(plan && { ...plan, questions: [...(plan.questions ?? []), ...questions] }, [scope, source]);
+  const report = { progress: <ConsumerProgress services={[{ ...scope, source }]} /> };
+  const basis = basisOf<{ present: string[]; sources?: string[]; tag?: number }>({
+    key: scopeOf(scope),
+    seen: sources ? { present: sources } : plan,
+    read: () => readNow('/fallback/plan', { ...scope, source }),
+    values: ({ present }) => ({ [t('Sources')]: present.join(', ') }),
+    tag: ({ tag = 0 }) => tag,
+    isMine: (now) => String(now?.present) === String(now?.sources) && report,
+  });
   return (
     <ChangeDialog
       name={remove ? 'remove-fallback' : 'set-fallback'}
@@ -89,11 +100,12 @@ function FallbackDialog({ namespace = '', group = '', sources, remove = false }:
       }
       danger={stops.needed}
       invalid={!complete || !settled || !plan || Boolean(error) || stops.missing}
-      apply={(reason) => {
-        const query = withQuery({ ...scope, reason });
+      basis={settled && plan ? basis : undefined}
+      apply={(reason, condition) => {
+        const query = { ...withQuery({ ...scope, reason }), ...condition };
         return remove ? api.DELETE('/fallback', query) : api.PUT('/fallback', { ...query, body: { sources: source } });
       }}
-      report={() => ({ progress: <ConsumerProgress services={[{ ...scope, source }]} /> })}
+      report={() => report}
     >
       {!sources && (
         <SimpleGrid cols={2}>

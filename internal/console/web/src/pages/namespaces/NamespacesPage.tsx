@@ -5,6 +5,7 @@ import { maxRows, useApi } from '../../api/queries';
 import { useIsUnrestricted, useOffersAdministration } from '../../api/session';
 import { defaultNamespace, link } from '../../app/location';
 import { useNamespaceLabel } from '../../app/namespaces';
+import { basisOf } from '../../change/basis';
 import { ChangeButton } from '../../change/ChangeButton';
 import { ChangeDialog } from '../../change/ChangeDialog';
 import { useFields } from '../../change/fields';
@@ -20,6 +21,7 @@ import { DeleteNamespace } from './DeleteNamespace';
 import { Fallbacks } from './Fallbacks';
 import { Mirrors } from './Mirrors';
 import { QuotaDialog, Usage } from './quotas';
+import { readNamespace } from './read';
 import { t } from './words';
 
 type Namespace = Schemas['Namespace'];
@@ -29,12 +31,18 @@ export function NamespacesPage() {
   const namespaces = useApi('/namespaces', { limit: maxRows });
   const quotas = useApi('/quotas', { limit: maxRows }).data?.items;
   const quotaOf = ({ id }: Namespace) => quotas?.find(({ namespace }) => namespace === id);
+  const drafts = useApi('/configs/drafts', { limit: maxRows }).data?.items ?? [];
+  const draftsOf = ({ id }: Namespace) => drafts.filter(({ namespace }) => namespace === id).length;
+  const keepsTexts = (row: Namespace) => draftsOf(row) > 0 || Boolean(quotaOf(row)?.configs?.historyBytes);
   const columns: Column<Namespace>[] = [
     { title: 'Name', cell: (namespace) => <Name {...namespace} /> },
     { title: 'ID', cell: ({ id }) => <UserText text={id} max={maxName} /> },
     { title: 'Services', cell: (row) => <Usage used={row.services} limit={quotaOf(row)?.quota.services} /> },
     { title: 'Instances', cell: (row) => <Usage used={row.instances} limit={quotaOf(row)?.quota.instances} /> },
-    { title: 'Configurations', cell: (row) => <Configs count={row.configs} known={quotaOf(row)} /> },
+    {
+      title: 'Configurations',
+      cell: (row) => <Configs count={row.configs} drafts={draftsOf(row)} known={quotaOf(row)} />,
+    },
     {
       title: 'Memory',
       cell: (row) => {
@@ -42,7 +50,7 @@ export function NamespacesPage() {
         return known ? <Usage used={known.used.bytes} limit={known.quota.bytes} format={formatBytes} /> : '–';
       },
     },
-    { title: 'Status', cell: (row) => <NamespaceStatus {...row} /> },
+    { title: 'Status', cell: (row) => <NamespaceStatus {...row} keepsTexts={keepsTexts(row)} /> },
     {
       title: 'Actions',
       width: 190,
@@ -72,10 +80,11 @@ export function NamespacesPage() {
   );
 }
 
-function NamespaceStatus({ mirror, fallbacks, ...counts }: Namespace) {
+/** keepsTexts stands for drafts, and for deleted configurations that can be restored. */
+function NamespaceStatus({ mirror, fallbacks, keepsTexts, ...counts }: Namespace & { keepsTexts: boolean }) {
   if (mirror) return <Status tone={mirrorTone(mirror)}>{`${t('mirror')} · ${t(mirror.state)}`}</Status>;
   const borrows = fallbacks?.some(({ borrowing }) => borrowing > 0);
-  const inUse = counts.services + counts.configs > 0;
+  const inUse = counts.services + counts.configs > 0 || keepsTexts;
   if (inUse && counts.instances === 0 && !borrows) return <Status tone="plain">{t('no instances')}</Status>;
   return <HealthStatus {...counts} borrows={borrows} />;
 }
@@ -94,13 +103,14 @@ function Name({ id, name, description }: Namespace) {
 }
 
 /** How many configurations a namespace has, and the memory that they take with their history. */
-function Configs({ count, known }: { count: number; known?: Schemas['NamespaceQuota'] }) {
+function Configs({ count, drafts, known }: { count: number; drafts: number; known?: Schemas['NamespaceQuota'] }) {
   const { contentBytes = 0, historyBytes = 0, spareBytes } = known?.configs ?? {};
   const used = contentBytes + historyBytes;
   const limit = known?.quota.configBytes;
   return (
     <div>
       {formatCount(count)}
+      {drafts > 0 && <Hint>{t('Drafts: {n}', { n: formatCount(drafts) })}</Hint>}
       {Boolean(used || limit) && (
         <Hint>
           <Usage used={used} spare={spareBytes} limit={limit} format={formatBytes} />
@@ -124,11 +134,11 @@ function Actions({ namespace, quota }: { namespace: Namespace; quota?: Schemas['
       {namespace.id !== defaultNamespace && (
         <>
           <ChangeButton label={t('Edit')}>
-            <NamespaceDialog {...namespace} />
+            <NamespaceDialog seen={namespace} />
           </ChangeButton>
           {admin && !namespace.mirror && (
             <ChangeButton administration label={t('Delete')}>
-              <DeleteNamespace namespace={namespace.id} label={label} />
+              <DeleteNamespace seen={namespace} label={label} />
             </ChangeButton>
           )}
         </>
@@ -137,15 +147,35 @@ function Actions({ namespace, quota }: { namespace: Namespace; quota?: Schemas['
   );
 }
 
-function NamespaceDialog({ id = '', name = '', description = '' }: Partial<Namespace>) {
-  const [{ namespace, ...body }, bind] = useFields({ namespace: id, name, description });
+const fieldsOf = ({ id = '', name = '', description = '' }: Partial<Namespace> = {}) => ({
+  namespace: id,
+  name,
+  description,
+});
+
+function NamespaceDialog({ seen }: { seen?: Namespace }) {
+  const [{ namespace, ...body }, bind, rebase] = useFields(fieldsOf(seen));
+  const id = seen?.id;
+  const basis = basisOf({
+    seen,
+    read: () => readNamespace(namespace),
+    values: ({ name, description }) => ({ [t('Name')]: name, [t('Description')]: description }),
+    tag: ({ tag = 0 }) => tag,
+    isMine: (present) =>
+      Boolean(present?.manual) &&
+      present?.name === (body.name || namespace) &&
+      fieldsOf(present).description === body.description,
+    taken: ({ name = namespace }) => t('This ID is taken, by the namespace “{name}”. Choose another.', { name }),
+    rebase: (present, before) => rebase(fieldsOf(present), fieldsOf(before)),
+  });
   return (
     <ChangeDialog
       name={id ? 'edit-namespace' : 'new-namespace'}
       action={t('Save')}
       title={id ? undefined : t('New namespace')}
       subject={namespace}
-      apply={(reason) => api.PUT('/namespace', { ...withQuery({ namespace, reason }), body })}
+      basis={basis}
+      apply={(reason, condition) => api.PUT('/namespace', { ...withQuery({ namespace, reason }), ...condition, body })}
     >
       {!id && <TextInput label="ID" required data-autofocus {...bind('namespace')} />}
       <TextInput label={t('Name')} {...bind('name')} />

@@ -5,6 +5,7 @@ import { api, bodyOf, serverNow, withQuery, type Schemas } from '../../api/clien
 import { useApi } from '../../api/queries';
 import { useOffersAdministration } from '../../api/session';
 import { useAdministration } from '../../app/optionalLogin';
+import { basisOf, type Condition } from '../../change/basis';
 import { ConfirmButton } from '../../change/ChangeButton';
 import type { Column } from '../../ui/DataTable';
 import { saveFile } from '../../ui/download';
@@ -73,9 +74,21 @@ export function NodesPage() {
   );
 }
 
-function Actions({ id, state, leader, voter, healthy }: Member) {
-  const post = (path: '/members/allow' | '/members/remove' | '/members/transfer-leader') => (reason: string) =>
-    api.POST(path, withQuery({ id, reason }));
+function Actions(member: Member) {
+  const { id, state, leader, voter, healthy } = member;
+  const post =
+    (path: '/members/allow' | '/members/remove' | '/members/transfer-leader') =>
+    (reason: string, condition: Condition) =>
+      api.POST(path, { ...withQuery({ id, reason }), ...condition });
+  const read = async () => (await bodyOf(api.GET('/members'))).items.find((other) => other.id === id);
+  const basis = (isMine: (present?: Member) => boolean) =>
+    basisOf<Member>({
+      seen: member,
+      read,
+      values: (present) => ({ [t('Membership')]: t(present.state), [t('Address')]: present.peerAddress }),
+      tag: ({ revision }) => revision || undefined,
+      isMine,
+    });
   if (state === 'removed')
     return (
       <ConfirmButton
@@ -83,6 +96,7 @@ function Actions({ id, state, leader, voter, healthy }: Member) {
         administration
         action={t('Allow back')}
         subject={id}
+        basis={basis((present) => present?.state !== 'removed')}
         apply={post('/members/allow')}
       />
     );
@@ -95,6 +109,7 @@ function Actions({ id, state, leader, voter, healthy }: Member) {
         subject={id}
         effect={t('The node leaves the cluster and cannot join until it is allowed back.')}
         danger
+        basis={basis((present) => present?.state === 'removed')}
         apply={post('/members/remove')}
       />
       {voter && healthy && !leader && (
@@ -103,6 +118,7 @@ function Actions({ id, state, leader, voter, healthy }: Member) {
           administration
           action={t('Make leader')}
           subject={id}
+          isStored={async () => Boolean((await read())?.leader)}
           apply={post('/members/transfer-leader')}
         />
       )}

@@ -1,11 +1,11 @@
 import { Button } from '@mantine/core';
-import { Link, useLocation } from 'wouter';
-import { api, hasStatus, withQuery } from '../../api/client';
+import { Link } from 'wouter';
+import { hasStatus } from '../../api/client';
 import { maxRows, useApi } from '../../api/queries';
 import { useMayUseServices } from '../../api/session';
-import { explainLink, link, serviceLink, useServiceKey, type ServiceKey, type ServiceTab } from '../../app/location';
+import { explainLink, serviceLink, useServiceKey, type ServiceKey, type ServiceTab } from '../../app/location';
 import { useMirror } from '../../app/namespaces';
-import { ChangeButton, ConfirmButton } from '../../change/ChangeButton';
+import { ChangeButton } from '../../change/ChangeButton';
 import { t } from '../../i18n';
 import { Empty, Page, Panel } from '../../ui/layout';
 import { MetadataChips } from '../../ui/Metadata';
@@ -15,10 +15,11 @@ import { problemKey, ProblemList } from '../../ui/problems';
 import { CompleteSince, Place, ServiceAnchor, Timeline } from '../../ui/registry';
 import { Loaded, Notice } from '../../ui/status';
 import { Absent } from './Absent';
+import { onlyBorrows } from './basis';
 import { Consumers, CurrentConsumers } from './consumers';
 import { Dependencies, listIds } from './Dependencies';
 import { Instances } from './Instances';
-import { MinimumDialog, ServiceDialog } from './settings';
+import { DeleteButton, MinimumDialog, ServiceDialog } from './settings';
 
 export function ServicePage() {
   const key = useServiceKey();
@@ -33,8 +34,7 @@ function ServiceView({ name }: { name: ServiceKey }) {
   const down = problems?.some((problem) => problem.kind === 'down' && serviceLink(problem) === serviceLink(name));
   const mayWrite = useMayUseServices('w', name.namespace) && !mirror;
   const writable = !absent && !mirror && query.data?.writable;
-  const { borrowed, instances: own, manual, minInstances } = (!absent && query.data) || {};
-  const onlyBorrows = borrowed && !own && !manual && minInstances === undefined;
+  const { borrowed, instances: own } = (!absent && query.data) || {};
   const actions = (
     <>
       <Button component={Link} href={explainLink(name)} size="xs" variant="default">
@@ -50,7 +50,9 @@ function ServiceView({ name }: { name: ServiceKey }) {
           </ChangeButton>
         </>
       )}
-      {((writable && !onlyBorrows) || (absent && down && mayWrite)) && <DeleteButton name={name} down={down} />}
+      {((writable && !onlyBorrows(query.data!)) || (absent && down && mayWrite)) && (
+        <DeleteButton name={name} service={absent ? undefined : query.data} down={down} />
+      )}
     </>
   );
   const instances = absent ? (
@@ -121,28 +123,5 @@ function Events({ name }: { name: ServiceKey }) {
         )}
       </Loaded>
     </Panel>
-  );
-}
-
-function DeleteButton({ name, down }: { name: ServiceKey; down?: boolean }) {
-  const [, navigate] = useLocation();
-  const remove = async (reason: string) => {
-    await api.DELETE('/service', withQuery({ ...name, reason }));
-    navigate(link('/services', { namespace: name.namespace }));
-  };
-  return (
-    <ConfirmButton
-      name="delete-service"
-      action={t('Delete')}
-      subject={name.service}
-      effect={[
-        t('Only a service without instances can be deleted. Its settings are lost.'),
-        down && t('It no longer counts as down, although its consumers still get nothing.'),
-      ]
-        .filter(Boolean)
-        .join(' ')}
-      danger
-      apply={remove}
-    />
   );
 }

@@ -1,19 +1,37 @@
 import { NativeSelect, TextInput } from '@mantine/core';
 import { useState } from 'react';
+import { useLocation } from 'wouter';
 import { api, withQuery, type Schemas } from '../../api/client';
-import { serviceKey } from '../../app/location';
+import { findNow } from '../../api/present';
+import { link, serviceKey, serviceLink, type ServiceKey } from '../../app/location';
+import { basisOf, type Condition } from '../../change/basis';
+import { ConfirmButton } from '../../change/ChangeButton';
 import { ChangeDialog } from '../../change/ChangeDialog';
-import { useFields } from '../../change/fields';
+import { merged, useFields } from '../../change/fields';
 import { hasDuplicateKeys, MetadataEditor } from '../../change/MetadataEditor';
 import { inRange, RangeField } from '../../change/RangeField';
 import { t } from '../../i18n';
+import { hasSettings, onlyBorrows, readService, settingsOf } from './basis';
 
 type Service = Schemas['Service'];
 
 export function ServiceDialog({ service }: { service: Service }) {
   const [threshold, setThreshold] = useState(String(service.protectThreshold ?? 0));
   const [pairs, setPairs] = useState(Object.entries(service.metadata ?? {}));
-  const body = { protectThreshold: Number(threshold), metadata: Object.fromEntries(pairs), selector: service.selector };
+  const [selector, setSelector] = useState(service.selector);
+  const body = { protectThreshold: Number(threshold), metadata: Object.fromEntries(pairs), selector };
+  const basis = basisOf<Schemas['Service']>({
+    seen: service,
+    read: () => readService(service),
+    values: settingsOf,
+    tag: ({ tag }) => tag,
+    isMine: (present) => hasSettings(present, body),
+    rebase(present, before) {
+      if (body.protectThreshold === (before.protectThreshold ?? 0)) setThreshold(String(present.protectThreshold ?? 0));
+      setPairs(Object.entries(merged(body.metadata, present.metadata ?? {}, before.metadata ?? {})));
+      setSelector(present.selector);
+    },
+  });
   return (
     <ChangeDialog
       name="edit-service"
@@ -21,7 +39,10 @@ export function ServiceDialog({ service }: { service: Service }) {
       subject={service.service}
       effect={t('When the healthy share falls to the threshold, consumers also receive the unhealthy instances.')}
       invalid={!inRange(threshold, 1) || hasDuplicateKeys(pairs)}
-      apply={(reason) => api.PUT('/service', { ...withQuery({ ...serviceKey(service), reason }), body })}
+      basis={basis}
+      apply={(reason, condition) =>
+        api.PUT('/service', { ...withQuery({ ...serviceKey(service), reason }), ...condition, body })
+      }
     >
       <RangeField label={t('Protect threshold')} max={1} value={threshold} onChange={setThreshold} />
       <MetadataEditor value={pairs} onChange={setPairs} />
@@ -31,13 +52,26 @@ export function ServiceDialog({ service }: { service: Service }) {
 
 const maxMinimum = 20_000;
 
-/** The minimum has a route and a dialog of its own, since saving the other settings turns the service's protection on. */
+/** A blank field has none. */
+function rangeError(text: string, max: number) {
+  const value = text.trim();
+  const wrong = !/^\d*$/.test(value) || Number(value) > max;
+  return wrong && t('“{value}” is not a whole number from 0 to {max}.', { value, max });
+}
+
 export function MinimumDialog({ service }: { service: Service }) {
   const [text, setText] = useState(String(service.minInstances ?? ''));
   const value = text.trim();
-  const invalid = !/^\d*$/.test(value) || Number(value) > maxMinimum;
-  const apply = (reason: string) => {
-    const target = withQuery({ ...serviceKey(service), reason });
+  const error = rangeError(value, maxMinimum);
+  const basis = basisOf({
+    seen: service,
+    read: () => readService(service),
+    values: ({ minInstances }) => ({ [t('Minimum of instances')]: minInstances }),
+    tag: ({ minimumTag }) => minimumTag,
+    isMine: (present) => present?.minInstances === (value === '' ? undefined : Number(value)),
+  });
+  const apply = (reason: string, condition: Condition) => {
+    const target = { ...withQuery({ ...serviceKey(service), reason }), ...condition };
     return value === ''
       ? api.DELETE('/service/minimum', target)
       : api.PUT('/service/minimum', { ...target, body: { minInstances: Number(value) } });
@@ -48,7 +82,8 @@ export function MinimumDialog({ service }: { service: Service }) {
       action={t('Save')}
       subject={service.service}
       effect={t('With fewer available instances, the service is a problem. No consumer gets a different list.')}
-      invalid={invalid}
+      invalid={Boolean(error)}
+      basis={basis}
       apply={apply}
     >
       <TextInput
@@ -56,7 +91,7 @@ export function MinimumDialog({ service }: { service: Service }) {
         description={t('0 means that it may be empty, as a job may. Leave the field blank for no minimum.')}
         inputMode="numeric"
         maxLength={24}
-        error={invalid && t('“{value}” is not a whole number from 0 to {max}.', { value, max: maxMinimum })}
+        error={error}
         value={text}
         onChange={({ target }) => setText(target.value)}
       />
@@ -87,24 +122,88 @@ function toChecker({ type, port, path, code, headers, user, password, command }:
   };
 }
 
+const checkerValues = ({ type, port, path, expectedCode, user, command }: Schemas['Checker']) => ({
+  [t('Protocol')]: type,
+  [t('Port')]: port || undefined,
+  [t('Path')]: path || undefined,
+  [t('Expected status')]: type === 'HTTP' ? expectedCode || 200 : undefined,
+  [t('User')]: user || undefined,
+  [t('Command')]: command || undefined,
+});
+
+const sameChecker = (a: Schemas['Checker'], b: Schemas['Checker']) =>
+  JSON.stringify(checkerValues(a)) === JSON.stringify(checkerValues(b));
+
+const pairsText = (metadata = {}) =>
+  Object.entries(metadata)
+    .map((pair) => pair.join('='))
+    .join(', ');
+
+/** As its first instance will create it. */
+const defaultCluster = (name: string): Schemas['ServiceCluster'] => ({ name, checker: { type: 'TCP' } });
+
 export function CheckerDialog({ service, cluster }: { service: Service; cluster: Schemas['ServiceCluster'] }) {
-  const [fields, bind] = useFields(toFields(cluster.checker));
-  const apply = (reason: string) =>
+  const [fields, bind, rebase] = useFields(toFields(cluster.checker));
+  const [{ checker: base, metadata }, setBase] = useState(cluster);
+  const checker = toChecker(fields);
+  const basis = basisOf({
+    seen: cluster,
+    async read(): Promise<Schemas['ServiceCluster'] | undefined> {
+      const present = await readService(service);
+      return present && (present.clusters.find(({ name }) => name === cluster.name) ?? defaultCluster(cluster.name));
+    },
+    values: (present) => ({ ...checkerValues(present.checker), [t('Metadata')]: pairsText(present.metadata) }),
+    tag: ({ tag }) => tag,
+    isMine(present) {
+      // Nobody can read the secrets, so only another value can show that they have arrived.
+      const onlySecrets = sameChecker(checker, base) && Boolean(fields.headers || fields.password);
+      return present !== undefined && sameChecker(present.checker, checker) && !onlySecrets;
+    },
+    rebase(present, before) {
+      rebase(toFields(present.checker), toFields(before.checker));
+      setBase(present);
+    },
+  });
+  const apply = (reason: string, condition: Condition) =>
     api.PUT('/service/cluster', {
       ...withQuery({ ...serviceKey(service), cluster: cluster.name, reason }),
-      body: { checker: toChecker(fields), metadata: cluster.metadata },
+      ...condition,
+      body: { checker, metadata },
     });
+  const portError = rangeError(fields.port, 65_535);
+  const codeError = rangeError(fields.code, 999);
+  const invalid = Boolean((fields.type !== 'NONE' && portError) || (fields.type === 'HTTP' && codeError));
   const effect = t('The leader probes the persistent instances of this cluster.');
   return (
-    <ChangeDialog name="health-check" action={t('Save')} subject={cluster.name} effect={effect} apply={apply}>
+    <ChangeDialog
+      name="health-check"
+      action={t('Save')}
+      subject={cluster.name}
+      effect={effect}
+      invalid={invalid}
+      basis={basis}
+      apply={apply}
+    >
       <NativeSelect label={t('Protocol')} data={['TCP', 'HTTP', 'MYSQL', 'NONE']} {...bind('type')} />
       {fields.type !== 'NONE' && (
-        <TextInput label={t('Port')} type="number" placeholder={t('That of the instance')} {...bind('port')} />
+        <TextInput
+          label={t('Port')}
+          inputMode="numeric"
+          error={portError}
+          placeholder={t('That of the instance')}
+          {...bind('port')}
+        />
       )}
       {fields.type === 'HTTP' && (
         <>
           <TextInput label={t('Path')} {...bind('path')} />
-          <TextInput label={t('Expected status')} type="number" placeholder="200" {...bind('code')} />
+          <TextInput
+            label={t('Expected status')}
+            inputMode="numeric"
+            error={codeError}
+            placeholder="200"
+            {...bind('code')}
+          />
           <TextInput label={t('Headers')} description="a:1|b:2" placeholder={t('Unchanged')} {...bind('headers')} />
         </>
       )}
@@ -122,5 +221,36 @@ export function CheckerDialog({ service, cluster }: { service: Service; cluster:
         </>
       )}
     </ChangeDialog>
+  );
+}
+
+/** Without a service, only its outage is left to delete. */
+export function DeleteButton({ name, service, down }: { name: ServiceKey; service?: Service; down?: boolean }) {
+  const [, navigate] = useLocation();
+  const basis = basisOf<Schemas['Service']>({
+    seen: service,
+    read: () => readService(name),
+    values: settingsOf,
+    tag: ({ tag }) => tag,
+    isMine: (present) => !present || onlyBorrows(present),
+  });
+  const isOutage = (problem: Schemas['Problem']) =>
+    problem.kind === 'down' && serviceLink(problem) === serviceLink(name);
+  return (
+    <ConfirmButton
+      name="delete-service"
+      action={t('Delete')}
+      subject={name.service}
+      effect={[
+        t('Only a service without instances can be deleted. Its settings are lost.'),
+        down && t('It no longer counts as down, although its consumers still get nothing.'),
+      ]
+        .filter(Boolean)
+        .join(' ')}
+      danger
+      basis={service ? basis : { ...basis, isMine: async () => !(await findNow('/problems', isOutage, name)) }}
+      apply={(reason, condition) => api.DELETE('/service', { ...withQuery({ ...name, reason }), ...condition })}
+      onStored={() => navigate(link('/services', { namespace: name.namespace }))}
+    />
   );
 }

@@ -1,0 +1,3 @@
+import { findNow } from '../../api/present';
+
+export const readNamespace = (namespace: string) => findNow('/namespaces', ({ id }) => id === namespace);

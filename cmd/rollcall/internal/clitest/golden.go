@@ -24,13 +24,14 @@ var volatile = []mask{
 	{regexp.MustCompile(`\b(\d+(\.\d+)?(ns|µs|ms|s|m|h|d))+\b`), "<duration>"},
 	{regexp.MustCompile(`127\.\d+\.\d+\.\d+:\d+`), "<address>"},
 	{regexp.MustCompile(`(?i)((index|revision|term|applied|seq)"?:? ?)\d+`), "${1}<n>"},
+	{regexp.MustCompile(`([tT]ag"?: )\d{16}`), "${1}<n>"},
 }
 
 // columnGap separates two cells of a table.
 var columnGap = regexp.MustCompile(`(\S)  +`)
 
 // Mask replaces the matches of a regular expression in all later records; with may refer to
-// groups as ${1}. Times, durations, loopback addresses, indexes, revisions and terms are
+// groups as ${1}. Times, durations, loopback addresses, indexes, revisions, tags and terms are
 // masked afterwards in any case.
 func (s *Shell) Mask(pattern, with string) {
 	s.masks = append(s.masks, mask{regexp.MustCompile(pattern), with})

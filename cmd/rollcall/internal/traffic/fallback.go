@@ -155,6 +155,7 @@ func (c *fallbackChange) send(ctx context.Context, s *cli.Session) (err error) {
 		r.Method, r.Body = http.MethodPut, apiv1.FallbackSpec{Sources: c.Sources}
 		done = "Set the fallback of " + c.subject() + " to " + sourceList(c.Sources)
 	}
+	c.Tag = 0 // the write outdates it
 	c.Result, err = s.Write(ctx, r)
 	switch {
 	case err != nil:

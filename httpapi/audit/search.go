@@ -27,7 +27,7 @@ const (
 type Filter struct {
 	User   string `query:"user"`
 	Action string `query:"action" example:"override" doc:"The start of an action. Logins are listed only under auth."`
-	Text   string `query:"q" maxLength:"4096" doc:"Part of the user, address, action, target, its namespace's name, detail, reason or error, in any case. * stands for any text."`
+	Text   string `query:"q" maxLength:"4096" doc:"Part of the user, address, action, target, its namespace's name, detail, reason, outcome or error, in any case. * stands for any text."`
 	// Actions lets the console search its translations.
 	Actions []string `query:"qAction,explode" maxItems:"100" doc:"Actions whose records count as a match of q."`
 }
@@ -114,12 +114,15 @@ func (s *scan) selects(r *apiv1.AuditRecord) bool {
 
 // consider takes the record of a line, if it is selected. Most are not, so it decodes their values only then.
 func (s *scan) consider(line []byte) {
-	var head struct{ User, Address, Action, Target, Detail, Reason, Error string }
+	var head struct{ User, Address, Action, Target, Detail, Reason, Outcome, Error string }
 	if json.Unmarshal(line, &head) != nil { // a crash may have torn it
 		return
 	}
-	origin := apiv1.Origin{User: head.User, Address: head.Address}
-	if !s.selects(&apiv1.AuditRecord{Origin: origin, Action: head.Action, Target: head.Target, Detail: head.Detail, Reason: head.Reason, Error: head.Error}) {
+	shown := apiv1.AuditRecord{
+		Origin: apiv1.Origin{User: head.User, Address: head.Address},
+		Action: head.Action, Target: head.Target, Detail: head.Detail, Reason: head.Reason, Outcome: head.Outcome, Error: head.Error,
+	}
+	if !s.selects(&shown) {
 		return
 	}
 	if r := new(apiv1.AuditRecord); json.Unmarshal(line, r) == nil {
@@ -139,7 +142,7 @@ func (s *scan) take(r *apiv1.AuditRecord, size int) {
 
 // hasText also looks at the target as the console shows it, with the name of its namespace.
 func (s *scan) hasText(r *apiv1.AuditRecord) bool {
-	fields := []string{r.User, r.Address, r.Action, r.Target, r.Detail, r.Reason, r.Error}
+	fields := []string{r.User, r.Address, r.Action, r.Target, r.Detail, r.Reason, r.Outcome, r.Error}
 	if slices.ContainsFunc(fields, s.text.In) || slices.Contains(s.Actions, r.Action) {
 		return true
 	}

@@ -1,3 +1,4 @@
+import { expectAccessible } from '../kit/axe.js';
 import { daily, expect, test } from '../kit/fixtures.js';
 
 test('the audit log has pages and filters, and leads to a history', daily, async ({ ui, page, cluster }) => {
@@ -35,4 +36,45 @@ test('the audit log has pages and filters, and leads to a history', daily, async
   await expect(page.getByRole('row')).toHaveCount(3);
   await ui.row('wheel.yaml').getByRole('link', { name: 'wheel.yaml' }).click();
   await expect(ui.panel('History')).toContainText('in use');
+});
+
+test('the audit log finds a token, and a row opens with its values', async ({ ui, page, cluster }) => {
+  const token = await cluster.call('POST /tokens', {}, { name: 'ci', ttl: '1h', namespaces: ['leaky'], action: 'rw' });
+  await cluster.sync();
+  await cluster.call.call(
+    { nodes: cluster.nodes, token: token.secret },
+    'PUT /service',
+    { namespace: 'leaky', service: 'planted' },
+    {},
+  );
+  await cluster.createUser('audited-ann', 'leaky:*:*', 'r');
+  await cluster.call('PUT /namespace', { namespace: 'leaky' }, { name: 'Before' });
+  await cluster.call('PUT /namespace', { namespace: 'leaky', reason: 'new team' }, { name: 'After' });
+  await expect(cluster.call('PUT /role', { user: 'audited-nobody', role: 'ops' })).rejects.toThrow();
+  const rows = ui.main.locator('tbody tr');
+  const search = (text) => page.getByRole('searchbox').fill(text);
+
+  await ui.open('/audit');
+  await search('token:ci');
+  await expect(rows).toHaveText([/token:ci.*planted/]);
+  await search('permission.add');
+  await expect(ui.row('audited-ann: leaky:*:* r')).toBeVisible();
+  await search('new team');
+  await expect(rows).toHaveCount(1);
+  await rows.getByText('Old and new values').click();
+  await expect(rows.getByText('Old: Before')).toBeVisible();
+  await expect(rows.getByText('New: After')).toBeVisible();
+  await expectAccessible(page, 'an open record');
+
+  await page.route('**/api/v1/audit?*', async (route) => {
+    const response = await route.fetch();
+    await route.fulfill({ json: { ...(await response.json()), unanswered: ['n3'] } });
+  });
+  await search('token:other');
+  await expect(ui.main).toContainText('No match in the records that could be searched');
+  await page.unrouteAll({ behavior: 'wait' });
+
+  await page.evaluate(() => localStorage.setItem('rollcall-language', 'zh-CN'));
+  await ui.open('/audit?q=绑定角色');
+  await expect(ui.row('audited-nobody')).toContainText(/绑定角色 \(role\.grant\).*不存在.*已拒绝/);
 });

@@ -54,6 +54,14 @@ export const useMayUseServices = (wanted: 'r' | 'w', namespace?: string) => useM
 export const useMayUseConfigs = (wanted: 'r' | 'w', namespace?: string) => useMayUse('config', wanted, namespace);
 export const useMayReadAI = (namespace?: string) => useMayUse('ai', 'r', namespace);
 
+/** Whether no service of any namespace or group is hidden from the caller. */
+export function useReadsAllServices() {
+  const coversAll = ({ resource, action }: Schemas['Permission']) =>
+    action.includes('r') && /^\*:\*:(naming\/)?\*$/.test(resource);
+  const unrestricted = useIsUnrestricted();
+  return useCaller().permissions.some(coversAll) || unrestricted;
+}
+
 /** Whether the caller may publish or draft some configuration. */
 export const useMayChangeConfigs = (namespace?: string) =>
   [useMayUse('config', 'w', namespace), useMayUse('config', 'd', namespace)].includes(true);

@@ -44,3 +44,10 @@ export function RangeField({ label, max, sliderMax = max, value, onChange }: Pro
     </Stack>
   );
 }
+
+/** The error of a field for a whole number. A blank field has none. */
+export function rangeError(text: string, max: number) {
+  const value = text.trim();
+  const wrong = !/^\d*$/.test(value) || Number(value) > max;
+  return wrong && t('“{value}” is not a whole number from 0 to {max}.', { value, max });
+}

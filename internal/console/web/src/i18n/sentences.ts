@@ -8,7 +8,13 @@ const english = () => language.get() === 'en';
 export const eventLabel = (event: Schemas['Event']) =>
   zh.isOfRule(event) ? t('standing drain') : term(zh.switchOf(event) ? 'fallback' : event.kind);
 
-export const eventText = (event: Schemas['Event']) => (!english() && zh.event(event)) || event.summary;
+export function eventText(event: Schemas['Event']) {
+  const text = !english() && zh.event(event);
+  if (!text) return event.summary;
+  const { kind, detail, reason } = event;
+  const repeats = kind === 'override-set' && detail?.endsWith(`(${reason})`);
+  return reason && !repeats ? `${text}；${t('Reason')}：${reason}` : text;
+}
 
 export const problemText = (problem: Schemas['Problem']) => (!english() && zh.problem(problem)) || problem.summary;
 

@@ -1,14 +1,11 @@
-import { Anchor, Box, Group, Stack } from '@mantine/core';
+import { Anchor, Box, Group, SegmentedControl, Stack } from '@mantine/core';
 import { Link } from 'wouter';
 import type { Schemas } from '../api/client';
 import { useApi } from '../api/queries';
 import { configLink, link, useParam, useSetParams } from '../app/location';
 import { useNamespaceLabel } from '../app/namespaces';
-import { translator } from '../i18n';
 import { andMore, formatCount, formatTime, sumOf } from '../i18n/format';
 import { ruleText } from '../i18n/sentences';
-import zhAudit from '../i18n/zh/audit';
-import zhDrafts from '../i18n/zh/drafts';
 import { HostAnchor } from '../ui/anchors';
 import { useCursors } from '../ui/cursors';
 import { DataTable, pageSize, type Column } from '../ui/DataTable';
@@ -17,9 +14,9 @@ import { Page, Panel } from '../ui/layout';
 import { AllNamespaces } from '../ui/NoRows';
 import { Loaded, Notice, Status } from '../ui/status';
 import { Ago, Captioned, Hint, maxName, UserText } from '../ui/text';
+import { Values } from './audit/Values';
+import { actionsWith, actionText, errorText, t } from './audit/words';
 import { justAfter, OneWrite } from './changes/OneWrite';
-
-const t = translator({ ...zhAudit, ...zhDrafts });
 
 type Entry = Schemas['AuditRecord'];
 type Feed = Schemas['AuditFeed'];
@@ -36,15 +33,9 @@ function historyOf({ action, target = '' }: Entry) {
   return `${configLink({ namespace, group, dataId })}#history`;
 }
 
-/** The action of a record, with words for those on drafts. */
 function actionOf({ action, new: value }: Entry) {
   const { draft: id } = (value ?? {}) as { draft?: number };
-  const words: Record<string, string> = {
-    'config.draft': id ? t('Draft {id}', { id }) : t('Draft'),
-    'config.approve': t('Approval of a draft'),
-    'config.discard': t('Discarding of a draft'),
-  };
-  return words[action] ? `${words[action]} (${action})` : action;
+  return action === 'config.draft' && id ? actionText(action, t('Draft {id}', { id })) : actionText(action);
 }
 
 /** The row of a write of several configurations. It leads to their records. */
@@ -52,7 +43,7 @@ function Write({ folded, target = '', time }: Entry) {
   const { counts = {}, began } = folded ?? {};
   const label = useNamespaceLabel();
   const [namespace] = target.split('/');
-  const actions = Object.entries(counts).map(([action, n]) => `${formatCount(n)} × ${action}`);
+  const actions = Object.entries(counts).map(([action, n]) => `${formatCount(n)} × ${actionText(action)}`);
   return (
     <div>
       {actions.join(', ')}
@@ -67,20 +58,18 @@ function Write({ folded, target = '', time }: Entry) {
 
 /** A target begins with the id of its namespace, if it has one. */
 function Change(entry: Entry) {
-  const { action, target = '' } = entry;
+  const { action, target = '', detail } = entry;
   const label = useNamespaceLabel();
   const shown = target.replace(/^(namespace|quota)\./.test(action) ? /^\S+/ : /^[^/\s]+(?=\/)/, label);
   if (action.startsWith('standing_drain.')) {
-    const what = t(action.endsWith('.set') ? 'standing drain set' : 'standing drain ended');
     const [namespace = '', name = ''] = target.split(/\/(.*)/s);
-    return <Captioned text={`${what} (${action})`} caption={`${label(namespace)} / ${ruleText(name)}`} />;
+    return <Captioned text={actionOf(entry)} caption={`${label(namespace)} / ${ruleText(name)}`} />;
   }
   if (action.startsWith('fallback.')) {
-    const what = t(action.endsWith('.set') ? 'Set fallback' : 'Remove fallback');
-    return <Captioned text={`${what} (${action})`} caption={target.replace(/^[^/]+/, label)} />;
+    return <Captioned text={actionOf(entry)} caption={target.replace(/^[^/]+/, label)} />;
   }
   const history = historyOf(entry);
-  if (!history) return <Captioned text={action} caption={shown} />;
+  if (!history) return <Captioned text={actionOf(entry)} caption={detail ? `${shown}: ${detail}` : shown} />;
   const { rolledBackTo } = (entry.new ?? {}) as { rolledBackTo?: number };
   return (
     <div>
@@ -109,8 +98,19 @@ const columns: Column<Entry>[] = [
       </div>
     ),
   },
-  { title: 'Change', cell: (entry) => (entry.folded ? <Write {...entry} /> : <Change {...entry} />) },
-  { title: 'Reason', cell: ({ reason, error }) => <Captioned text={reason} caption={error} /> },
+  {
+    title: 'Change',
+    cell: (entry) =>
+      entry.folded ? (
+        <Write {...entry} />
+      ) : (
+        <div>
+          <Change {...entry} />
+          <Values {...entry} />
+        </div>
+      ),
+  },
+  { title: 'Reason', cell: ({ reason, error }) => <Captioned text={reason} caption={errorText(error)} /> },
   { title: 'Status', cell: ({ outcome }) => <Status tone={tones[outcome]}>{t(outcome)}</Status> },
 ];
 
@@ -148,12 +148,32 @@ function Reach({ searchedTo, ends = [] }: Feed) {
 /** What the fields ask for, or else the records of the one write that the URL names. */
 function useFilter() {
   const [namespace] = useParam('in');
-  const fields = { q: useSearchText('q'), since: useTime('since'), until: useTime('until') };
+  const q = useSearchText('q');
+  const logins = useParam('kind')[0] === 'logins';
+  const fields = { q, qAction: actionsWith(q), since: useTime('since'), until: useTime('until') };
   const began = useTime('write');
   const ended = useTime('to');
   if (began && ended)
     return { namespace, q: '', action: 'config.', since: began, until: justAfter(ended), fold: false };
-  return { namespace, ...fields, fold: true };
+  return { ...(logins ? { action: 'auth' } : { namespace }), ...fields, fold: true };
+}
+
+/** Says that nothing matches only if all records were searched, and what the log never has. */
+function NoRecords({ feed, searched, logins }: { feed: Feed; searched: boolean; logins: boolean }) {
+  const [namespace] = useParam('in');
+  if (feed.next) return t('Nothing matches so far.');
+  if (feed.unanswered || feed.ends?.some(({ error }) => error))
+    return t('No match in the records that could be searched. Others are missing.');
+  if (logins) return t('No logins match. The use of a valid token is no login.');
+  if (!searched) return t('No records yet. Publish a configuration or drain an instance, and it is recorded here.');
+  return (
+    <>
+      <div>{namespace ? t('No match in this namespace.') : t('Nothing matches.')}</div>
+      <Hint>
+        {t('Reads and the registrations of running applications are not recorded. Logins have their own list.')}
+      </Hint>
+    </>
+  );
 }
 
 export function AuditPage() {
@@ -161,11 +181,7 @@ export function AuditPage() {
   const setParams = useSetParams();
   const { cursor, pager } = useCursors(filter);
   const searched = filter.q || filter.since || filter.until;
-  const empty = searched ? (
-    'Nothing matches.'
-  ) : (
-    <>{t('No records yet. Publish a configuration or drain an instance, and it is recorded here.')}</>
-  );
+  const logins = filter.action === 'auth';
   const records = useApi(
     '/audit',
     { ...filter, cursor, limit: pageSize },
@@ -175,7 +191,16 @@ export function AuditPage() {
     <Page title={t('Audit log')} subtitle={t('Who changed what, and why.')}>
       {filter.fold ? (
         <Group gap="xs" align="end">
-          <SearchFilter name="q" label={t('Search')} />
+          <SegmentedControl
+            aria-label={t('Kind')}
+            data={[
+              { value: '', label: t('Changes') },
+              { value: 'logins', label: t('Logins') },
+            ]}
+            value={logins ? 'logins' : ''}
+            onChange={(kind) => setParams({ kind })}
+          />
+          <SearchFilter name="q" label={t('User, token, action, target or reason')} />
           <TimeFilter name="since" label={t('From')} />
           <TimeFilter name="until" label={t('Until')} />
         </Group>
@@ -188,7 +213,7 @@ export function AuditPage() {
         </Hint>
       )}
       {records.data && <Gaps {...records.data} />}
-      <Panel title={t('Recent changes')}>
+      <Panel title={t(logins ? 'Logins' : 'Recent changes')}>
         <Loaded query={records}>
           {(feed) => (
             <Stack gap={0}>
@@ -196,7 +221,7 @@ export function AuditPage() {
                 rows={feed.items}
                 columns={columns}
                 rowKey={JSON.stringify}
-                empty={feed.next ? 'Nothing matches so far.' : empty}
+                empty={<NoRecords feed={feed} searched={Boolean(searched)} logins={logins} />}
               />
               <Reach {...feed} />
               {pager(feed.next)}

@@ -1,20 +1,22 @@
 import { api, bodyOf, withQuery, type Schemas } from '../api/client';
 import { useSnapshot } from '../api/configs';
 import { maxRows, requestDeadline, slowPollMs, useApi } from '../api/queries';
-import { useMayUseConfigs, useMayUseServices } from '../api/session';
+import { useMayUseConfigs, useReadsAllServices } from '../api/session';
 import { serviceKey, serviceLink, serviceTabLink, useParam } from '../app/location';
 import { StopWarnings } from '../change/stops';
 import { formatCount } from '../i18n/format';
 import { ApplicationAnchor, Several } from '../ui/anchors';
 import { DataTable, type Column } from '../ui/DataTable';
 import { Empty, Page, Panel } from '../ui/layout';
-import { Truncation } from '../ui/ListPanel';
+import { ListPanel, Truncation } from '../ui/ListPanel';
 import { Place, PlacedService, ServiceAnchor } from '../ui/registry';
 import { ErrorNotice, Loaded, Notice, Status } from '../ui/status';
 import { ClientTable } from './clients/ClientTable';
 import { ListenedAt } from './configs/Listened';
 import { HostDrains } from './instances/HostDrains';
+import { HostProgress, useHost, type HostState } from './instances/HostProgress';
 import { InstanceTable } from './instances/InstanceTable';
+import { overrideColumns } from './instances/OverrideList';
 import { Switches } from './service/borrowed';
 import { Incomplete, Subscriptions } from './service/consumers';
 import { emptiedBy } from './service/plans';
@@ -25,7 +27,7 @@ type ServicePlan = Schemas['ServicePlan'];
 /** What runs at an address in all namespaces, and what would remain without it. */
 export function HostPage() {
   const [ip] = useParam('ip');
-  const readsAll = useMayUseServices('r', '*');
+  const readsAll = useReadsAllServices();
   const readsConfigs = useMayUseConfigs('r');
   return (
     <Page
@@ -36,8 +38,7 @@ export function HostPage() {
     >
       {ip ? (
         <>
-          <AfterDrain ip={ip} />
-          <Instances ip={ip} />
+          <Provided ip={ip} />
           <Subscriptions of={{ ip }} command="subscribers -A --ip IP" />
           {readsAll && <Connections ip={ip} />}
           {readsConfigs && <ListenedAt address={ip} />}
@@ -49,9 +50,31 @@ export function HostPage() {
   );
 }
 
-function Verdict({ plan }: { plan: Schemas['DrainPlan'] }) {
+/** What the host provides, and how far its drain has come. */
+function Provided({ ip }: { ip: string }) {
+  const host = useHost(ip);
+  return (
+    <>
+      <HostProgress {...host} />
+      {host.out && host.out !== 'wholly' && <AfterDrain ip={ip} drained={host.out === 'partly'} />}
+      <Instances query={host.instances} />
+      {Boolean(host.overrides.data?.total) && (
+        <ListPanel
+          title={t('Overrides')}
+          query={host.overrides}
+          columns={overrideColumns}
+          rowKey={JSON.stringify}
+          command="overrides -A"
+        />
+      )}
+    </>
+  );
+}
+
+/** Once a part is drained, green would read as "nobody calls it". */
+function Verdict({ plan, drained }: { plan: Schemas['DrainPlan']; drained: boolean }) {
   const emptied = emptiedBy(plan);
-  const readsAll = useMayUseServices('r', '*');
+  const readsAll = useReadsAllServices();
   if (plan.switchesTotal && emptied.length === 0 && readsAll) return null;
   if (!readsAll && emptied.length === 0)
     return (
@@ -62,7 +85,11 @@ function Verdict({ plan }: { plan: Schemas['DrainPlan'] }) {
   if (plan.services.length === 0)
     return <Notice tone="plain">{t('No instance is registered at this address.')}</Notice>;
   if (emptied.length === 0)
-    return <Notice tone="good">{t('No service loses its last available instance without this host.')}</Notice>;
+    return (
+      <Notice tone={drained ? 'plain' : 'good'}>
+        {t('No service loses its last available instance without this host.')}
+      </Notice>
+    );
   return (
     <Notice tone="bad">
       {t('Without this host, these services have no available instance:')}{' '}
@@ -124,13 +151,13 @@ const columns: Column<ServicePlan>[] = [
   { title: 'Applications', brief: true, cell: (plan) => plan.consumers > 0 && <Consumers plan={plan} /> },
 ];
 
-function AfterDrain({ ip }: { ip: string }) {
+function AfterDrain({ ip, drained }: { ip: string; drained: boolean }) {
   const query = useApi('/drain/plan', { ip }, slowPollMs);
   return (
     <Loaded query={query}>
       {(plan) => (
         <>
-          {query.error ? <ErrorNotice error={query.error} /> : <Verdict plan={plan} />}
+          {query.error ? <ErrorNotice error={query.error} /> : <Verdict plan={plan} drained={drained} />}
           <Switches plan={plan} />
           <StopWarnings stops={besidesOutages(plan)} />
           <Incomplete reasons={plan.incomplete} />
@@ -149,8 +176,7 @@ function AfterDrain({ ip }: { ip: string }) {
   );
 }
 
-function Instances({ ip }: { ip: string }) {
-  const query = useApi('/instances', { ip, limit: maxRows }, slowPollMs);
+function Instances({ query }: { query: HostState['instances'] }) {
   return (
     <Panel title={t('Instances')}>
       <Loaded query={query}>

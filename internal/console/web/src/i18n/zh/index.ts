@@ -3,6 +3,7 @@ import ai from './ai';
 import common from './common';
 import configs from './configs';
 import fallback from './fallback';
+import instances from './instances';
 import mirrors from './mirrors';
 import nacosimage from './nacosimage';
 import oncall from './oncall';
@@ -16,6 +17,7 @@ import stops from './stops';
 export const zh = {
   ...common,
   ...registry,
+  ...instances,
   ...oncall,
   ...configs,
   ...ai,

@@ -32,4 +32,11 @@ export default {
   'No instance matches “{term}”: check the selector, the namespace and the service.':
     '没有实例匹配“{term}”：请检查选择器、命名空间和服务。',
   'No instance matches all terms of the selector together.': '没有实例同时满足选择器的全部条件。',
+  'End override': '解除调整',
+  'The instance gets its registered values back, also if it is absent now and returns later.':
+    '实例将恢复为注册时的值；当前未注册的实例再次注册时同样如此。',
+  'Who still has this host': '仍持有此主机的消费者',
+  'Only a part of this host is drained. Instances that are still enabled: {n}':
+    '此主机仅部分下线，仍有 {n} 个实例处于启用状态。',
+  'Service, IP, IP:port or key=value': '服务、IP、IP:端口或 key=value',
 };

@@ -78,7 +78,7 @@ function ChangeItem({ change }: { change: Change }) {
         )}
       </div>
       <div>
-        {ip && <HostAnchor address={formatAddress({ ip, port })} />} <UserText text={changeText(change)} max={500} />
+        {ip && <HostAnchor address={formatAddress({ ip, port })} />} <UserText text={changeText(change)} max={1200} />
         {change.outage && (
           <Hint>
             {formatTime(change.time)} – {change.outage.ended ? formatTime(change.outage.ended) : t('now')}

@@ -1,6 +1,6 @@
 import { useMayUseServices } from '../../api/session';
 import { ChangeButton } from '../../change/ChangeButton';
-import { drainHost, enableHost, type Host } from '../service/host';
+import { drainHost, isHostDrained, useHostEnable, type Host } from '../service/host';
 import { effectOfDrain, useExpiry } from '../service/OverrideButtons';
 import { TrafficDialog } from '../service/TrafficDialog';
 import { t } from '../words';
@@ -14,15 +14,7 @@ export function HostDrains({ ip }: Host) {
         <DrainDialog ip={ip} />
       </ChangeButton>
       <ChangeButton label={t('Enable host')}>
-        <TrafficDialog
-          name="enable-host"
-          action={t('Enable')}
-          effect={t('This ends the drain of the host, also for instances that are absent now. Separate drains stay.')}
-          repair
-          target={{ ip }}
-          planned={{ enabled: 'own' }}
-          apply={(reason) => enableHost({ ip }, reason)}
-        />
+        <EnableDialog ip={ip} />
       </ChangeButton>
     </>
   );
@@ -38,8 +30,24 @@ function DrainDialog(host: Host) {
       target={host}
       planned={{ enabled: 'false' }}
       apply={(reason) => drainHost(host, expiry.spec, reason)}
+      isStored={() => isHostDrained(host)}
     >
       {expiry.field}
     </TrafficDialog>
+  );
+}
+
+function EnableDialog(host: Host) {
+  const change = useHostEnable(host);
+  return (
+    <TrafficDialog
+      name="enable-host"
+      action={t('Enable')}
+      effect={t('This ends the drain of the host, also for instances that are absent now. Separate drains stay.')}
+      repair
+      target={host}
+      planned={{ enabled: 'own' }}
+      {...change}
+    />
   );
 }

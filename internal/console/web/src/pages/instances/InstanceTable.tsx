@@ -6,7 +6,7 @@ import { ApplicationAnchor, HostAnchor } from '../../ui/anchors';
 import { DataTable, type Column } from '../../ui/DataTable';
 import { PlacedService } from '../../ui/registry';
 import { Ago, UserText } from '../../ui/text';
-import { InstanceState } from '../service/Instances';
+import { InstanceState } from '../service/InstanceState';
 
 type Instance = Schemas['Instance'];
 

@@ -22,7 +22,7 @@ export function InstancesPage() {
   return (
     <Page title={t('Instances')}>
       <Group gap="xs">
-        <SearchFilter name="q" label={t('IP, IP:port or key=value')} />
+        <SearchFilter name="q" label={t('Service, IP, IP:port or key=value')} />
         <HealthFilter choices={healthChoices} />
       </Group>
       <Panel

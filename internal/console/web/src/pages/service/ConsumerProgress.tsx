@@ -2,11 +2,14 @@ import { Box, Group, Progress, Stack } from '@mantine/core';
 import { useEffect, useState } from 'react';
 import { api, bodyOf, isRefusal, withQuery, type Schemas } from '../../api/client';
 import { requestDeadline, type QueryOf } from '../../api/queries';
+import { useReadsAllServices } from '../../api/session';
 import type { ServiceKey } from '../../app/location';
+import { useNamespaceLabel } from '../../app/namespaces';
 import { t, type Message } from '../../i18n';
 import { formatCount } from '../../i18n/format';
 import { sentence } from '../../i18n/sentences';
 import { hostOf } from '../../ui/addresses';
+import { HostAnchor } from '../../ui/anchors';
 import { ErrorNotice, Notice, Status } from '../../ui/status';
 import { Hint, UserText } from '../../ui/text';
 import { Incomplete, whyOf } from './consumers';
@@ -37,7 +40,10 @@ const exemptions: Record<NonNullable<Subscriber['leftOutAs']>, Message> = {
 
 /** How many consumers that are behind, or left out, are named. */
 const maxNamed = 5;
+/** A page has more room than a notification. */
+const maxNamedOnPage = 100;
 const retryMs = 2000;
+const pause = () => new Promise((resolve) => setTimeout(resolve, retryMs));
 /** The page waits without a limit, so new subscribers get their time to acknowledge although each request is short. */
 const headers = { 'X-Rollcall-Wait-Timeout': '5m' };
 
@@ -49,8 +55,8 @@ function wait(awaited: Awaited, query: { revision?: number; timeout: string; lim
   return api.GET('/subscribers/wait', options({ ...awaited, service: [awaited.service] }));
 }
 
-/** Waits for the services in turn, since a browser has only six connections to a node. */
-function useRollouts(services: Awaited[]) {
+/** Waits for the services in turn, since a browser has only six connections to a node. A lasting wait begins anew after its end. */
+function useRollouts(services: Awaited[], limit: number, lasting: boolean) {
   const [state, setState] = useState<{ rollouts?: Schemas['Rollout'][]; error?: Error }>({});
   useEffect(() => {
     const stop = new AbortController();
@@ -62,7 +68,7 @@ function useRollouts(services: Awaited[]) {
         const query = {
           revision: rollouts[i]?.revision,
           timeout: i === slowest ? '1s' : '0s',
-          limit: maxNamed,
+          limit,
         };
         const signal = AbortSignal.any([stop.signal, requestDeadline()]);
         rollouts[i] = await bodyOf(wait(service, query, signal));
@@ -73,32 +79,50 @@ function useRollouts(services: Awaited[]) {
         try {
           await look();
           setState({ rollouts: [...rollouts] });
-          if (rollouts.every(hasEnded)) return;
+          if (!rollouts.some(hasEnded)) continue;
+          if (lasting) {
+            rollouts.length = 0;
+            await pause();
+          } else if (rollouts.every(hasEnded)) return;
         } catch (error) {
           if (stop.signal.aborted) return;
           setState((before) => ({ ...before, error: error as Error }));
-          if (isRefusal(error)) return;
-          await new Promise((resolve) => setTimeout(resolve, retryMs));
+          if (isRefusal(error) && !lasting) return;
+          await pause();
         }
       }
     };
     void follow();
     return () => stop.abort();
-  }, [services]);
+  }, [services, limit, lasting]);
   return state;
 }
 
+interface Props {
+  services: Awaited[];
+  /** For a page, which goes on looking. */
+  lasting?: boolean;
+  /** The waits cover less than the reader is after, so their success is not green. */
+  partial?: boolean;
+}
+
 /** Follows the consumers until the wait for each service has succeeded or failed. */
-export function ConsumerProgress({ services }: { services: Awaited[] }) {
-  const { rollouts, error } = useRollouts(services);
+export function ConsumerProgress({ services, lasting = false, partial }: Props) {
+  const limit = lasting ? maxNamedOnPage : maxNamed;
+  const { rollouts, error } = useRollouts(services, limit, lasting);
+  const host = services[0] && 'host' in services[0] ? services[0].host : undefined;
+  const readsAll = useReadsAllServices();
+  const unseen = host && !readsAll;
   const { done, current, total, behind, incomplete, lost, links, warnings, failures, leftOut, leftOutTotal } = sumUp(
     rollouts ?? [],
   );
-  const named = behind.slice(0, maxNamed);
+  const named = behind.slice(0, limit);
   const unnamed = total - current - named.length;
   const label = t('{n} of {total} consumers up to date', { n: formatCount(current), total: formatCount(total) });
-  const state = failures.length > 0 ? 'failed' : rollouts && done ? 'done' : 'waiting';
-  const tone = ({ failed: 'bad', done: 'good', waiting: 'warn' } as const)[state];
+  const success = partial || unseen || host?.namespace ? 'done for a part' : 'done';
+  const progress = rollouts && done && !error ? success : 'waiting';
+  const state = failures.length > 0 ? 'failed' : progress;
+  const tone = ({ failed: 'bad', done: 'good', 'done for a part': 'plain', waiting: 'warn' } as const)[state];
   const several = services.length > 1 || !services[0]?.service;
   const remembered = leftOutTotal > 0 || rollouts?.some(({ remembersVanished }) => remembersVanished);
   return (
@@ -111,7 +135,14 @@ export function ConsumerProgress({ services }: { services: Awaited[] }) {
           </Box>
         )}
       </Group>
-      {total > 0 && <Progress size="sm" color={`var(--${tone})`} value={(100 * current) / total} aria-label={label} />}
+      {total > 0 && (
+        <Progress
+          size="sm"
+          color={tone === 'plain' ? 'gray' : `var(--${tone})`}
+          value={(100 * current) / total}
+          aria-label={label}
+        />
+      )}
       {failures.map(({ service, text }, i) => (
         <Notice key={i} tone="bad">
           {several && service && <UserText text={`${service}: `} />}
@@ -150,20 +181,27 @@ export function ConsumerProgress({ services }: { services: Awaited[] }) {
         </Notice>
       ))}
       <ErrorNotice error={error ?? null} />
+      {unseen && <Hint>{t('Figures cover the services that your account may read.')}</Hint>}
+      {host?.namespace && (
+        <Hint>
+          {t('This covers one namespace. The page of the host covers all:')} <HostAnchor address={host.ip} />
+        </Hint>
+      )}
       <Hint>{t('Caches behind the SDK and DNS caches are not seen.')}</Hint>
     </Stack>
   );
 }
 
 function Named({ consumer, withService, why }: { consumer: Subscriber; withService: boolean; why: string }) {
-  const { address, application, app, agent, service, link } = consumer;
+  const { address, application, app, agent, namespace, service, link } = consumer;
+  const label = useNamespaceLabel();
   // An application without a name is named by its host, which stands here already.
   const name = application && application !== hostOf(address) ? application : (app ?? agent);
   return (
     <>
       <UserText text={address} /> <UserText text={name} max={40} />
       {link && <UserText text={` · ${t('link {link}', { link })}`} />}
-      {withService && <UserText text={` · ${service}`} />} · {why}
+      {withService && <UserText text={` · ${service} (${label(namespace)})`} />} · {why}
     </>
   );
 }

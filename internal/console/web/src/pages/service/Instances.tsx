@@ -4,21 +4,23 @@ import type { Schemas } from '../../api/client';
 import { maxRows, useApi } from '../../api/queries';
 import { explainLink, serviceKey } from '../../app/location';
 import { useMirror } from '../../app/namespaces';
+import { basisOf } from '../../change/basis';
 import { ChangeButton } from '../../change/ChangeButton';
 import { t, term } from '../../i18n';
-import { formatAddress, formatCount, formatDuration, formatTime, parseDuration } from '../../i18n/format';
+import { formatAddress, formatCount, formatDuration, parseDuration } from '../../i18n/format';
 import { ApplicationAnchor, ClientAnchor, HostAnchor } from '../../ui/anchors';
 import { DataTable, type Column } from '../../ui/DataTable';
 import { HealthFilter, SearchFilter, useHealth, useSearchText } from '../../ui/filters';
-import { Panel } from '../../ui/layout';
+import { Empty, Panel } from '../../ui/layout';
 import { Truncation } from '../../ui/ListPanel';
 import { MetadataChips } from '../../ui/Metadata';
-import { RuleHint } from '../../ui/registry';
-import { Loaded, Status } from '../../ui/status';
+import { Loaded } from '../../ui/status';
 import { Ago, Hint, UserText } from '../../ui/text';
 import { BorrowedInstances } from './borrowed';
-import { instanceKey, remove } from './override';
+import { InstanceState } from './InstanceState';
+import { remove } from './override';
 import { OverrideButtons } from './OverrideButtons';
+import { instanceKey, useInstance } from './present';
 import { reportOf } from './reports';
 import { CheckerDialog } from './settings';
 import { Share } from './Share';
@@ -29,13 +31,13 @@ type Instance = Schemas['Instance'];
 
 export const healthChoices = ['healthy', 'unhealthy', 'disabled'] as const;
 
-export const searchOf = (text: string) =>
-  text.includes('=') ? { metadata: [text] } : text.includes('*') ? { q: text } : { ip: text };
+export const searchOf = (text: string) => (text.includes('=') ? { metadata: [text] } : { q: text });
 
 /** The instances of a service, one table for each cluster. */
 export function Instances({ service }: { service: Service }) {
   const filter = { ...serviceKey(service), ...searchOf(useSearchText('q')), health: useHealth(healthChoices) };
   const query = useApi('/instances', { ...filter, limit: maxRows });
+  const mirror = useMirror(service.namespace);
   return (
     <>
       <Group gap="xs">
@@ -55,6 +57,16 @@ export function Instances({ service }: { service: Service }) {
                 rows={list.items.filter((instance) => instance.cluster === cluster.name)}
               />
             ))}
+            {service.clusters.length === 0 && (
+              <Panel title={t('Instances')}>
+                <Empty>
+                  {t('No instances. Start an application that registers under this name.')}{' '}
+                  {service.writable &&
+                    !mirror &&
+                    t('For one without a Nacos client, such as a database, press Add instance.')}
+                </Empty>
+              </Panel>
+            )}
             <Truncation list={list} command="instances SERVICE" />
           </>
         )}
@@ -179,33 +191,6 @@ function Address(instance: Instance) {
   );
 }
 
-export function InstanceState({ healthy, enabled, override, heldBy }: Instance) {
-  return (
-    <Stack gap={0}>
-      <Group className="one-line" gap={4}>
-        <Status tone={healthy ? 'good' : 'bad'}>{healthy ? t('healthy') : t('unhealthy')}</Status>
-        {!enabled && (
-          <Status tone="warn">
-            {override?.enabled === false ? t('drained') : t(heldBy ? 'excluded' : 'disabled')}
-          </Status>
-        )}
-        {enabled && override && <Status tone="plain">{t('overridden')}</Status>}
-      </Group>
-      {override && (
-        <Hint>
-          <UserText text={override.author} />
-          {override.author && override.reason && ': '}
-          <UserText text={override.reason} />
-        </Hint>
-      )}
-      {override?.until && <Hint>{t('until {time}', { time: formatTime(override.until) })}</Hint>}
-      {heldBy?.map((rule) => (
-        <RuleHint key={rule.name} {...rule} />
-      ))}
-    </Stack>
-  );
-}
-
 /** What decides the health of an instance: probes, a connection or heartbeats. */
 function Liveness(instance: Instance) {
   const { owner, probe, client } = instance;
@@ -260,20 +245,33 @@ function Actions({ instance, writable }: { instance: Instance; writable: boolean
       {writable && <OverrideButtons instance={instance} />}
       {writable && !instance.link && instance.owner === 'persistent' && (
         <ChangeButton label={t('Remove')}>
-          <TrafficDialog
-            name="remove-instance"
-            action={t('Remove')}
-            effect={t('The instance is deregistered. It comes back only if someone registers it again.')}
-            danger
-            target={instance}
-            planned={{ enabled: 'false' }}
-            apply={(reason) => remove(instance, reason).then(reportOf)}
-          />
+          <RemoveDialog opened={instance} />
         </ChangeButton>
       )}
       <Anchor component={Link} href={explainLink(instanceKey(instance))} fz="xs" p={4}>
         {t('Why?')}
       </Anchor>
     </Group>
+  );
+}
+
+function RemoveDialog({ opened }: { opened: Instance }) {
+  const [instance, shown] = useInstance(opened);
+  const basis = basisOf({
+    ...shown,
+    tag: ({ revision }) => revision,
+    isMine: (present) => !present && reportOf({ instance, withdrawn: true }),
+  });
+  return (
+    <TrafficDialog
+      name="remove-instance"
+      action={t('Remove')}
+      effect={t('The instance is deregistered. It comes back only if someone registers it again.')}
+      danger
+      target={instance}
+      planned={{ enabled: 'false' }}
+      basis={basis}
+      apply={(reason, condition) => remove(instance, reason, condition).then(reportOf)}
+    />
   );
 }

@@ -1,15 +1,18 @@
 import { Button, Group, NativeSelect, Switch } from '@mantine/core';
 import { useInputState, useSetState } from '@mantine/hooks';
 import type { Schemas } from '../../api/client';
+import { basisOf } from '../../change/basis';
 import { ChangeButton } from '../../change/ChangeButton';
+import { merged } from '../../change/fields';
 import { hasDuplicateKeys, MetadataEditor } from '../../change/MetadataEditor';
 import { inRange, RangeField } from '../../change/RangeField';
 import { t } from '../../i18n';
 import { formatDuration, formatTime, parseDuration } from '../../i18n/format';
 import { RuleHint } from '../../ui/registry';
 import { Hint } from '../../ui/text';
-import { drainHost, enableHost } from './host';
-import { drain, endDrain, isDrained, plannedOf, setOverride, specOf } from './override';
+import { drainHost, isHostDrained, useHostEnable } from './host';
+import { drain, endDrain, hasValues, isDrained, plannedOf, setOverride, specOf } from './override';
+import { useInstance } from './present';
 import { reportOf } from './reports';
 import { TrafficDialog } from './TrafficDialog';
 import { useWholeAddress } from './wholeAddress';
@@ -26,6 +29,10 @@ const ownValues = (instance: Props['instance']) => (instance.override && instanc
 /** Whether ownValues lacks a field: beneath an override, the API does not show a persistent instance's edit. */
 const hidesEdit = ({ override, ephemeral, edited }: Props['instance'], field: 'weight' | 'enabled') =>
   Boolean(override && !ephemeral && edited?.includes(field));
+
+/** Whether the instance is there, and its override has been written since. */
+const isNewer = (present: Props['instance'] | undefined, before: Props['instance']): present is Props['instance'] =>
+  present !== undefined && present.override?.revision !== before.override?.revision;
 
 export function OverrideButtons({ instance }: Props) {
   // Only its own cluster can enable a mirrored instance that it has disabled.
@@ -60,7 +67,9 @@ export function useExpiry(label: string, until?: string, unlimited = t('Until it
   };
 }
 
-function EnableDialog({ instance }: Props) {
+function EnableDialog(props: Props) {
+  const [instance, shown] = useInstance(props.instance);
+  const whole = useHostEnable({ namespace: instance.namespace, ip: instance.ip });
   const { host, field } = useWholeAddress(instance, isDrained);
   // Ending a drain is not enough for an instance that its client has disabled.
   const disabledBeneath = !ownValues(instance).enabled || hidesEdit(instance, 'enabled');
@@ -68,8 +77,13 @@ function EnableDialog({ instance }: Props) {
   const resume = host ? 'Consumers will receive these instances again.' : 'Consumers will receive this instance again.';
   const apply = (reason: string) => {
     if (force) return setOverride(instance, { enabled: true }, reason).then(reportOf);
-    return host ? enableHost(host, reason) : endDrain(instance, reason).then(reportOf);
+    return endDrain(instance, reason).then(reportOf);
   };
+  const basis = basisOf({
+    ...shown,
+    isMine: (present) =>
+      present !== undefined && (force ? present.enabled : !isDrained(present)) && reportOf({ instance }),
+  });
   return (
     <TrafficDialog
       name="enable-instance"
@@ -82,7 +96,7 @@ function EnableDialog({ instance }: Props) {
       repair
       target={host ?? instance}
       planned={{ enabled: force ? 'true' : 'own' }}
-      apply={apply}
+      {...(host && !force ? whole : { apply, basis })}
     >
       {!force && field}
     </TrafficDialog>
@@ -100,11 +114,16 @@ export function effectOfDrain(several: boolean) {
   return `${stop} ${end}`;
 }
 
-function DrainDialog({ instance }: Props) {
+function DrainDialog(props: Props) {
+  const [instance, shown] = useInstance(props.instance);
   const expiry = useExpiry(t('Duration of the drain'));
   const { host, field } = useWholeAddress(instance);
   const apply = (reason: string) =>
     host ? drainHost(host, expiry.spec, reason) : drain(instance, expiry.spec, reason).then(reportOf);
+  const basis = basisOf({
+    ...shown,
+    isMine: (present) => isNewer(present, instance) && isDrained(present) && reportOf({ instance, withdrawn: true }),
+  });
   return (
     <TrafficDialog
       name="drain-instance"
@@ -113,6 +132,7 @@ function DrainDialog({ instance }: Props) {
       target={host ?? instance}
       planned={{ enabled: 'false' }}
       apply={apply}
+      {...(host ? { isStored: () => isHostDrained(host) } : { basis })}
     >
       {expiry.field}
       {field}
@@ -124,8 +144,10 @@ function formOf({ weight, enabled, override }: Props['instance']) {
   return { weight: String(weight), enabled, pairs: Object.entries(override?.metadata ?? {}) };
 }
 
+type Form = ReturnType<typeof formOf>;
+
 /** A value that equals the client's own is not overridden. */
-function differences({ weight, enabled, pairs }: ReturnType<typeof formOf>, instance: Props['instance']) {
+function differences({ weight, enabled, pairs }: Form, instance: Props['instance']) {
   const own = ownValues(instance);
   const switched = enabled === own.enabled && !hidesEdit(instance, 'enabled') ? undefined : enabled;
   return {
@@ -136,12 +158,32 @@ function differences({ weight, enabled, pairs }: ReturnType<typeof formOf>, inst
   };
 }
 
-function EditDialog({ instance }: Props) {
+/** Takes over a colleague's values where the form still has the earlier ones. */
+function rebased(form: Form, present: Form, before: Form): Form {
+  const metadataOf = ({ pairs }: Form) => Object.fromEntries(pairs);
+  return {
+    weight: form.weight === before.weight ? present.weight : form.weight,
+    enabled: form.enabled === before.enabled ? present.enabled : form.enabled,
+    pairs: Object.entries(merged(metadataOf(form), metadataOf(present), metadataOf(before))),
+  };
+}
+
+function EditDialog(props: Props) {
+  const [form, setForm] = useSetState(formOf(props.instance));
+  const [instance, shown] = useInstance(props.instance, (present, before) =>
+    setForm(rebased(form, formOf(present), formOf(before))),
+  );
   const own = ownValues(instance);
   const expiry = useExpiry(t('Duration of the override'), specOf(instance.override).until);
-  const [form, setForm] = useSetState(formOf(instance));
   const staysDrained = isDrained(instance) && !form.enabled;
   const fields = { ...differences(form, instance), ...expiry.spec, ...(staysDrained && { enabled: false }) };
+  const basis = basisOf({
+    ...shown,
+    isMine: (present) =>
+      isNewer(present, instance) &&
+      hasValues(present.override, fields) &&
+      reportOf({ instance, withdrawn: fields.enabled === false }),
+  });
   const reset = () => setForm({ weight: String(own.weight), enabled: own.enabled && !instance.heldBy, pairs: [] });
   return (
     <TrafficDialog
@@ -151,6 +193,7 @@ function EditDialog({ instance }: Props) {
       target={instance}
       planned={plannedOf(fields, specOf(instance.override))}
       apply={(reason) => setOverride(instance, fields, reason).then(reportOf)}
+      basis={basis}
     >
       <Group justify="space-between">
         <Switch

@@ -15,6 +15,7 @@ import { problemKey, ProblemList } from '../../ui/problems';
 import { CompleteSince, Place, ServiceAnchor, Timeline } from '../../ui/registry';
 import { Loaded, Notice } from '../../ui/status';
 import { Absent } from './Absent';
+import { AddInstanceDialog } from './AddInstance';
 import { onlyBorrows } from './basis';
 import { Consumers, CurrentConsumers } from './consumers';
 import { Dependencies, listIds } from './Dependencies';
@@ -42,6 +43,9 @@ function ServiceView({ name }: { name: ServiceKey }) {
       </Button>
       {writable && query.data && (
         <>
+          <ChangeButton label={t('Add instance')}>
+            <AddInstanceDialog service={query.data} />
+          </ChangeButton>
           <ChangeButton label={t('Set minimum')}>
             <MinimumDialog service={query.data} />
           </ChangeButton>

@@ -1,12 +1,13 @@
 import { Box, Group, Stack } from '@mantine/core';
 import type { ReactNode } from 'react';
-import type { Schemas } from '../../api/client';
+import { api, bodyOf, withQuery, type Schemas } from '../../api/client';
+import { refresh, requestDeadline, type QueryOf } from '../../api/queries';
 import { serviceLink } from '../../app/location';
 import { useNamespaceLabel } from '../../app/namespaces';
 import type { Report } from '../../change/announce';
-import type { Change } from '../../change/attempt';
+import type { BasedChange, Condition } from '../../change/basis';
 import { ChangeDialog } from '../../change/ChangeDialog';
-import { useStops, type Consent } from '../../change/stops';
+import { stopsToTick, useStops, type Consent } from '../../change/stops';
 import { t } from '../../i18n';
 import { formatAddress, formatCount, formatShare } from '../../i18n/format';
 import { Loading, Status } from '../../ui/status';
@@ -14,11 +15,12 @@ import { Hint, maxName, UserText } from '../../ui/text';
 import { Switches } from './borrowed';
 import { Incomplete } from './consumers';
 import type { Host } from './host';
-import { instanceKey, type Planned } from './override';
+import type { Planned } from './override';
 import { usePlan } from './plans';
+import { instanceKey, type InstanceKey } from './present';
 import { whyNoShare } from './Share';
 
-interface Props extends Pick<Change<Report>, 'isStored' | 'reread'> {
+interface Props extends BasedChange<Report> {
   name: string;
   action: string;
   effect?: string;
@@ -26,10 +28,9 @@ interface Props extends Pick<Change<Report>, 'isStored' | 'reread'> {
   invalid?: boolean;
   /** The change brings traffic back, so it needs no tick if its plan cannot be read. */
   repair?: boolean;
-  target: Schemas['Instance'] | Host;
+  target: InstanceKey | Host;
   /** What the change makes of the instances. */
   planned: Planned;
-  apply: (reason: string) => Promise<Report>;
   children?: ReactNode;
 }
 
@@ -40,13 +41,27 @@ function withoutPlan(error: Error, repair?: boolean): Consent {
   return repair ? { stops: [], strictStops: unknown } : { stops: unknown };
 }
 
+/** The plan on the screen is up to a poll old, and a colleague may have drained the other instance since. */
+async function expectNoNewStop(query: QueryOf<'/drain/plan'>, shown: Consent) {
+  const request = { ...withQuery(query), signal: requestDeadline() };
+  const present = await bodyOf(api.GET('/drain/plan', request)).catch(() => shown);
+  const ticked = stopsToTick(shown).map(({ message }) => message);
+  if (stopsToTick(present).every(({ message }) => ticked.includes(message))) return;
+  await refresh();
+  throw new Error(t('The plan has changed meanwhile, so nothing was sent. Check it again.'));
+}
+
 /** Every change of instances passes through this dialog: it shows what remains, and the node's stops. */
-export function TrafficDialog({ target, planned, repair, invalid, children, ...frame }: Props) {
+export function TrafficDialog({ target, planned, repair, invalid, apply, children, ...frame }: Props) {
   const instance = 'service' in target ? target : undefined;
   const scope = instance ? instanceKey(instance) : { namespace: target.namespace, ip: target.ip, host: true };
   const query = { ...scope, ...planned };
   const { plan, error, settled } = usePlan('/drain/plan', query, !invalid);
   const stops = useStops(error ? withoutPlan(error, repair) : plan, query);
+  const checkAndApply = async (reason: string, condition: Condition) => {
+    if (plan && !error) await expectNoNewStop(query, plan);
+    return apply(reason, condition);
+  };
   const label = useNamespaceLabel();
   const namespace = target.namespace ? label(target.namespace) : t('All namespaces');
   const place = instance ? `${namespace} / ${instance.group} / ${instance.service}` : namespace;
@@ -57,6 +72,7 @@ export function TrafficDialog({ target, planned, repair, invalid, children, ...f
       place={<UserText text={place} max={2 * maxName} />}
       danger={frame.danger || stops.needed}
       invalid={invalid || !settled || stops.missing}
+      apply={checkAndApply}
       report={(report) => report}
     >
       {children}

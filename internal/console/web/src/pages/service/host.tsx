@@ -1,15 +1,22 @@
 // The drain of a host and its end. Each is one request, which the node applies whole or not at all.
+import { useQuery } from '@tanstack/react-query';
 import { api, bodyOf, withQuery, type Schemas } from '../../api/client';
+import { readNow } from '../../api/present';
+import { maxRows } from '../../api/queries';
 import type { Report } from '../../change/announce';
+import { basisOf } from '../../change/basis';
 import { t } from '../../i18n';
 import { ConsumerProgress } from './ConsumerProgress';
-import { exceptionsOf } from './reports';
+import { termsOf } from './present';
+import { exceptionsOf, nameOf } from './reports';
 
 /** An address in one namespace, or in all that the caller may read. */
 export interface Host {
   ip: string;
   namespace?: string;
 }
+
+const progressOf = (host: Host & { ended?: boolean }) => <ConsumerProgress services={[{ host }]} />;
 
 export async function drainHost(host: Host, spec: Schemas['DrainSpec'], reason: string): Promise<Report> {
   const request = { ...withQuery({ ...host, reason }), body: { ...spec, reason } };
@@ -19,18 +26,47 @@ export async function drainHost(host: Host, spec: Schemas['DrainSpec'], reason: 
   const undoable = !kept.some(({ override }) => override?.drain?.host);
   return {
     ...exceptionsOf(kept),
-    progress: <ConsumerProgress services={[{ host }]} />,
+    progress: progressOf(host),
     undo: undoable ? () => enableHost(host, t('Undo')) : undefined,
   };
 }
 
+export async function isHostDrained(host: Host) {
+  const { items, next } = await readNow('/instances', { ...host, limit: maxRows });
+  const all = items.length > 0 && !next && items.every(({ override }) => override?.enabled === false);
+  return all && { progress: progressOf(host) };
+}
+
 /** Also ends the drains of instances that are absent by now. Separate drains stay. */
-export async function enableHost(host: Host, reason: string): Promise<Report> {
+async function enableHost(host: Host, reason: string): Promise<Report> {
   const { items } = await bodyOf(api.DELETE('/host/drain', withQuery({ ...host, reason })));
   const kept = items.filter(({ outcome }) => outcome === 'kept');
   const disabled = items.filter(({ outcome, disabled }) => disabled && outcome !== 'kept');
   return {
     ...exceptionsOf(kept, disabled),
-    progress: <ConsumerProgress services={[{ host: { ...host, ended: true } }]} />,
+    progress: progressOf({ ...host, ended: true }),
   };
+}
+
+async function drainsOf(host: Host) {
+  const { items } = await readNow('/overrides', { ...host, limit: maxRows });
+  return items.filter(({ enabled }) => enabled === false);
+}
+
+const endsWithHost = ({ drain }: Schemas['Override']) => drain?.host ?? true;
+
+/** The end of a host's drain. It rests on the drains that the host had when the dialog opened. */
+export function useHostEnable(host: Host) {
+  const read = () => drainsOf(host);
+  const seen = useQuery({ queryKey: ['drains', host], queryFn: read, gcTime: 0, refetchInterval: false });
+  const basis = basisOf({
+    seen: seen.data,
+    key: 'host',
+    read,
+    values: (drains) => Object.fromEntries(drains.filter(endsWithHost).map((one) => [nameOf(one), termsOf(one)])),
+    isMine: (left = []) =>
+      !left.some(endsWithHost) && { ...exceptionsOf(left), progress: progressOf({ ...host, ended: true }) },
+  });
+  // A repair must not depend on that first read.
+  return { invalid: seen.isPending, basis: seen.data && basis, apply: (reason: string) => enableHost(host, reason) };
 }

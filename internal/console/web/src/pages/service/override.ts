@@ -1,8 +1,9 @@
-import { api, bodyOf, changedMeanwhile, hasStatus, withQuery, type Schemas } from '../../api/client';
+import { api, bodyOf, changedMeanwhile, withQuery, type Schemas } from '../../api/client';
 import type { QueryOf } from '../../api/queries';
-import { serviceKey } from '../../app/location';
+import type { Condition } from '../../change/basis';
 import { stopsToTick } from '../../change/stops';
 import { t } from '../../i18n';
+import { instanceKey, readOverride } from './present';
 
 type Instance = Schemas['Instance'];
 type Override = Schemas['Override'];
@@ -18,11 +19,6 @@ export interface Outcome {
   /** Consumers are to stop calling the instance. */
   withdrawn?: boolean;
   undo?: () => Promise<Outcome>;
-}
-
-export function instanceKey(instance: Instance) {
-  const { cluster, ip, port } = instance;
-  return { ...serviceKey(instance), cluster, ip, port };
 }
 
 const instanceId = (instance: Instance) => JSON.stringify(instanceKey(instance));
@@ -53,18 +49,9 @@ async function write(instance: Instance, body: Spec, revision: number, reason: s
   return changed ? index : revision;
 }
 
-async function presentRevision(instance: Instance) {
-  const query = withQuery(instanceKey(instance));
-  const now = await bodyOf(api.GET('/instance', query)).then(
-    ({ override }) => override,
-    (error) => (hasStatus(error, 404) ? bodyOf(api.GET('/override', query)) : Promise.reject(error)), // it outlasts an eviction
-  );
-  return revisionOf(now);
-}
-
-/** Stands in for If-Match, which the routes of drains do not take. */
+/** Stands in for If-Match in an undo, since the routes of drains do not take it. */
 async function expectRevision(instance: Instance, revision: number) {
-  if ((await presentRevision(instance)) !== revision) throw new Error(changedMeanwhile());
+  if (revisionOf(await readOverride(instance)) !== revision) throw new Error(changedMeanwhile());
 }
 
 const pairsOf = ({ metadata = {} }: Spec) =>
@@ -72,6 +59,12 @@ const pairsOf = ({ metadata = {} }: Spec) =>
     .filter(([key]) => key)
     .map(([key, value]) => `${key}=${value}`)
     .sort();
+
+/** Whether an override has the values of a spec. */
+export const hasValues = (override: Override | undefined, spec: Spec) =>
+  override?.weight === spec.weight &&
+  override?.enabled === spec.enabled &&
+  JSON.stringify(pairsOf(override ?? {})) === JSON.stringify(pairsOf(spec));
 
 /** The values of an override, as its plan takes them. The plan keeps the present metadata unless it gets other. */
 export function plannedOf(spec: Spec, present: Spec): Planned {
@@ -121,7 +114,6 @@ export async function setOverride(instance: Instance, fields: Spec, reason: stri
 
 export async function drain(instance: Instance, spec: Schemas['DrainSpec'], reason: string): Promise<Outcome> {
   const before = instance.override;
-  await expectRevision(instance, revisionOf(before));
   const { outcome, override } = await putDrain(instance, false, { ...spec, reason }, reason);
   if (outcome === 'already_drained' || isDrained(instance))
     return {
@@ -144,7 +136,6 @@ export async function drain(instance: Instance, spec: Schemas['DrainSpec'], reas
 }
 
 export async function endDrain(instance: Instance, reason: string): Promise<Outcome> {
-  await expectRevision(instance, revisionOf(instance.override));
   const { outcome, override } = await deleteDrain(instance, reason);
   if (outcome !== 'ended') return { instance };
   const undo = async () => {
@@ -155,7 +146,7 @@ export async function endDrain(instance: Instance, reason: string): Promise<Outc
   return { instance, undo };
 }
 
-export async function remove(instance: Instance, reason: string): Promise<Outcome> {
-  await api.DELETE('/instance', withQuery({ ...instanceKey(instance), reason }));
+export async function remove(instance: Instance, reason: string, condition: Condition): Promise<Outcome> {
+  await api.DELETE('/instance', { ...withQuery({ ...instanceKey(instance), reason }), ...condition });
   return { instance, withdrawn: true };
 }

@@ -1,7 +1,7 @@
 // What a change of instances has done, and how far the consumers have got with it.
 import { Box } from '@mantine/core';
 import type { Schemas } from '../../api/client';
-import { serviceKey } from '../../app/location';
+import { serviceKey, type ServiceKey } from '../../app/location';
 import type { Report } from '../../change/announce';
 import { t } from '../../i18n';
 import { formatAddress } from '../../i18n/format';
@@ -11,7 +11,7 @@ import type { Outcome } from './override';
 
 type Named = Pick<Schemas['Instance'], 'namespace' | 'group' | 'service' | 'ip' | 'port'>;
 
-const nameOf = (instance: Named) =>
+export const nameOf = (instance: Named) =>
   `${instance.namespace} / ${instance.group} / ${instance.service} ${formatAddress(instance)}`;
 
 /** Names the instances whose drains a change has left alone, and those that stay disabled for another reason. */
@@ -28,6 +28,11 @@ export function exceptionsOf(kept: Named[], disabled: Named[] = []): Report {
   ));
   return { partly: true, text };
 }
+
+/** For a change that withdraws no instance. */
+export const progressOf = (service: ServiceKey): Report => ({
+  progress: <ConsumerProgress services={[serviceKey(service)]} />,
+});
 
 export function reportOf({ instance, kept, withdrawn, undo }: Outcome): Report {
   // The same address may go on serving in another cluster.

@@ -1,4 +1,4 @@
-import { NativeSelect, TextInput } from '@mantine/core';
+import { TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
 import { api, withQuery, type Schemas } from '../../api/client';
@@ -9,9 +9,10 @@ import { ConfirmButton } from '../../change/ChangeButton';
 import { ChangeDialog } from '../../change/ChangeDialog';
 import { merged, useFields } from '../../change/fields';
 import { hasDuplicateKeys, MetadataEditor } from '../../change/MetadataEditor';
-import { inRange, RangeField } from '../../change/RangeField';
+import { inRange, rangeError, RangeField } from '../../change/RangeField';
 import { t } from '../../i18n';
 import { hasSettings, onlyBorrows, readService, settingsOf } from './basis';
+import { CheckerFields, checkerValues, isInvalid, sameChecker, toChecker, toFields } from './checker';
 
 type Service = Schemas['Service'];
 
@@ -51,13 +52,6 @@ export function ServiceDialog({ service }: { service: Service }) {
 }
 
 const maxMinimum = 20_000;
-
-/** A blank field has none. */
-function rangeError(text: string, max: number) {
-  const value = text.trim();
-  const wrong = !/^\d*$/.test(value) || Number(value) > max;
-  return wrong && t('“{value}” is not a whole number from 0 to {max}.', { value, max });
-}
 
 export function MinimumDialog({ service }: { service: Service }) {
   const [text, setText] = useState(String(service.minInstances ?? ''));
@@ -99,41 +93,6 @@ export function MinimumDialog({ service }: { service: Service }) {
   );
 }
 
-/** A checker as texts. The API never returns headers and password, and keeps them when they are absent. */
-function toFields({ type, port, path = '', expectedCode, user = '', command = '' }: Schemas['Checker']) {
-  return {
-    type,
-    port: String(port ?? ''),
-    path,
-    code: String(expectedCode ?? ''),
-    headers: '',
-    user,
-    password: '',
-    command,
-  };
-}
-
-function toChecker({ type, port, path, code, headers, user, password, command }: ReturnType<typeof toFields>) {
-  return {
-    type,
-    port: Number(port),
-    ...(type === 'HTTP' && { path, expectedCode: Number(code), headers: headers || undefined }),
-    ...(type === 'MYSQL' && { user, command, password: password || undefined }),
-  };
-}
-
-const checkerValues = ({ type, port, path, expectedCode, user, command }: Schemas['Checker']) => ({
-  [t('Protocol')]: type,
-  [t('Port')]: port || undefined,
-  [t('Path')]: path || undefined,
-  [t('Expected status')]: type === 'HTTP' ? expectedCode || 200 : undefined,
-  [t('User')]: user || undefined,
-  [t('Command')]: command || undefined,
-});
-
-const sameChecker = (a: Schemas['Checker'], b: Schemas['Checker']) =>
-  JSON.stringify(checkerValues(a)) === JSON.stringify(checkerValues(b));
-
 const pairsText = (metadata = {}) =>
   Object.entries(metadata)
     .map((pair) => pair.join('='))
@@ -170,9 +129,6 @@ export function CheckerDialog({ service, cluster }: { service: Service; cluster:
       ...condition,
       body: { checker, metadata },
     });
-  const portError = rangeError(fields.port, 65_535);
-  const codeError = rangeError(fields.code, 999);
-  const invalid = Boolean((fields.type !== 'NONE' && portError) || (fields.type === 'HTTP' && codeError));
   const effect = t('The leader probes the persistent instances of this cluster.');
   return (
     <ChangeDialog
@@ -180,46 +136,11 @@ export function CheckerDialog({ service, cluster }: { service: Service; cluster:
       action={t('Save')}
       subject={cluster.name}
       effect={effect}
-      invalid={invalid}
+      invalid={isInvalid(fields)}
       basis={basis}
       apply={apply}
     >
-      <NativeSelect label={t('Protocol')} data={['TCP', 'HTTP', 'MYSQL', 'NONE']} {...bind('type')} />
-      {fields.type !== 'NONE' && (
-        <TextInput
-          label={t('Port')}
-          inputMode="numeric"
-          error={portError}
-          placeholder={t('That of the instance')}
-          {...bind('port')}
-        />
-      )}
-      {fields.type === 'HTTP' && (
-        <>
-          <TextInput label={t('Path')} {...bind('path')} />
-          <TextInput
-            label={t('Expected status')}
-            inputMode="numeric"
-            error={codeError}
-            placeholder="200"
-            {...bind('code')}
-          />
-          <TextInput label={t('Headers')} description="a:1|b:2" placeholder={t('Unchanged')} {...bind('headers')} />
-        </>
-      )}
-      {fields.type === 'MYSQL' && (
-        <>
-          <TextInput label={t('User')} {...bind('user')} />
-          <TextInput
-            label={t('Password')}
-            type="password"
-            autoComplete="new-password"
-            placeholder={t('Unchanged')}
-            {...bind('password')}
-          />
-          <TextInput label={t('Command')} {...bind('command')} />
-        </>
-      )}
+      <CheckerFields fields={fields} bind={bind} />
     </ChangeDialog>
   );
 }

@@ -21,7 +21,7 @@ async function standingDrainOf(cluster, id, ip) {
   await cluster.register({ namespace: id, service: 'orders', ip, port: 8081 });
   const selector = { namespace: id, select: 'metadata.zone=a' };
   return {
-    path: `/instances?namespace=${id}&in=${id}`,
+    path: `/overrides?namespace=${id}&in=${id}`,
     set: (reason) => cluster.call('PUT /standing-drain', { ...selector, reason }, {}),
     end: () => cluster.call('DELETE /standing-drain', selector),
     read: async () => (await cluster.call('GET /standing-drains', { namespace: id })).items.map(({ reason }) => reason),

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { Cluster } from '../kit/cluster.js';
 import { dialogNames, namesIn, Opening } from '../kit/dialogs.js';
-import { daily, expect, test as base } from '../kit/fixtures.js';
+import { daily, expect, test as base, withCluster } from '../kit/fixtures.js';
 
 const folder = new URL('../dialogs/', import.meta.url);
 const files = await Promise.all(readdirSync(folder).map((file) => import(new URL(file, folder))));
@@ -141,4 +141,34 @@ test('a dialog works with a node that takes no condition', daily, async ({ ui, p
     route.request().headers()['if-match'] ? route.fulfill({ status: 400, json: { error } }) : route.fallback(),
   );
   await opening.meet(dialog.colleagues[0]);
+});
+
+test("a change of one's own password never shows the login", daily, async ({ ui, page, prepare }) => {
+  const opening = await Opening.of(ui, 'own-password', await prepare('own-password'));
+  opening.wire.hold();
+  const refused = page.waitForResponse((response) => response.url().includes('/whoami') && response.status() === 401);
+  await opening.submitTwice();
+  await refused;
+  await ui.page.evaluate(() => new Promise((painted) => requestAnimationFrame(() => requestAnimationFrame(painted))));
+  await expect(ui.dialog).toBeVisible();
+  opening.wire.release();
+  await opening.says('Change password: done');
+  await expect(ui.button('Log out')).toBeVisible();
+});
+
+test('during an upgrade, a namespace whose access would stay is not deleted', daily, async ({ ui }) => {
+  await withCluster({ size: 1, auth: true, flags: { 'max-feature-level': 24 } }, async (cluster) => {
+    await cluster.call('PUT /namespace', { namespace: 'retired' }, {});
+    await cluster.call('POST /tokens', {}, { name: 'deploy', namespaces: ['retired'], action: 'r', ttl: '1h' });
+    ui.cluster = cluster;
+    await ui.open('/namespaces');
+    await ui.openDialog('Delete', ui.row('retired'));
+    await expect(ui.dialog.getByRole('alert')).toContainText('Remove it first: deploy');
+    await expect(ui.submitButton).toBeDisabled();
+    await ui.cancel();
+
+    await cluster.call('DELETE /token', { name: 'deploy' });
+    await ui.change('Delete', ui.row('retired'));
+    expect((await cluster.call('GET /namespaces')).items.map(({ id }) => id)).toEqual(['public']);
+  });
 });

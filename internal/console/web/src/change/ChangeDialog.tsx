@@ -152,7 +152,7 @@ export function ChangeDialog<Result>(props: Props<Result>) {
         }}
       >
         {effect && <Box c="dimmed">{effect}</Box>}
-        <fieldset disabled={frozen} role="none" style={{ display: 'contents' }}>
+        <fieldset disabled={frozen} role="none" className="sent-fields">
           {children}
         </fieldset>
         {!withoutReason && <ReasonField value={reason} onChange={setReason} />}

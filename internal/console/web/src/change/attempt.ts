@@ -74,8 +74,11 @@ export function useAttempt<Result>(change: Change<Result>, listener: Listener<Re
   }
 
   async function explain(cause: Error): Promise<State> {
-    if (!isConflict(cause)) return { error: cause, unsure: cause instanceof LostResponse };
+    if (cause instanceof LostResponse) return { error: cause, unsure: true };
     const maybeOwn = lost.current && !lost.current.isStored;
+    // The fields can be edited again, so finding the lost change would no longer mean that this one is done.
+    if (!maybeOwn) lost.current = undefined;
+    if (!isConflict(cause)) return { error: cause };
     const error = maybeOwn ? new Error(t('This has changed, perhaps by your attempt whose response was lost.')) : cause;
     if (!change.reread || !now.current.open) return { error };
     try {

@@ -1,7 +1,7 @@
 // Every write rests on what its dialog has shown. This file compares that with the present state, and pins the write to it.
 import { Table } from '@mantine/core';
 import { useRef } from 'react';
-import { ApiError, changedMeanwhile, hasStatus } from '../api/client';
+import { ApiError, changedMeanwhile } from '../api/client';
 import { refresh } from '../api/queries';
 import { t } from '../i18n';
 import { UserText } from '../ui/text';
@@ -47,7 +47,7 @@ async function sendIf<Result>(tag: number | undefined, send: (condition: Conditi
   try {
     return await send({ headers: { 'If-Match': `"${tag}"` } });
   } catch (error) {
-    if (hasStatus(error, 400) && (error as Error).message.includes('If-Match')) return send({});
+    if (error instanceof ApiError && error.refusal?.field === 'If-Match') return send({});
     throw error;
   }
 }

@@ -36,7 +36,8 @@ export function dialogNames() {
   return files.flatMap((file) => namesIn(readFileSync(new URL(file, sources), 'utf8'))).sort();
 }
 
-const isWrite = (request) => request.method() !== 'GET' && !/\/plan\b|\/login\b|dryRun=true/.test(request.url());
+const isWrite = (request) =>
+  request.method() !== 'GET' && !/\/plan\b|\/secrets\b|\/login\b|dryRun=true/.test(request.url());
 
 /** Stands between a page and its node. It lets each write through, and can hold its response back or lose it. */
 export class Wire {

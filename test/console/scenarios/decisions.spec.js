@@ -91,6 +91,7 @@ test('Enter publishes only from the reason, and not for an input method or over 
   await cluster.publish({ ...key, content: 'size: 2\n' });
   await ui.openDialog('Review and publish');
   await expect(ui.button('Merge', ui.dialog)).toBeVisible();
+  await ui.consent('I have seen the other change. Go on with mine.');
   await reason.fill('theirs is right');
   await pressEnter('conflict', reason);
   expect(submitted).toEqual(['reason']);

@@ -14,6 +14,8 @@ const en = {
   discard: 'Discard draft',
   drafts: 'Drafts that wait for an approval',
   resume: 'Back into the editor',
+  merge: 'Merge',
+  useMerged: 'Use the merged text',
   stale: 'This draft is stale',
   forbidden: 'You may not approve',
   fromStale: 'Your text does not include that change.',
@@ -47,6 +49,8 @@ const zh = {
   discard: '废弃草稿',
   drafts: '待审批的草稿',
   resume: '放回编辑器',
+  merge: '合并',
+  useMerged: '使用合并后的文本',
   stale: '此草稿已过时',
   forbidden: '您无权批准',
   fromStale: '您的内容来自已过时的草稿',
@@ -147,19 +151,16 @@ for (const words of [en, zh])
       await expect(ann.dialog).toContainText(words.stale);
       await shoot(ann, '03-stale');
       await ann.button(words.resume, ann.dialog).click();
-      await append(ann, 'queue: 1', '');
       await shoot(ann, '04-resumed');
-      await ann.page.keyboard.press('Backspace');
-      await ann.page.keyboard.type('2');
+      await ann.openDialog(words.merge);
+      await ann.button(words.useMerged).click();
       await ann.openDialog(words.propose);
       await expect(ann.diff).toHaveText(['size: 5', 'size: 50']);
       await shoot(ann, '05-redraft');
       await submit(ann, words, 'with the new queue');
       await approve('with the new queue');
       await expect.poll(held).toEqual(Array(4).fill(text(50, 2)));
-      await review(ann, 'a little larger');
-      await ann.button(words.discard).click();
-      await submit(ann, words, 'drafted again');
+      await expect(ann.panel(words.drafts)).toHaveCount(0);
 
       await append(ann, 'size: 50', '0');
       await share('127.0.0.11', 'one canary');

@@ -27,11 +27,12 @@ import { useUnpublished } from '../config/edits';
 import { authorOf } from '../config/words';
 import { Drafts } from '../drafts/Drafts';
 import { BatchCloneDialog, BatchDeleteDialog } from './batch';
-import { useExport, type Filter } from './Export';
+import { useExport } from './Export';
 import { GroupFilter } from './GroupFilter';
 import { ImportDialog } from './ImportDialog';
 import { Listened } from './Listened';
 import { explainOutage } from './outage';
+import type { Filter } from './zip';
 
 type Summary = Schemas['ConfigSummary'];
 

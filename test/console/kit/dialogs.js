@@ -37,7 +37,7 @@ export function dialogNames() {
 }
 
 const isWrite = (request) =>
-  request.method() !== 'GET' && !/\/plan\b|\/secrets\b|\/login\b|dryRun=true/.test(request.url());
+  request.method() !== 'GET' && !/\/plan\b|\/secrets\b|\/rollout\b|\/login\b|dryRun=true/.test(request.url());
 
 /** Stands between a page and its node. It lets each write through, and can hold its response back or lose it. */
 export class Wire {

@@ -31,7 +31,11 @@ export class LostResponse extends Error {
   }
 }
 
-const writes = ({ method }: Request, path: string) => method !== 'GET' && !/\/(plan|login|logout|oidc)\b/.test(path);
+function writes({ method, url }: Request, path: string) {
+  const onlyAsks =
+    /\/(plan|secrets|rollout|login|logout|oidc)\b/.test(path) || new URL(url).searchParams.has('dryRun', 'true');
+  return method !== 'GET' && !onlyAsks;
+}
 
 /** Whether a write rested on a state that is no longer the present one. */
 export const isConflict = (error: unknown) =>

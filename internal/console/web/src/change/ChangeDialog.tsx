@@ -32,7 +32,7 @@ export function openDialog(dialog: ReactNode) {
   ignoreRepeatedClicks();
 }
 
-/** The rest of a double click would hit the dialog that its first click has opened, or the backdrop. */
+/** The rest of a double click would hit the dialog that its first click has opened or resized, or the backdrop. */
 function ignoreRepeatedClicks() {
   const listening = new AbortController();
   const ignore = (event: MouseEvent) => {
@@ -148,6 +148,7 @@ export function ChangeDialog<Result>(props: Props<Result>) {
         onKeyDown={(event) => guardEnter(event, maySubmit)}
         onSubmit={(event) => {
           event.preventDefault();
+          ignoreRepeatedClicks();
           void change.submit(reason.trim(), Boolean(invalid));
         }}
       >

@@ -128,7 +128,7 @@ func TestDeterminism_DomainAndApply(t *testing.T) {
 	loaded, err := packages.Load(&packages.Config{Mode: mode, Dir: "../.."}, "./internal/registry/...", "./fsm/...", "./internal/config", "./internal/webhook/outbox", "./internal/traffic/...",
 		"./internal/config/dependents", "./internal/config/draft", "./internal/security/keyring", "./internal/security/rotation",
 		"./internal/codec/...",
-		"./internal/limits/usage", "./internal/protocol/apiv1", "./internal/protocol/dubbo", "./internal/security/wildcard", "./internal/text/ipaddr")
+		"./internal/limits/usage", "./internal/protocol/apiv1", "./internal/protocol/dubbo", "./internal/protocol/tag", "./internal/security/wildcard", "./internal/text/ipaddr")
 	if err != nil || len(loaded) == 0 || packages.PrintErrors(loaded) > 0 {
 		t.Fatalf("load: %v %v", err, loaded)
 	}

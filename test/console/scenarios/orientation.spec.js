@@ -157,7 +157,7 @@ test('an empty list names a first step, and an empty search does not', async ({ 
     await ui.open(`/${path}?namespace=vacant&in=vacant`);
     await expect(ui.main).toContainText(step);
     await page.getByRole('searchbox').first().fill('127.9.9.9');
-    await expect(ui.main).toContainText('Nothing matches.');
+    await expect(ui.main).toContainText(path === 'audit' ? 'No match in this namespace.' : 'Nothing matches.');
     await expect(ui.main).not.toContainText(step);
   }
   await ui.open('/instances?in=vacant&q=127.40.0.1');

@@ -25,6 +25,10 @@ func (f *fake) Namespaces() []registry.Namespace {
 
 func (f *fake) Dependents(string) dependents.Outlook { return dependents.Outlook{} }
 
+func (*fake) FeatureLevel() uint32 { return command.LevelTags }
+
+func (*fake) CheckTag(command.Command, uint64) error { return nil }
+
 func (f *fake) Accounts() *account.Accounts {
 	f.mu.RLock()
 	defer f.mu.RUnlock()

@@ -17,6 +17,9 @@ func (s *State) CheckTag(c command.Command, want uint64, service serviceFinder) 
 	if deletion, is := c.(command.NamespaceDelete); is && want == s.deletionTag(deletion.ID) {
 		return nil
 	}
+	if minimum, is := c.(command.ServiceMinimum); is && want == 0 && service(minimum.Key) != nil {
+		want = tag.Minimum(nil) // an unset minimum does not exist either
+	}
 	switch target, have := s.tagOf(c, service); {
 	case have == want:
 		return nil

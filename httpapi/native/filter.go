@@ -73,7 +73,9 @@ type InstanceFilter struct {
 	Health   string   `query:"health" enum:"healthy,unhealthy,enabled,disabled"`
 	Owner    string   `query:"owner" enum:"lease,session,persistent"`
 	Client   string   `query:"client" doc:"A connection id, or the address, user or agent that registered it."`
-	Q        string   `query:"q" maxLength:"512" doc:"An IP or its start, or with a letter a part of the service's name in any case. * stands for any text."`
+	Q        string   `query:"q" maxLength:"512" doc:"An IP or its start, with * for any text. In /instances, a text with a letter also finds a part of the service's name, in any case."`
+	// byName lets Q find services. It is off for Prometheus, whose q must select no more than addresses.
+	byName bool
 }
 
 // matches leaves Q to the caller.
@@ -89,7 +91,7 @@ func (f *InstanceFilter) in(service registry.ServiceKey) func(*registry.Instance
 	}
 	text := newSearch(f.Q)
 	mayBeName := strings.ContainsFunc(f.Q, unicode.IsLetter) // the start of an IP must not find the version in a Dubbo name
-	if mayBeName && text.inName(service.Name()) {
+	if f.byName && mayBeName && text.inName(service.Name()) {
 		return f.matches
 	}
 	return func(in *registry.Instance) bool { return text.inAddress(in.IP, in.Port) && f.matches(in) }

@@ -34,6 +34,7 @@ type instanceQuery struct {
 }
 
 func (h instances) list(c *rest.Call, q *instanceQuery) (apiv1.Page[apiv1.Instance], error) {
+	q.byName = true
 	if q.Borrowed {
 		return h.listBorrowed(c, q)
 	}

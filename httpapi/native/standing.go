@@ -120,8 +120,13 @@ func countRule(r *standing.Rule, services []*registry.Service) apiv1.CountedDrai
 	return out
 }
 
+type standingQuery struct {
+	Scope
+	rest.Paging
+}
+
 // list shows a rule to those who may read or change all that it covers, and to those who may read an instance that it holds.
-func (h standingDrains) list(c *rest.Call, q *overrideQuery) (apiv1.Page[apiv1.CountedDrain], error) {
+func (h standingDrains) list(c *rest.Call, q *standingQuery) (apiv1.Page[apiv1.CountedDrain], error) {
 	var found []apiv1.CountedDrain
 	if grouped := (registry.ServiceKey{Grouped: q.grouped()}); grouped.Grouped != "" {
 		q.Group, q.Service = grouped.Group(), grouped.Grouped

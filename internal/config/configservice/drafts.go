@@ -110,7 +110,7 @@ func (w Writer) Draft(ctx context.Context, v View, write config.Write, replaces 
 	}
 	change := draft.Change{Draft: d, Replaces: replaces}
 	equal := draft.FindIn(v.state, &d)
-	if err := w.checkReplaced(v, replaces, equal != nil); err != nil {
+	if err := w.checkReplaced(v, change, equal != nil); err != nil {
 		return nil, result, err
 	}
 	if equal != nil {
@@ -125,11 +125,11 @@ func (w Writer) Draft(ctx context.Context, v View, write config.Write, replaces 
 }
 
 // checkReplaced lets a repeated request name a draft that its first attempt has removed.
-func (w Writer) checkReplaced(v View, id uint64, repeated bool) error {
-	if id == 0 {
+func (w Writer) checkReplaced(v View, change draft.Change, repeated bool) error {
+	if change.Replaces == 0 {
 		return nil
 	}
-	old := v.state.Drafts.Get(id)
+	old := v.state.Drafts.Get(change.Replaces)
 	if old == nil && repeated {
 		return nil
 	}
@@ -137,13 +137,16 @@ func (w Writer) checkReplaced(v View, id uint64, repeated bool) error {
 		return ErrNoDraft
 	}
 	r := w.access.Reviewer(old)
-	if r.IsAuthor || w.access.who.Drafter == nil {
-		return nil
-	}
-	if !r.May.Sees(old) {
+	own := r.IsAuthor || w.access.who.Drafter == nil
+	switch {
+	case !own && !r.May.Sees(old):
 		return ErrNoDraft
+	case !own:
+		return &draft.Refusal{Cause: draft.NoPermission, Message: draft.Title(old) + " is not yours, so you cannot replace it"}
+	case !slices.ContainsFunc(change.Draft.Ops, func(op config.Op) bool { return old.Names(op.Key) }): // the id is mistyped
+		return registry.ErrInvalid.Because(draft.Title(old) + " changes other configurations, so this draft cannot replace it")
 	}
-	return &draft.Refusal{Cause: draft.NoPermission, Message: draft.Title(old) + " is not yours, so you cannot replace it"}
+	return nil
 }
 
 func (w Writer) store(ctx context.Context, change draft.Change) (*config.Draft, command.Result, error) {

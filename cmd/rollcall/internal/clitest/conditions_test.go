@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -36,6 +38,11 @@ func overtaken(d *firstDay, line, colleague string) clitest.Result {
 
 func TestConditions_NoCommandUndoesAChangeThatItHasNotRead(t *testing.T) {
 	const apply = "apply -f - --yes"
+	check := filepath.Join(t.TempDir(), "check.yaml")
+	const theirCheck = "apiVersion: rollcall/v1\nservices: [{service: g, clusters: [{name: DEFAULT, checker: {type: HTTP, path: /theirs}}]}]"
+	if err := os.WriteFile(check, []byte(theirCheck), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	cases := []struct {
 		before, line, file, colleague string
 		code                          int
@@ -48,9 +55,11 @@ func TestConditions_NoCommandUndoesAChangeThatItHasNotRead(t *testing.T) {
 		{"", "namespaces set c --fallback d --yes", "", "namespaces set c --fallback public --yes", cli.ExitFailure, "namespaces", `public \(`},
 		{"namespaces set e", "namespaces delete e", "", "namespaces set e --name Kept", cli.ExitFailure, "namespaces", `e +Kept`},
 		{"register pay 127.1.0.1:80" + withoutBeats, "drain --inside 127.1.0.0/24 --reason mine --yes", "", "drain --inside 127.1.0.0/24 --reason theirs --yes", cli.ExitFailure, "export", `reason: theirs`},
+		{"register ship 127.2.0.1:80" + withoutBeats, "drain --inside 127.2.0.0/24 --reason job --yes", "", "drain --inside 127.2.0.0/24 --reason job --yes", cli.ExitOK, "export", `reason: job`},
 		{"", apply, "namespaces: [{id: f, name: Mine}]", "namespaces set f --name Theirs", cli.ExitFailure, "namespaces", `f +Theirs`},
 		{"", apply, "services: [{service: a, protectThreshold: 0.1}]", "services set a --threshold 0.7", cli.ExitFailure, "service a", `threshold: +0.7`},
 		{"", apply, "services: [{service: b, minInstances: 0, metadata: {mine: '1', theirs: '1'}}]", "services set b --min-instances 4", cli.ExitFailure, "service b", `Minimum: +4`},
+		{"services set g", apply, "services: [{service: g, clusters: [{name: DEFAULT, checker: {type: NONE}}]}]", "apply --yes -f " + check, cli.ExitFailure, "export", `path: "/theirs"`},
 		{"", apply, "quotas: [{namespace: f, services: 5}]", "quotas set f --instances 77", cli.ExitFailure, "export", `instances: 77`},
 	}
 	for name, level := range map[string]uint32{"in Apply": 0, "on the node": command.MinServingLevel} {

@@ -1,7 +1,6 @@
 package configs
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -105,12 +104,13 @@ func (s session) proposed(ctx context.Context, p proposal, namespace string) err
 	err := s.Done(p, "Draft %d %s for approval: %s in namespace %s.", d.ID, state, changesText(*d), d.Namespace)
 	s.Note("NOTHING is published yet. To review and publish it, an approver runs: rollcall configs approve %d -n %s --wait", d.ID, d.Namespace)
 	s.Note("To take it back: rollcall configs discard %d -n %s", d.ID, d.Namespace)
-	return cmp.Or(err, s.checkRivals(ctx, *d))
+	s.warnOfRivals(ctx, *d)
+	return err
 }
 
-// checkRivals warns of the caller's other drafts for the configurations of a new one, since only one of them can be
-// published. It fails if the draft of --replaces still waits, as it does with a node that ignores the parameter.
-func (s session) checkRivals(ctx context.Context, made apiv1.ConfigDraft) error {
+// warnOfRivals warns of the caller's other drafts for the configurations of a new one, since only one of them can be
+// published.
+func (s session) warnOfRivals(ctx context.Context, made apiv1.ConfigDraft) {
 	all, _ := s.drafts(ctx) // the draft is stored, whether or not this succeeds
 	keys := map[apiv1.ConfigKey]bool{}
 	for _, c := range made.Changes {
@@ -118,16 +118,11 @@ func (s session) checkRivals(ctx context.Context, made apiv1.ConfigDraft) error 
 	}
 	for _, d := range all {
 		shares := slices.ContainsFunc(d.Changes, func(c apiv1.ConfigDraftChange) bool { return keys[c.ConfigKey] })
-		switch {
-		case d.ID == made.ID:
-		case fmt.Sprint(d.ID) == s.replaced():
-			return cli.Exitf(cli.ExitFailure, "draft %d still waits too. To withdraw it: rollcall configs discard %[1]d -n %s", d.ID, d.Namespace)
-		case d.Own && shares && !d.Stale:
+		if d.ID != made.ID && d.Own && shares && !d.Stale {
 			s.Note("Warning: your draft %d (%s) still waits too, and approving one makes the other stale. "+
 				"To withdraw it: rollcall configs discard %[1]d -n %[3]s, or next time --replaces", d.ID, changesText(d), d.Namespace)
 		}
 	}
-	return nil
 }
 
 // reportDraft is the end of a single change with --draft.

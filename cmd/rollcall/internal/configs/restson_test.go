@@ -14,6 +14,7 @@ func TestDraft_ACorrectionReplacesItAndItsAuthorSeesItsFate(t *testing.T) {
 		old := s.draft("configs set a.yaml -n prod -f $DIR/next" + asAnn)
 		s.prints(set+" --replaces "+old, cli.ExitUsage, "--replaces needs --draft")
 		s.prints(set+" --draft --replaces 999999", cli.ExitNotFound, "no draft 999999")
+		s.prints("configs set other.yaml -n prod -f $DIR/corrected --draft --replaces "+old+asAnn, cli.ExitUsage, "changes other configurations")
 		s.prints(set+" --draft", 0, "your draft "+old, "still waits too")
 		id := s.draft(set + " --replaces " + old)
 		if waiting := s.prints("configs drafts -o name", 0).Stdout; strings.TrimSpace(waiting) != id {

@@ -79,7 +79,11 @@ func withMinimums(others []change, want manifest, l *live) []change {
 			f.New = *n
 		}
 		c := change{update, "minimum", serviceName(s.ServiceKey), []field{f}, api.SetMinimum(s.ServiceKey, n)}
-		c.request.IfTag = conditions[s.ServiceKey]
+		condition, exists := conditions[s.ServiceKey]
+		if !exists {
+			condition = api.Unchanged(false, 0)
+		}
+		c.request.IfTag = condition
 		old, _ := f.Old.(int)
 		switch {
 		case f.Old == f.New:

@@ -31,6 +31,9 @@ func passDependents(ctx context.Context, s *cli.Session, changes []change) error
 		if !d.Unknown {
 			d.Stops = apiv1.DependentStops(c.Name, remaining)
 		}
+		if slices.Equal(remaining, d.Dependents) { // else the earlier changes outdate the plan's tag
+			changes[i].request.IfTag = d.Request(s).IfTag
+		}
 		deletions[i] = d
 		stops = append(stops, d.Stops...)
 	}
@@ -38,7 +41,7 @@ func passDependents(ctx context.Context, s *cli.Session, changes []change) error
 		return err
 	}
 	for i, d := range deletions {
-		changes[i].request.Query = d.Request(s).Query // not the plan's tag, since earlier changes may remove dependents
+		changes[i].request.Query = d.Request(s).Query
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
@@ -130,10 +131,27 @@ func (d standingDrain) send(ctx context.Context, namespace string, present apiv1
 		r.Method, r.Body = http.MethodPut, apiv1.DrainSpec{For: apiv1.Duration(d.edit.limit)}
 	}
 	out.err = d.API.Do(ctx, r, &out.StandingDrainResult)
+	if api.IsOutdated(out.err) && present.Name == "" {
+		if equal, found := d.setMeanwhile(ctx, out.StandingDrain); found {
+			return d.send(ctx, namespace, equal)
+		}
+	}
 	if out.err != nil {
 		out.Error = out.err.Error()
 	}
 	return out
+}
+
+// setMeanwhile finds the rule that another run of the same command has just set. This run would not shorten it.
+func (d standingDrain) setMeanwhile(ctx context.Context, wanted apiv1.StandingDrain) (apiv1.StandingDrain, bool) {
+	rules, _ := d.API.StandingDrains(ctx, apiv1.ServiceKey{Namespace: wanted.Namespace}) // without them, the conflict is reported
+	for _, r := range rules {
+		lastsAsLong := d.edit.limit == 0 || !r.Until.IsZero() && time.Until(r.Until) <= d.edit.limit
+		if r.Name == wanted.Name && r.Reason == d.Reason() && lastsAsLong {
+			return r.StandingDrain, true
+		}
+	}
+	return apiv1.StandingDrain{}, false
 }
 
 // unlessMistyped fails an undo that has ended nothing while there is a rule that may be meant: one in the same namespace, or with the same terms.

@@ -3,6 +3,8 @@ import { expect } from '../kit/fixtures.js';
 import { at } from '../kit/pages.js';
 
 const changed = /Someone else changed this meanwhile/;
+/** A promotion is planned again before it is sent. */
+const replanned = /The plan has a new stop|Someone else changed this meanwhile/;
 const blue = { name: 'blue', rule: 'zone=a' };
 
 /** A configuration in a namespace of its own, with the texts published in turn. */
@@ -147,9 +149,9 @@ export default {
       read,
       mine: ['old', 'zone=a: gray', 'gray', 'zone=a: deleted'],
       colleagues: [
-        { act: () => publish('theirs'), says: /new stop|Someone else/, shows: 'theirs' },
-        { act: () => publish('theirs', { gray: blue }), says: changed, shows: 'theirs' },
-        { act: () => remove({ gray: blue }), says: changed },
+        { act: () => publish('theirs'), says: replanned, shows: 'theirs' },
+        { act: () => publish('theirs', { gray: blue }), says: replanned, shows: 'theirs' },
+        { act: () => remove({ gray: blue }), says: replanned },
       ],
     };
   },

@@ -60,7 +60,7 @@ test('the audit log finds a token, and a row opens with its values', async ({ ui
   await search('permission.add');
   await expect(ui.row('audited-ann: leaky:*:* r')).toBeVisible();
   await search('new team');
-  await expect(rows).toHaveCount(1);
+  await expect(rows).toHaveText([/new team/]);
   await rows.getByText('Old and new values').click();
   await expect(rows.getByText('Old: Before')).toBeVisible();
   await expect(rows.getByText('New: After')).toBeVisible();

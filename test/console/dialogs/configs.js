@@ -195,7 +195,7 @@ export default {
       colleagues: [
         { act: () => cluster.publish({ ...copy, content: 'theirs' }), says: changed, shows: 'theirs' },
         { act: () => publish('newer'), says: changed, shows: 'newer', afterTick: ['newer'] },
-        { act: remove, says: /does not exist|Someone else|deleted|not found/ },
+        { act: remove, says: changed },
       ],
     };
   },

@@ -89,17 +89,13 @@ const scenarios = [
     },
   },
   {
-    title: 'a masked password that was copied from a diff',
+    title: 'a conflict marker in a new text',
     names: ['syntax'],
     async open({ ui, cluster }) {
-      const key = { namespace: 'mask', dataId: 'db.properties' };
-      for (const content of ['password=old-one', 'password=new-one']) await cluster.publish({ ...key, content });
+      const key = { namespace: 'marker', dataId: 'db.properties' };
+      await cluster.publish({ ...key, content: 'pool=1' });
       await ui.open(at('/config', key));
-      await ui.button('Roll back').click();
-      await expect(ui.diff).toHaveCount(2);
-      const [content] = (await ui.diff.last().innerText()).split(' ‹');
-      expect(content).toBe('password=••••••');
-      await ui.cancel();
+      const content = '<<<<<<< HEAD\npool=2\n=======\npool=3\n>>>>>>> main\n';
       await ui.editor.press('Control+a');
       await ui.editor.press('Delete');
       await ui.page.keyboard.insertText(content);

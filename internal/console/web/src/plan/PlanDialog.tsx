@@ -108,9 +108,10 @@ export function PlanDialog(props: Props) {
     try {
       return await send(reason);
     } catch (error) {
-      if (hasStatus(error, 412)) throw outdated();
       if (drafting && replaces && hasStatus(error, 404))
         throw new ApiError(t('Draft {id} has been decided meanwhile. Check the plan again.', { id: replaces }), 412);
+      // What a plan has found, and its commit does not, has been deleted meanwhile.
+      if (hasStatus(error, 412) || hasStatus(error, 404)) throw outdated();
       if (hasStatus(error, 409)) await replan();
       throw error;
     }

@@ -21,7 +21,8 @@ const test = base.extend({
     };
     await use(async (name) => {
       openings += 1;
-      const [id, ip] = [`thing${1000 + openings}`, `127.7.${openings}.1`];
+      // A long table draws only the rows in view, so the newest name sorts first.
+      const [id, ip] = [`thing${9999 - openings}`, `127.7.${openings}.1`];
       return { cluster, ...(await cases[name]({ ui, cluster, listen, connect, start, id, ip })) };
     });
     await ui.page.unrouteAll({ behavior: 'ignoreErrors' });

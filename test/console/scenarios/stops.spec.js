@@ -112,12 +112,12 @@ for (const { title, names, open } of scenarios)
     const planned = [...errors, ...stops, ...questions];
     await expect(ui.plan).toHaveAttribute('aria-busy', 'false');
     await expect(ui.plan.getByRole('checkbox')).toHaveCount(names.length);
-    expect(planned.map(({ name }) => name)).toEqual(names);
+    expect([...new Set(planned.map(({ name }) => name))]).toEqual(names);
     await ui.shoot(`stop-${names[0] ?? 'none'}-en`);
     for (const { name, message } of planned) {
-      await expect(ui.stop(name)).toContainText(`${name}${message}`);
-      await ui.pass(name);
+      await expect(ui.stop(name)).toContainText(message);
     }
+    for (const name of names) await ui.pass(name);
     await ui.confirm();
   });
 

@@ -63,6 +63,7 @@ export function useBasis<Result>(change: BasedChange<Result>): Change<Result> & 
   const tagOf = (thing: unknown) => (thing ? basis.tag?.(thing) : basis.tag && 0);
   const undo = async () => {
     const present = await basis.read();
+    if (textOf(present) === textOf(base())) return undefined; // by an attempt whose response was lost
     if (!(await basis.isMine(present)))
       throw new Error(t('Someone else has changed this since, so it was not undone.'));
     await sendIf(tagOf(present), (condition) => basis.restore!(base(), condition));

@@ -12,7 +12,7 @@ export default {
   'No instance is registered at this address.': '此地址上没有注册任何实例。',
   'No service loses its last available instance without this host.': '没有服务会因缺少此主机而失去最后一个可用实例。',
   'No service that you may read loses its last available instance. Others may run on this host.':
-    '你有权读取的服务都不会失去最后一个可用实例；此主机上可能还有其他服务。',
+    '您有权读取的服务都不会失去最后一个可用实例；此主机上可能还有其他服务。',
   'Without this host, these services have no available instance:': '缺少此主机时，以下服务将没有可用实例：',
   'After a drain of this host': '下线此主机之后',
   'dependency down': '依赖不可用',

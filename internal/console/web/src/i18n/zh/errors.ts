@@ -6,7 +6,7 @@ export const causes: Record<string, string> = {
   wrong_old_password: '旧密码错误。',
   login_ended: '登录已失效，请重新登录。',
   admin_login: '从其他机器进行管理需要先登录。',
-  not_permitted: '你的角色没有此权限：请联系管理员。',
+  not_permitted: '您的角色没有此权限：请联系管理员。',
   role_kept: '绑定已解除，但该用户仍通过所在的组拥有此角色。',
   unsupported: '集群中还有旧版本的成员，或功能级别过低：请先完成升级。',
   service_not_found: '该服务不存在。',

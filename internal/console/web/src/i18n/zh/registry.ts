@@ -51,7 +51,7 @@ export default {
   'none available': '均不可用',
   'In other namespaces:': '在其他命名空间中：',
   'You have no permission to read the services of this namespace. Ask an administrator.':
-    '你无权读取该命名空间的服务，请联系管理员。',
+    '您无权读取该命名空间的服务，请联系管理员。',
   repeatedly: '反复发生',
   'Changed just before:': '故障前刚变更的配置：',
   Consumers: '消费者',

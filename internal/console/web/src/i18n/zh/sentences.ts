@@ -416,7 +416,7 @@ const patterns: [RegExp, string][] = [
     /^A bridge connects this namespace with Nacos.*/,
     '该命名空间通过桥接与 Nacos 相连，传播检查不涵盖 Nacos 的消费者。它们约在两轮同步后收到变更；若桥接已停止，则需数分钟。同时注册在 Nacos 的提供者必须在 Nacos 中下线。',
   ],
-  [/^the change affects services that you may not read$/, '此变更会影响你无权读取的服务'],
+  [/^the change affects services that you may not read$/, '此变更会影响您无权读取的服务'],
   [/^the list does not count those behind link (\S+)$/, '列表未计入链路 $1 对端的消费者'],
   [/^the plan does not count those behind link (\S+)$/, '预览未计入链路 $1 对端的消费者'],
   [/^the change has not reached the mirror there yet$/, '变更尚未到达对端的镜像'],

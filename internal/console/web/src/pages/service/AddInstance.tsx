@@ -1,5 +1,6 @@
 import { Group, Stack, TextInput } from '@mantine/core';
-import { api, changedMeanwhile, withQuery, type Schemas } from '../../api/client';
+import { useState } from 'react';
+import { api, withQuery, type Schemas } from '../../api/client';
 import { readNow } from '../../api/present';
 import { useApi } from '../../api/queries';
 import { serviceKey } from '../../app/location';
@@ -30,18 +31,23 @@ const persistentIn = (service: Service, cluster: string) =>
 export function AddInstanceDialog({ service }: { service: Service }) {
   const firstCluster = service.clusters[0]?.name ?? defaultCluster;
   const [fields, bind] = useFields({ ip: '', port: '', cluster: firstCluster });
-  const [check, bindCheck] = useFields(toFields(checkerOf(service, firstCluster)));
+  const [check, bindCheck, rebaseCheck] = useFields(toFields(checkerOf(service, firstCluster)));
   const cluster = fields.cluster.trim() || defaultCluster;
   const key = { ...serviceKey(service), cluster, ip: fields.ip.trim(), port: Number(fields.port) };
   const others = useApi('/instances', persistentIn(service, cluster));
-  const isFirst = others.data?.total === 0;
+  // A colleague's first instance must not take the typed check away unnoticed.
+  const [shown, setShown] = useState({ cluster, isFirst: false });
+  const isFirst = (shown.cluster === cluster && shown.isFirst) || (others.answered && others.data?.total === 0);
+  if (shown.cluster !== cluster) rebaseCheck(toFields(checkerOf(service, cluster)), toFields(checkerOf(service, shown.cluster)));
+  if (shown.cluster !== cluster || shown.isFirst !== isFirst) setShown({ cluster, isFirst });
   const badPort = !/^\d+$/.test(fields.port.trim()) || key.port < 1 || key.port > maxPort;
 
   const setCheck = async (present: Service, reason: string) => {
     const chosen = toChecker(check);
     if (sameChecker(chosen, checkerOf(present, cluster)) && !check.headers && !check.password) return;
     const { total } = await readNow('/instances', persistentIn(service, cluster));
-    if (total > 0) throw new Error(changedMeanwhile());
+    if (total > 0 || !sameChecker(checkerOf(present, cluster), checkerOf(service, cluster)))
+      throw new Error(t('Someone else has set up the health check of this cluster meanwhile. Open the dialog again.'));
     await api.PUT('/service/cluster', {
       ...withQuery({ ...serviceKey(service), cluster, reason }),
       headers: { 'If-Match': `"${present.revision}"` },
@@ -71,7 +77,7 @@ export function AddInstanceDialog({ service }: { service: Service }) {
       effect={t(
         'A persistent instance stays until it is removed. Consumers get it at once, and for as long as its health check passes.',
       )}
-      invalid={!key.ip || badPort || (isFirst && isInvalid(check)) || !(others.data ?? others.error)}
+      invalid={!key.ip || badPort || (isFirst && isInvalid(check)) || !others.answered}
       apply={apply}
       basis={basis}
       report={() => progressOf(key)}

@@ -19,22 +19,34 @@ export interface Host {
 const progressOf = (host: Host & { ended?: boolean }) => <ConsumerProgress services={[{ host }]} />;
 
 export async function drainHost(host: Host, spec: Schemas['DrainSpec'], reason: string): Promise<Report> {
+  // The end of this drain would also end an earlier one of the host. A drain must not depend on this read.
+  const undoable = await drainsOf(host).then(
+    (earlier) => !earlier.some(endsWithHost),
+    () => false,
+  );
   const request = { ...withQuery({ ...host, reason }), body: { ...spec, reason } };
   const { items } = await bodyOf(api.PUT('/host/drain', request));
-  const kept = items.filter(({ outcome }) => outcome !== 'drained');
-  // The end of this drain would also end an earlier one of the host.
-  const undoable = !kept.some(({ override }) => override?.drain?.host);
+  const mine = new Set(items.map(({ override }) => override?.revision));
+  const undo = async () => {
+    const present = (await drainsOf(host)).filter(endsWithHost);
+    if (present.some(({ revision }) => !mine.has(revision)))
+      throw new Error(t('Someone else has changed this since, so it was not undone.'));
+    return enableHost(host, t('Undo'));
+  };
   return {
-    ...exceptionsOf(kept),
+    ...exceptionsOf(items.filter(({ outcome }) => outcome !== 'drained')),
     progress: progressOf(host),
-    undo: undoable ? () => enableHost(host, t('Undo')) : undefined,
+    undo: undoable ? undo : undefined,
   };
 }
 
-export async function isHostDrained(host: Host) {
+/** An earlier drain with a time limit does not count, since it may end too soon. */
+export async function isHostDrained(host: Host, spec: Schemas['DrainSpec'], reason: string) {
   const { items, next } = await readNow('/instances', { ...host, limit: maxRows });
-  const all = items.length > 0 && !next && items.every(({ override }) => override?.enabled === false);
-  return all && { progress: progressOf(host) };
+  const drains = items.flatMap(({ override }) => (override?.enabled === false ? [override] : []));
+  const lasts = (drain: Schemas['Override']) => !drain.until || (Boolean(spec.for) && drain.reason === reason);
+  const all = items.length > 0 && !next && drains.length === items.length && drains.filter(endsWithHost).every(lasts);
+  return all && { ...exceptionsOf(drains.filter((drain) => !endsWithHost(drain))), progress: progressOf(host) };
 }
 
 /** Also ends the drains of instances that are absent by now. Separate drains stay. */

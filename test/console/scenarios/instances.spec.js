@@ -128,7 +128,7 @@ test('a minimum makes a problem, and changes no other setting', daily, async ({ 
     await expect(ui.submitButton).toBeDisabled();
   }
   await ui.confirm({ 'Minimum of instances': '3' });
-  await expect.poll(settings).toEqual({ ...before, minInstances: 3 });
+  await expect.poll(settings).toEqual({ ...before, minInstances: 3, minimumTag: expect.any(Number) });
   await expect(ui.panel('Problems')).toContainText(/degraded.*needed/);
   await ui.shoot('minimum');
   await ui.change('Set minimum', page, { 'Minimum of instances': '0' });

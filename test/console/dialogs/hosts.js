@@ -163,7 +163,10 @@ export default {
       colleagues: [
         { act: () => cluster.register({ ...service, ip }, { ephemeral: false, weight: 7 }), says: /exists already/ },
         { act: () => cluster.call('DELETE /service', service), says: /does not exist/ },
-        { act: () => cluster.call('PUT /service/cluster', service, { checker: { type: 'NONE' } }), says: /health check/ },
+        {
+          act: () => cluster.call('PUT /service/cluster', service, { checker: { type: 'NONE' } }),
+          says: /health check/,
+        },
       ],
     };
   },

@@ -19,6 +19,8 @@ test('a merge keeps the changes of different lines, and asks about the others', 
     ['a=1', 'a=1 x', 'a=1 y', 1, 'a=1 x y'],
     ['a=1 b=1', 'a=1', 'a=1 b=2', 1, 'a=1 b=2'],
     ['a b c d', 'a d', 'a b x c d', 1, 'a b x c d'],
+    ['a=1', 'x=1 a=1', 'x=9 a=2', 1, 'x=1 a=1 x=9 a=2'],
+    ['a: b: y:2', 'a:', 'a: b: y:2 z:3', 1, 'a: b: y:2 z:3'],
     [undefined, 'a=1 k b=2', 'a=2 k b=1', 2, 'a=1 a=2 k b=2 b=1'],
   ])
     expect

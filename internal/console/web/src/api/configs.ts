@@ -30,7 +30,7 @@ export async function readHistory(key: ConfigKey) {
 }
 
 /** The drafts that wait in a namespace, or in all, or else those that have been decided. No acknowledged write is missing. */
-export async function readDrafts(namespace: string, decided = false) {
+export async function readDrafts(namespace: string, decided?: true) {
   const query = { namespace, decided, limit: maxRows, consistency: 'linearizable' as const };
   return (await bodyOf(api.GET('/configs/drafts', { ...withQuery(query), signal: requestDeadline() }))).items;
 }

@@ -21,6 +21,8 @@ interface Hunk {
   from: number;
   to: number;
   count: number;
+  /** It only gives one key a new value. */
+  keyed?: boolean;
 }
 
 const keyOf = (line: string) => /^[^=:]+[=:]/.exec(line)?.[0];
@@ -51,19 +53,24 @@ function splitByKey(hunks: Hunk[], base: string[], lines: string[], start: numbe
   while (n < Math.min(to - from, count)) {
     const key = keyOf(base[from + n]!);
     if (!key || key !== keyOf(lines[start + n]!)) break;
-    hunks.push({ side, from: from + n, to: from + n + 1, count: 1 });
+    hunks.push({ side, from: from + n, to: from + n + 1, count: 1, keyed: true });
     n++;
   }
   if (n < Math.max(to - from, count)) hunks.push({ side, from: from + n, to, count: count - n });
 }
 
-/** Groups the hunks that share a line of the base, or that insert at the same place. */
+/** Lines inserted at the edge of the other side's change may repeat its keys, or belong to a block that it removes. */
+function touches(earlier: Hunk, later: Hunk) {
+  const inserts = earlier.from === earlier.to || later.from === later.to;
+  return inserts && earlier.to === later.from && earlier.side !== later.side && !earlier.keyed && !later.keyed;
+}
+
+/** Groups the hunks that share a line of the base, or that touch. */
 function clustersOf(hunks: Hunk[]) {
   const clusters: { from: number; to: number; hunks: Hunk[] }[] = [];
   for (const hunk of hunks.toSorted((a, b) => a.from - b.from || a.to - b.to)) {
     const last = clusters.at(-1);
-    const sameInsertion = last?.from === hunk.to;
-    if (last && (hunk.from < last.to || sameInsertion)) {
+    if (last && (hunk.from < last.to || last.hunks.some((earlier) => touches(earlier, hunk)))) {
       last.to = Math.max(last.to, hunk.to);
       last.hunks.push(hunk);
     } else {

@@ -30,8 +30,8 @@ interface Props extends Frame {
   list?: boolean;
   /** A configuration that exists and differs is left alone unless the user ticks it. */
   askToOverwrite?: boolean;
-  /** After the plan has proved outdated. */
-  onConflict?: () => Promise<unknown>;
+  /** After the plan has proved outdated. withTick says that the dialog now asks whether to go on. */
+  onConflict?: (withTick: boolean) => Promise<unknown>;
   /** After the change has been published, or saved as a draft, also if the dialog has been closed. */
   onDone?: (done: Done) => unknown;
   /** The user's draft that a new one takes the place of. */
@@ -100,10 +100,9 @@ export function PlanDialog(props: Props) {
   const send = async (reason: string) => {
     const allow = allowFor(steps);
     if (!drafting) return committed(await planner.data!.commit(chosen, allow, reason));
-    findDraft.current = await watchDrafts(steps, reason);
+    findDraft.current = await watchDrafts(steps, reason, user);
     return drafted(await draft!(chosen, allow, reason, replaces));
   };
-  const replan = async () => (await Promise.all([planner.refetch(), onConflict?.()]))[0];
   const apply = async (reason: string) => {
     try {
       return await send(reason);
@@ -112,13 +111,15 @@ export function PlanDialog(props: Props) {
         throw new ApiError(t('Draft {id} has been decided meanwhile. Check the plan again.', { id: replaces }), 412);
       // What a plan has found, and its commit does not, has been deleted meanwhile.
       if (hasStatus(error, 412) || hasStatus(error, 404)) throw outdated();
-      if (hasStatus(error, 409)) await replan();
+      if (hasStatus(error, 409)) await Promise.all([planner.refetch(), onConflict?.(false)]);
       throw error;
     }
   };
   const reread = async () => {
-    const entries = (await replan())?.entries ?? [];
-    if (entries.every((entry) => isLeftOut(entry) || isIdle(entry))) throw outdated();
+    const entries = (await planner.refetch())?.entries ?? [];
+    const canGoOn = entries.some((entry) => !isLeftOut(entry) && !isIdle(entry));
+    await onConflict?.(canGoOn);
+    if (!canGoOn) throw outdated();
     return null;
   };
   const isStored = async (): Promise<Report | false> => {

@@ -31,7 +31,7 @@ export async function findCommit(steps: Step[], user?: string) {
 }
 
 /** Notes the drafts that exist, and returns a function that finds a later one for some steps. */
-export async function watchDrafts(steps: Step[], reason: string) {
+export async function watchDrafts(steps: Step[], reason: string, user?: string) {
   const { namespace, group, dataId } = steps.find(changes) ?? steps[0]!;
   const read = async () => [...(await readDrafts(namespace)), ...(await readDrafts(namespace, true))];
   const newest = Math.max(0, ...(await read()).map(({ id }) => id));
@@ -39,6 +39,7 @@ export async function watchDrafts(steps: Step[], reason: string) {
     (await read()).find((draft) => {
       const first = draft.changes[0]!;
       const sameKey = first.group === group && first.dataId === dataId;
-      return draft.id > newest && sameKey && reason.startsWith(draft.reason ?? '');
+      const sameReason = draft.reason && reason.startsWith(draft.reason); // the node cuts a long one
+      return draft.id > newest && sameKey && sameReason && (!user || draft.own);
     });
 }

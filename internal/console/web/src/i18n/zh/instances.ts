@@ -9,7 +9,8 @@ export default {
   'A persistent instance stays until it is removed. Consumers get it at once, and for as long as its health check passes.':
     '持久实例会一直保留，直到被移除。消费者会立即获取到它，健康检查失败后则不再获取。',
   'It gets the health check of its cluster: {type}': '它将使用所在集群的健康检查：{type}',
-  'Someone else has set up the health check of this cluster meanwhile. Open the dialog again.': '其他人刚刚设置了该集群的健康检查，请重新打开此对话框。',
+  'Someone else has set up the health check of this cluster meanwhile. Open the dialog again.':
+    '其他人刚刚设置了该集群的健康检查，请重新打开此对话框。',
   'This instance exists already, so nothing was changed.': '该实例已存在，未做任何更改。',
   'For one without a Nacos client, such as a database, press Add instance.':
     '对于数据库等没有 Nacos 客户端的实例，请点击“添加实例”。',

@@ -31,6 +31,8 @@ export interface MergeProps {
   mine: Edit;
   /** complete says that no line of the user's was given up. */
   onMerged: (merged: Edit, complete: boolean) => void;
+  /** Returns to the dialog that has led here. */
+  onCancel?: () => void;
 }
 
 async function readBase(name: ConfigKey, revision: number) {
@@ -53,7 +55,7 @@ async function readTexts(name: ConfigKey, gray: string, mine: Edit) {
 }
 
 /** Brings what somebody else has published into an edit. It writes nothing. */
-export function Merge({ name, gray, mine, onMerged }: MergeProps) {
+export function Merge({ name, gray, mine, onMerged, onCancel = closeDialog }: MergeProps) {
   const texts = useSnapshot(['merge', name, gray], () => readTexts(name, gray, mine));
   const n = texts.data?.version.revision;
   const title = (
@@ -62,15 +64,18 @@ export function Merge({ name, gray, mine, onMerged }: MergeProps) {
     </b>
   );
   return (
-    <Modal opened onClose={closeDialog} title={title} size={960} closeButtonProps={{ 'aria-label': t('Close') }}>
-      <Loaded query={texts}>{(loaded) => <Choices group={name.group} {...loaded} onMerged={onMerged} />}</Loaded>
+    <Modal opened onClose={onCancel} title={title} size={960} closeButtonProps={{ 'aria-label': t('Close') }}>
+      <Loaded query={texts}>
+        {(loaded) => <Choices group={name.group} {...loaded} onMerged={onMerged} onCancel={onCancel} />}
+      </Loaded>
     </Modal>
   );
 }
 
-type ChoicesProps = Awaited<ReturnType<typeof readTexts>> & Pick<MergeProps, 'onMerged'> & { group: string };
+type ChoicesProps = Awaited<ReturnType<typeof readTexts>> &
+  Pick<MergeProps, 'onMerged' | 'onCancel'> & { group: string };
 
-function Choices({ group, base, theirs, version, rebased, onMerged }: ChoicesProps) {
+function Choices({ group, base, theirs, version, rebased, onMerged, onCancel }: ChoicesProps) {
   const { layout, own, parts } = useMemo(() => {
     const layout = new Layout(theirs);
     const own = new Layout(rebased.content).lines;
@@ -137,7 +142,7 @@ function Choices({ group, base, theirs, version, rebased, onMerged }: ChoicesPro
       )}
       <Group justify="end" gap="xs">
         <Hint>{t('This publishes nothing yet.')}</Hint>
-        <Button variant="default" onClick={closeDialog}>
+        <Button variant="default" onClick={onCancel}>
           {t('Cancel')}
         </Button>
         <Button disabled={content === undefined} onClick={keep}>

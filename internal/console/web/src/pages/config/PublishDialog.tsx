@@ -69,9 +69,9 @@ export function PublishDialog({ name, gray, audience, mine, typedReason, onFault
   const inPlace = step && !step.error && (step.gray?.name ?? '') === gray;
   const conflict = snapshot.data && conflictOf(mine, snapshot.data.summary, gray);
   // A conflict that the node has refused gets its tick from the dialog.
-  const [refused, setRefused] = useState(false);
+  const [refused, setRefused] = useState<string>();
   const [seen, setSeen] = useState<string>();
-  const needsTick = conflict && !refused;
+  const needsTick = conflict && refused !== JSON.stringify(conflict);
   const ticked = seen === JSON.stringify(conflict);
   const fault = step?.warnings?.find(({ line }) => line);
   useEffect(() => fault && onFault(fault), [fault, onFault]);
@@ -83,17 +83,19 @@ export function PublishDialog({ name, gray, audience, mine, typedReason, onFault
     const rest = { ...mine, content: edited?.content ?? '', audience: undefined };
     onDone({ rest: target && attributes.length > 0 ? rest : undefined, revision: inPlace ? revision : undefined });
   };
-  const reread = async () => {
-    await snapshot.refetch();
-    setRefused(true);
+  const reread = async (withTick: boolean) => {
+    const { data } = await snapshot.refetch();
+    if (withTick && data) setRefused(JSON.stringify(conflictOf(mine, data.summary, gray)));
   };
+  const chosen = { ...mine, audience: complete ? target : mine.audience };
   const mergeButton = (reason: string) =>
     conflict?.theirs && (
       <MergeButton
         name={name}
         gray={gray}
-        mine={{ ...mine, audience: complete ? target : mine.audience }}
+        mine={chosen}
         onMerged={(merged, whole) => onMerged(merged, whole, reason)}
+        onCancel={() => onMerged(chosen, true, reason)}
       />
     );
   const overwrites = conflict && inPlace && conflict.field === 'base' && step.replaces;

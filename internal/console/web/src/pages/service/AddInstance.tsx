@@ -38,7 +38,8 @@ export function AddInstanceDialog({ service }: { service: Service }) {
   // A colleague's first instance must not take the typed check away unnoticed.
   const [shown, setShown] = useState({ cluster, isFirst: false });
   const isFirst = (shown.cluster === cluster && shown.isFirst) || (others.answered && others.data?.total === 0);
-  if (shown.cluster !== cluster) rebaseCheck(toFields(checkerOf(service, cluster)), toFields(checkerOf(service, shown.cluster)));
+  if (shown.cluster !== cluster)
+    rebaseCheck(toFields(checkerOf(service, cluster)), toFields(checkerOf(service, shown.cluster)));
   if (shown.cluster !== cluster || shown.isFirst !== isFirst) setShown({ cluster, isFirst });
   const badPort = !/^\d+$/.test(fields.port.trim()) || key.port < 1 || key.port > maxPort;
 

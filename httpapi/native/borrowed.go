@@ -20,11 +20,11 @@ import (
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 )
 
-// lent is an instance in a borrowed list, with the total traffic of that list.
+// lent is an instance in a borrowed list, with the traffic of that list.
 type lent struct {
 	*registry.Instance
 	list  *registry.Service
-	total float64
+	calls traffic
 }
 
 // listBorrowed shows no more than a consumer gets, because the caller need not have a permission for the source.
@@ -36,7 +36,7 @@ func (h instances) listBorrowed(c *rest.Call, q *instanceQuery) (apiv1.Page[apiv
 	return rest.Paginate(q.Paging, h.borrowedIn(c, &q.InstanceFilter), key, func(l lent) apiv1.Instance {
 		return apiv1.Instance{
 			InstanceKey: view.InstanceKey(l.In(l.list.Key)), Values: apiv1.Values{Weight: l.Weight, Enabled: true, Metadata: view.Metadata(l.Metadata)},
-			Healthy: l.Healthy, Share: share(l.Instance, l.total), Ephemeral: l.Ephemeral, Owner: view.Owner(l.Instance), BorrowedFrom: fallback.From(l.list),
+			Healthy: l.Healthy, Share: l.calls.share(l.Instance), Ephemeral: l.Ephemeral, Owner: view.Owner(l.Instance), BorrowedFrom: fallback.From(l.list),
 			IgnoresWeight: dubbo.IsProvider(l.Metadata),
 		}
 	})
@@ -49,10 +49,10 @@ func (a *API) borrowedIn(c *rest.Call, f *InstanceFilter) iter.Seq[lent] {
 			if list == s {
 				continue
 			}
-			total, _ := totalTraffic(list.Instances())
+			calls := trafficOf(list)
 			selects := f.in(s.Key)
 			for _, in := range list.Instances() {
-				if in.Enabled && selects(in) && !yield(lent{in, list, total}) {
+				if in.Enabled && selects(in) && !yield(lent{in, list, calls}) {
 					return
 				}
 			}

@@ -78,11 +78,11 @@ func (a *API) mirrorsByNamespace() map[string]explain.Mirror {
 
 // addShares takes instances in the order of their services.
 func (a *API) addShares(described []apiv1.Instance, all []placed) {
-	total := 0.0
+	var calls traffic
 	for i, p := range all {
 		if i == 0 || p.service != all[i-1].service {
-			total, _ = totalTraffic(cmp.Or(a.State.Service(p.service), new(registry.Service)).Instances())
+			calls = trafficOf(cmp.Or(a.State.Service(p.service), new(registry.Service)))
 		}
-		described[i].Share = share(p.Instance, total)
+		described[i].Share = calls.share(p.Instance)
 	}
 }

@@ -57,9 +57,10 @@ type ServicePlan struct {
 
 	FallsBackTo string `json:"fallsBackTo,omitempty" doc:"The source whose instances its consumers get afterwards."`
 	Stale       bool   `json:"stale,omitempty" doc:"That source is a stale mirror, whose instances may be gone."`
+	Protected   bool   `json:"protected,omitempty" doc:"Afterwards the protect threshold is reached, so that unhealthy instances get calls too."`
 }
 
-// InstanceShare is an instance's share of the weights of its service's serving instances, from 0 to 1.
+// InstanceShare is an instance's share of the weights of the instances that get its service's calls, from 0 to 1.
 type InstanceShare struct {
 	Cluster  string  `json:"cluster"`
 	IP       string  `json:"ip"`

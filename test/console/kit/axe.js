@@ -7,9 +7,9 @@ export async function expectAccessible(page, name, rules) {
     .options({ resultTypes: ['violations'], preload: false, runOnly: rules });
   await expect(async () => {
     // again, while colors are in transition
-    const serious = (await axe.analyze()).violations.filter(({ impact }) => ['serious', 'critical'].includes(impact));
+    const { violations } = await axe.analyze();
     expect(
-      serious.map(({ id, nodes }) => `${id}: ${nodes[0].html} ${nodes[0].failureSummary}`),
+      violations.map(({ id, nodes }) => `${id}: ${nodes[0].html} ${nodes[0].failureSummary}`),
       name,
     ).toEqual([]);
   }).toPass();

@@ -215,6 +215,23 @@ test('a corrected draft replaces the old one, and its author sees why it was dis
   await expect(ui.dialog).toContainText(`ann replaced draft ${old.id} by draft ${id}.`);
 });
 
+test('a correction stays a draft, and replaces the earlier one also if it is retyped', async ({ ui, cluster }) => {
+  const key = await openEditor({ ui, cluster }, 'retyped', 'pool=1\n');
+  const asDraft = ui.field('Save as a draft instead of publishing', ui.dialog);
+  for (const typed of ['0', '5']) {
+    await ui.append('pool=1', typed);
+    await ui.openDialog('Review and publish');
+    await asDraft.check();
+    await ui.confirm();
+  }
+  expect(await draftsIn(cluster, key.namespace)).toHaveLength(1);
+  await ui.openDialog('Review');
+  await ui.button('Back into the editor', ui.dialog).click();
+  await ui.append('pool=15', '0');
+  await ui.openDialog('Review and publish');
+  await expect(asDraft).toBeChecked();
+});
+
 test('the author of a draft sees who discarded it', daily, async ({ ui, cluster }) => {
   const key = await openEditor({ ui, cluster }, 'decided', 'pool=1\n');
   for (const [content, decide, reason] of [

@@ -24,7 +24,12 @@ export const theme = createTheme({
       '#0b0e14',
     ],
   },
-  components: { Anchor: { defaultProps: { inherit: true } }, Checkbox: { defaultProps: { radius: 'sm' } } },
+  components: {
+    Anchor: { defaultProps: { inherit: true } },
+    Checkbox: { defaultProps: { radius: 'sm' } },
+    // Outside a section, a header element would be a second banner of the page.
+    ModalHeader: { defaultProps: { role: 'presentation' } },
+  },
 });
 
 /** Every text color has a contrast of 4.5:1 or more on the backgrounds of its scheme (WCAG AA). */

@@ -36,6 +36,8 @@ interface Props extends Frame {
   onDone?: (done: Done) => unknown;
   /** The user's draft that a new one takes the place of. */
   replaces?: number;
+  /** The change corrects a draft, so it is a draft unless the user says otherwise. */
+  draftAtFirst?: boolean;
   /** The plan can be read, but not carried out. */
   blocked?: boolean;
 }
@@ -59,7 +61,8 @@ const outdated = () => new ApiError(t('Someone else changed this meanwhile. Chec
 
 /** Every change of configurations passes through this dialog: it shows the server's plan, and commits or drafts exactly that. */
 export function PlanDialog(props: Props) {
-  const { planner, list, askToOverwrite, onConflict, onDone, replaces, blocked, children, ...frame } = props;
+  const { planner, list, askToOverwrite, onConflict, onDone, replaces, draftAtFirst, blocked, children, ...frame } =
+    props;
   const ticked = useSet<string>();
   const tick = (id: string) => ({
     checked: ticked.has(id),
@@ -75,7 +78,8 @@ export function PlanDialog(props: Props) {
   const stops = useStops(consent, planner.data?.entries.map(overwriteId));
   const tooLarge = copiesTooMuch(steps);
   const idle = chosen.every(isIdle);
-  const [wantsDraft, setWantsDraft] = useState(false);
+  const [choseDraft, setWantsDraft] = useState<boolean>();
+  const wantsDraft = choseDraft ?? draftAtFirst;
   const [maskedLines, setMaskedLines] = useState(0);
   const writes = useMayUseConfigs('w');
   const draft = planner.data?.draft;
@@ -179,7 +183,7 @@ export function PlanDialog(props: Props) {
       {(draft || wantsDraft) && !needsApproval && (
         <Checkbox
           label={t('Save as a draft instead of publishing')}
-          checked={wantsDraft}
+          checked={Boolean(wantsDraft)}
           onChange={({ target }) => setWantsDraft(target.checked)}
         />
       )}

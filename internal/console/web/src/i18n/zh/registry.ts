@@ -47,6 +47,9 @@ export default {
   '“{value}” is not a whole number from 0 to {max}.': '“{value}”不是 0 到 {max} 之间的整数。',
   Outages: '服务中断',
   now: '至今',
+  'The protect threshold is then reached, so unhealthy instances get calls too.':
+    '届时将达到保护阈值，不健康的实例也会收到调用。',
+  'Only the services that you may read': '仅限您有权读取的服务',
   stopped: '已停止',
   'none available': '均不可用',
   'In other namespaces:': '在其他命名空间中：',

@@ -10,6 +10,8 @@ const english: Record<string, string> = {
   'config.draft': 'Draft',
   'config.approve': 'Approval of a draft',
   'config.discard': 'Discarding of a draft',
+  'override.set': 'Drain or override',
+  'override.clear': 'End of a drain or override',
   'standing_drain.set': 'standing drain set',
   'standing_drain.end': 'standing drain ended',
   'fallback.set': 'Set fallback',

@@ -1,5 +1,6 @@
 import { Checkbox } from '@mantine/core';
 import { useEffect, useState } from 'react';
+import type { Schemas } from '../../api/client';
 import { readConfig, readDrafts, useSnapshot, type ConfigKey } from '../../api/configs';
 import { refresh } from '../../api/queries';
 import { Layout } from '../../editor/lines';
@@ -108,7 +109,8 @@ export function PublishDialog({ name, gray, audience, mine, typedReason, onFault
       planner={{ ...planner, current: planner.current && snapshot.isSuccess && !snapshot.isFetching }}
       blocked={Boolean(masked)}
       invalid={needsTick && !ticked}
-      replaces={snapshot.data?.waits ? mine.draft : undefined}
+      replaces={snapshot.data?.resumed ?? (inPlace ? snapshot.data?.retyped : undefined)}
+      draftAtFirst={Boolean(snapshot.data?.resumed)}
       typedReason={typedReason}
       onConflict={reread}
       onDone={done}
@@ -146,8 +148,14 @@ export function PublishDialog({ name, gray, audience, mine, typedReason, onFault
   );
 }
 
-/** The present state of what was edited, and whether the draft that the edit corrects still waits. */
+/** The present state of what was edited, and the waiting draft that the edit has resumed, or else the user's own of the same content. */
 async function readEdited(name: ConfigKey, gray: string, { draft }: Edit) {
-  const [state, drafts] = await Promise.all([readConfig(name, gray), draft ? readDrafts(name.namespace) : []]);
-  return { ...state, waits: drafts.some(({ id }) => id === draft) };
+  const [state, drafts] = await Promise.all([readConfig(name, gray), readDrafts(name.namespace)]);
+  const isSame = (change: Schemas['ConfigDraftChange']) =>
+    change.group === name.group && change.dataId === name.dataId && (change.gray?.name ?? '') === gray;
+  return {
+    ...state,
+    resumed: drafts.find(({ id }) => id === draft)?.id,
+    retyped: drafts.findLast(({ own, changes }) => own && changes.length === 1 && isSame(changes[0]!))?.id,
+  };
 }

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react';
 import { api, bodyOf, withQuery, type Schemas } from '../../api/client';
 import { refresh, requestDeadline, type QueryOf } from '../../api/queries';
 import { serviceLink } from '../../app/location';
+import { useMayUseServices } from '../../api/session';
 import { useNamespaceLabel } from '../../app/namespaces';
 import type { Report } from '../../change/announce';
 import type { BasedChange, Condition } from '../../change/basis';
@@ -63,7 +64,8 @@ export function TrafficDialog({ target, planned, repair, invalid, apply, childre
     return apply(reason, condition);
   };
   const label = useNamespaceLabel();
-  const namespace = target.namespace ? label(target.namespace) : t('All namespaces');
+  const everywhere = t(useMayUseServices('r', '*') ? 'All namespaces' : 'Only the services that you may read');
+  const namespace = target.namespace ? label(target.namespace) : everywhere;
   const place = instance ? `${namespace} / ${instance.group} / ${instance.service}` : namespace;
   return (
     <ChangeDialog
@@ -133,6 +135,9 @@ export function ServicePlan({ plan, alone, placed }: ServiceProps) {
         </Box>
       </Group>
       <Shares rows={instances.filter(({ selected }) => selected)} />
+      {plan.protected && (
+        <Box c="var(--warn)">{t('The protect threshold is then reached, so unhealthy instances get calls too.')}</Box>
+      )}
       {instances.some(({ ignoresWeight }) => ignoresWeight) && <Box c="var(--warn)">{whyNoShare()}</Box>}
       {others.length > 0 && (
         <details open={alone && others.length <= fewOthers}>

@@ -158,6 +158,9 @@ func (w *Recorder) commitEach(ctx context.Context, req Request, c command.Comman
 		if err == nil {
 			records[i].New, records[i].Index = s.value(), result.Index
 		}
+		if value, is := records[i].New.(configValue); is && value.RolledBackTo != 0 && s.action != "config.trim" {
+			records[i].Detail = "rollback" // a search does not look into the values
+		}
 		records[i] = completed(req, records[i], err)
 	}
 	w.Log.write(records...)

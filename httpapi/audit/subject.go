@@ -126,14 +126,10 @@ func (w *Recorder) adminSubjectOf(c command.Command) subject {
 	return subject{action: fmt.Sprintf("%T", c), value: noValue}
 }
 
-// detailOf is what a role gains or loses, or that a publish is a rollback. The values say that too, but only if the change is accepted, and cannot be searched.
+// detailOf is what a role gains or loses. Its values say that too, but only if the change is accepted, and cannot be searched.
 func detailOf(c command.Command) string {
 	permission := func(p account.Permission) string { return p.Resource + " " + p.Action }
 	switch c := c.(type) {
-	case config.Write:
-		if len(c.Ops) > 0 && c.Ops[0].Cause.Kind == config.RolledBack {
-			return "rollback"
-		}
 	case command.RoleAdd:
 		return c.Binding.User
 	case command.RoleRemove:

@@ -39,7 +39,7 @@ type Instance struct {
 	InstanceKey
 	Values
 	Healthy      bool      `json:"healthy"`
-	Share        float64   `json:"share,omitempty" doc:"Its share of the weights of the service's available instances, from 0 to 1."`
+	Share        float64   `json:"share,omitempty" doc:"Its share of the weights of the service's available instances, from 0 to 1. Once the protect threshold is reached, unhealthy ones count too."`
 	Ephemeral    bool      `json:"ephemeral"`
 	App          string    `json:"app,omitempty"`
 	Owner        string    `json:"owner" enum:"lease,session,persistent" doc:"What keeps it registered."`

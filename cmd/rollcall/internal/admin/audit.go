@@ -66,7 +66,7 @@ of what a node keeps, it says how far back that is.`,
 }
 
 func targetOf(r apiv1.AuditRecord) string {
-	if r.Detail == "" {
+	if r.Detail == "" || actionOf(r) != r.Action { // which says it already
 		return r.Target
 	}
 	return r.Target + ": " + r.Detail

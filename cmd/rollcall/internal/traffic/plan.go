@@ -49,6 +49,11 @@ func renderPlan(t *output.Text, plan *plans.Plan) {
 	if hasDubbo {
 		t.Line("A Dubbo provider has no share: %s.", dubbo.IgnoresWeights)
 	}
+	for _, p := range plan.Services {
+		if p.Protected {
+			t.Line("%s then reaches its protect threshold, so unhealthy instances get calls too.", spell.Service(p.ServiceKey))
+		}
+	}
 	renderLines(t, plan.Lines(plans.MostNamed))
 }
 

@@ -6,7 +6,7 @@ import type { Report } from './announce';
 export interface Change<Result> {
   apply: (reason: string) => Promise<Result>;
   /** After a lost response: reads whether the change is there. A report says yes, and adds to the confirmation. */
-  isStored?: (reason: string) => Promise<boolean | Report>;
+  isStored?: () => Promise<boolean | Report>;
   /**
    * After a conflict: reads the present state, makes apply rest on it, and returns what to show of it.
    * It throws if the change cannot go on. Without it, apply must meet the same conflict again.
@@ -36,7 +36,7 @@ export function useAttempt<Result>(change: Change<Result>, listener: Listener<Re
   const [state, show] = useState<State>({});
   const now = useRef({ state, open: true, onUnseen: listener.onUnseen });
   /** The last change whose response was lost. It may still be stored while its repeat is under way. */
-  const lost = useRef<Change<Result> & { reason: string }>(undefined);
+  const lost = useRef<Change<Result>>(undefined);
   const set = (next: State) => {
     now.current.state = next;
     show(next);
@@ -51,7 +51,7 @@ export function useAttempt<Result>(change: Change<Result>, listener: Listener<Re
   }, []);
 
   async function findLost(): Promise<Success<Result> | undefined> {
-    const found = await lost.current?.isStored?.(lost.current.reason).catch((error: Error) => {
+    const found = await lost.current?.isStored?.().catch((error: Error) => {
       throw new LostResponse(
         t('It may have been stored, and that cannot be checked now: {cause}', { cause: error.message }),
       );
@@ -68,7 +68,7 @@ export function useAttempt<Result>(change: Change<Result>, listener: Listener<Re
     } catch (error) {
       const late = isConflict(error) && (await findLost());
       if (late) return late;
-      if (error instanceof LostResponse) lost.current = { ...change, reason };
+      if (error instanceof LostResponse) lost.current = change;
       throw error;
     }
   }

@@ -34,10 +34,10 @@ interface Props extends Frame {
   onConflict?: (withTick: boolean) => Promise<unknown>;
   /** After the change has been published, or saved as a draft, also if the dialog has been closed. */
   onDone?: (done: Done) => unknown;
-  /** The user's draft that a new one takes the place of. */
+  /** The user's waiting draft that a new one takes the place of, unless the user unticks that. */
   replaces?: number;
-  /** The change corrects a draft, so it is a draft unless the user says otherwise. */
-  draftAtFirst?: boolean;
+  /** Whether the change is to be a draft, for a dialog that keeps this choice itself. */
+  draftChoice?: [wanted: boolean, choose: (wanted: boolean) => void];
   /** The plan can be read, but not carried out. */
   blocked?: boolean;
 }
@@ -61,8 +61,18 @@ const outdated = () => new ApiError(t('Someone else changed this meanwhile. Chec
 
 /** Every change of configurations passes through this dialog: it shows the server's plan, and commits or drafts exactly that. */
 export function PlanDialog(props: Props) {
-  const { planner, list, askToOverwrite, onConflict, onDone, replaces, draftAtFirst, blocked, children, ...frame } =
-    props;
+  const {
+    planner,
+    list,
+    askToOverwrite,
+    onConflict,
+    onDone,
+    replaces: waiting,
+    draftChoice,
+    blocked,
+    children,
+    ...frame
+  } = props;
   const ticked = useSet<string>();
   const tick = (id: string) => ({
     checked: ticked.has(id),
@@ -78,8 +88,10 @@ export function PlanDialog(props: Props) {
   const stops = useStops(consent, planner.data?.entries.map(overwriteId));
   const tooLarge = copiesTooMuch(steps);
   const idle = chosen.every(isIdle);
-  const [choseDraft, setWantsDraft] = useState<boolean>();
-  const wantsDraft = choseDraft ?? draftAtFirst;
+  const ownChoice = useState(false);
+  const [wantsDraft, setWantsDraft] = draftChoice ?? ownChoice;
+  const [replacing, setReplacing] = useState(true);
+  const replaces = replacing ? waiting : undefined;
   const [maskedLines, setMaskedLines] = useState(0);
   const writes = useMayUseConfigs('w');
   const draft = planner.data?.draft;
@@ -183,7 +195,7 @@ export function PlanDialog(props: Props) {
       {(draft || wantsDraft) && !needsApproval && (
         <Checkbox
           label={t('Save as a draft instead of publishing')}
-          checked={Boolean(wantsDraft)}
+          checked={wantsDraft}
           onChange={({ target }) => setWantsDraft(target.checked)}
         />
       )}
@@ -193,9 +205,15 @@ export function PlanDialog(props: Props) {
       {drafting && !cannotDraft && (
         <Notice tone="plain">
           {needsApproval && t('This change needs an approval by another person.')}{' '}
-          {t('A draft publishes nothing until it is approved.')}{' '}
-          {replaces && t('It replaces your draft {id}.', { id: replaces })}
+          {t('A draft publishes nothing until it is approved.')}
         </Notice>
+      )}
+      {drafting && waiting && (
+        <Checkbox
+          label={t('Replace my waiting draft {id}, whose text is then gone', { id: waiting })}
+          checked={replacing}
+          onChange={({ target }) => setReplacing(target.checked)}
+        />
       )}
       {maskedLines > 0 && (
         <Notice tone="warn">

@@ -270,7 +270,7 @@ export default {
     '“合并”会保留双方的修改；不合并则您的文本会撤销对方的修改。',
   'Line {n} has the mask in place of a secret, and cannot be published. Write the real value.':
     '第 {n} 行写的是掩码而不是真实的敏感值，无法发布。请填写真实值。',
-  'It replaces your draft {id}.': '它将替换您的草稿 {id}。',
+  'Replace my waiting draft {id}, whose text is then gone': '替换我的待审草稿 {id}，其内容将不再保留',
   'Draft {id} has been decided meanwhile. Check the plan again.': '草稿 {id} 在此期间已被处理。请重新检查计划。',
   'Nothing was copied, because the selection has a masked secret. “Show secrets” reveals those of changed lines.':
     '所选内容含有被遮盖的敏感值，因此没有复制。“显示敏感值”可显示已变更行中的敏感值。',

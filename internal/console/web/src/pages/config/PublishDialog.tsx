@@ -27,6 +27,11 @@ export interface Outcome {
   revision?: number;
 }
 
+export interface Entered {
+  reason: string;
+  asDraft: boolean;
+}
+
 interface Props {
   name: ConfigKey;
   /** The name of the gray content that was edited. */
@@ -34,10 +39,11 @@ interface Props {
   /** The clients that are chosen at first. Without it, all are. */
   audience?: Edit['audience'];
   mine: Edit;
-  typedReason?: string;
+  /** What was entered before a merge. */
+  entered?: Entered;
   /** Gets the first warning that has a place in the text. */
   onFault: (warning: Warning) => void;
-  onMerged: (merged: Edit, complete: boolean, reason: string) => void;
+  onMerged: (merged: Edit, complete: boolean, entered: Entered) => void;
   onDone: (outcome: Outcome) => void;
 }
 
@@ -49,8 +55,10 @@ function maskedLine({ warnings = [] }: Step, content: string, published = '') {
 }
 
 /** Shows what an edit would change, and publishes it over exactly the revisions that are shown. */
-export function PublishDialog({ name, gray, audience, mine, typedReason, onFault, onMerged, onDone }: Props) {
+export function PublishDialog({ name, gray, audience, mine, entered, onFault, onMerged, onDone }: Props) {
   const { target, complete, inputs } = useAudience(name, gray, audience);
+  // The correction of a draft is a draft too, unless the user says otherwise.
+  const [asDraft, setAsDraft] = useState(entered?.asDraft ?? mine.draft !== undefined);
   const change: Change = {
     action: 'publish',
     ...name,
@@ -95,8 +103,8 @@ export function PublishDialog({ name, gray, audience, mine, typedReason, onFault
         name={name}
         gray={gray}
         mine={chosen}
-        onMerged={(merged, whole) => onMerged(merged, whole, reason)}
-        onCancel={() => onMerged(chosen, true, reason)}
+        onMerged={(merged, whole) => onMerged(merged, whole, { reason, asDraft })}
+        onCancel={() => onMerged(chosen, true, { reason, asDraft })}
       />
     );
   const overwrites = conflict && inPlace && conflict.field === 'base' && step.replaces;
@@ -110,8 +118,8 @@ export function PublishDialog({ name, gray, audience, mine, typedReason, onFault
       blocked={Boolean(masked)}
       invalid={needsTick && !ticked}
       replaces={snapshot.data?.resumed ?? (inPlace ? snapshot.data?.retyped : undefined)}
-      draftAtFirst={Boolean(snapshot.data?.resumed)}
-      typedReason={typedReason}
+      draftChoice={[asDraft, setAsDraft]}
+      typedReason={entered?.reason}
       onConflict={reread}
       onDone={done}
       alternative={conflict && mergeButton}

@@ -23,7 +23,7 @@ import { AttributesPanel } from './AttributesPanel';
 import { RollbackDialog } from './dialogs';
 import { ConflictNotice } from './conflict';
 import { changedAttributes, conflictOf, handedOver, useEdits, type Edit, type Edits } from './edits';
-import { PublishDialog, type Outcome } from './PublishDialog';
+import { PublishDialog, type Entered, type Outcome } from './PublishDialog';
 import { authorOf, isEncrypted, revisionLabel, typeOfName } from './words';
 
 interface Props {
@@ -85,14 +85,14 @@ export function Workbench(props: Props) {
     keepMerged(mine, merged, complete);
     closeDialog();
   };
-  const review = (sent: Edit, reason?: string) =>
+  const review = (sent: Edit, entered?: Entered) =>
     openDialog(
       <PublishDialog
         name={name}
         gray={gray}
         audience={sent.audience ?? lastAudience}
         mine={sent}
-        typedReason={reason}
+        entered={entered}
         onFault={setFault}
         onMerged={(merged, complete, typed) => {
           keepMerged(sent, merged, complete);

@@ -30,7 +30,7 @@ function DrainDialog(host: Host) {
       target={host}
       planned={{ enabled: 'false' }}
       apply={(reason) => drainHost(host, expiry.spec, reason)}
-      isStored={(reason) => isHostDrained(host, expiry.spec, reason)}
+      isStored={() => isHostDrained(host)}
     >
       {expiry.field}
     </TrafficDialog>

@@ -1,5 +1,5 @@
 import { Group, Stack, TextInput } from '@mantine/core';
-import { useState } from 'react';
+import { useRef, useState } from 'react';
 import { api, withQuery, type Schemas } from '../../api/client';
 import { readNow } from '../../api/present';
 import { useApi } from '../../api/queries';
@@ -43,17 +43,20 @@ export function AddInstanceDialog({ service }: { service: Service }) {
   if (shown.cluster !== cluster || shown.isFirst !== isFirst) setShown({ cluster, isFirst });
   const badPort = !/^\d+$/.test(fields.port.trim()) || key.port < 1 || key.port > maxPort;
 
+  /** The checks that this dialog has stored, by cluster, for an instance that was then refused. */
+  const written = useRef(new Map<string, Schemas['Checker']>()).current;
   const setCheck = async (present: Service, reason: string) => {
     const chosen = toChecker(check);
     if (sameChecker(chosen, checkerOf(present, cluster)) && !check.headers && !check.password) return;
     const { total } = await readNow('/instances', persistentIn(service, cluster));
-    if (total > 0 || !sameChecker(checkerOf(present, cluster), checkerOf(service, cluster)))
+    if (total > 0 || !sameChecker(checkerOf(present, cluster), written.get(cluster) ?? checkerOf(service, cluster)))
       throw new Error(t('Someone else has set up the health check of this cluster meanwhile. Open the dialog again.'));
     await api.PUT('/service/cluster', {
       ...withQuery({ ...serviceKey(service), cluster, reason }),
       headers: { 'If-Match': `"${present.revision}"` },
       body: { checker: chosen, metadata: clusterOf(present, cluster)?.metadata },
     });
+    written.set(cluster, chosen);
   };
   const apply = async (reason: string, condition: Condition) => {
     // A registration would bring back a service that has been deleted.

@@ -132,7 +132,7 @@ function DrainDialog(props: Props) {
       target={host ?? instance}
       planned={{ enabled: 'false' }}
       apply={apply}
-      {...(host ? { isStored: (reason: string) => isHostDrained(host, expiry.spec, reason) } : { basis })}
+      {...(host ? { isStored: () => isHostDrained(host) } : { basis })}
     >
       {expiry.field}
       {field}

@@ -19,33 +19,39 @@ export interface Host {
 const progressOf = (host: Host & { ended?: boolean }) => <ConsumerProgress services={[{ host }]} />;
 
 export async function drainHost(host: Host, spec: Schemas['DrainSpec'], reason: string): Promise<Report> {
-  // The end of this drain would also end an earlier one of the host. A drain must not depend on this read.
-  const undoable = await drainsOf(host).then(
-    (earlier) => !earlier.some(endsWithHost),
-    () => false,
-  );
+  // A drain must not depend on these reads, which only its undo needs.
+  const readDrains = () =>
+    drainsOf(host).then(
+      (all) => all.filter(endsWithHost),
+      () => undefined,
+    );
+  const earlier = await readDrains();
   const request = { ...withQuery({ ...host, reason }), body: { ...spec, reason } };
   const { items } = await bodyOf(api.PUT('/host/drain', request));
-  const mine = new Set(items.map(({ override }) => override?.revision));
+  // The end of this drain would also end an earlier one of the host.
+  const mine = earlier?.length === 0 ? (await readDrains())?.map(({ revision }) => revision) : undefined;
   const undo = async () => {
     const present = (await drainsOf(host)).filter(endsWithHost);
-    if (present.some(({ revision }) => !mine.has(revision)))
+    if (present.some(({ revision }) => !mine?.includes(revision)))
       throw new Error(t('Someone else has changed this since, so it was not undone.'));
     return enableHost(host, t('Undo'));
   };
   return {
     ...exceptionsOf(items.filter(({ outcome }) => outcome !== 'drained')),
     progress: progressOf(host),
-    undo: undoable ? undo : undefined,
+    undo: mine && undo,
   };
 }
 
-/** An earlier drain with a time limit does not count, since it may end too soon. */
-export async function isHostDrained(host: Host, spec: Schemas['DrainSpec'], reason: string) {
+/** A drain with a time limit may be an earlier one that ends too soon, so the request is then repeated. */
+export async function isHostDrained(host: Host) {
   const { items, next } = await readNow('/instances', { ...host, limit: maxRows });
   const drains = items.flatMap(({ override }) => (override?.enabled === false ? [override] : []));
-  const lasts = (drain: Schemas['Override']) => !drain.until || (Boolean(spec.for) && drain.reason === reason);
-  const all = items.length > 0 && !next && drains.length === items.length && drains.filter(endsWithHost).every(lasts);
+  const all =
+    items.length > 0 &&
+    !next &&
+    drains.length === items.length &&
+    drains.filter(endsWithHost).every(({ until }) => !until);
   return all && { ...exceptionsOf(drains.filter((drain) => !endsWithHost(drain))), progress: progressOf(host) };
 }
 

@@ -40,6 +40,7 @@ test('a configuration is edited, reaches a listener, is rolled back, released gr
   await expect(ui.diff).toHaveText(['  size: 10', '  size: 1']);
   await ui.confirm();
   await expect.poll(() => listener.held).toBe('pool:\n  size: 1\n');
+  expect((await cluster.call('GET /audit', { q: 'rollback' })).items).toMatchObject([{ action: 'config.publish' }]);
 
   await ui.append('size', '5');
   await ui.openDialog('Review and publish');

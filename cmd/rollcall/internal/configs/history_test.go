@@ -42,7 +42,6 @@ func lookingBack(s shell) {
 	s.serves(group, "a", "good")
 	good := s.nodes[0].Node.State().Configs().Get(config.NewKey(s.namespace, group, "a")).Versions[0].Revision
 	s.prints("configs history a", 0, "repeated", fmt.Sprint("rolled back to ", good), "TICKET-7")
-	s.prints("audit -q rollback", 0, "TICKET-7")
 	s.set("b --gray-ips 127.0.0.9", "2")
 	s.Must("configs promote b beta --allow lost-canary")
 	s.prints("configs history b", 0, "promoted beta")

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/observe/mistakes"
@@ -41,7 +42,12 @@ func (g *plainGate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	default:
 		note(r, g.clients.ServePlain)
 		if strings.HasSuffix(r.URL.Path, "/api/v1/watch") {
-			go g.noteUntilDone(r.Context(), clientOf(r))
+			ctx, stop := context.WithCancel(r.Context())
+			client := clientOf(r)
+			var noting sync.WaitGroup
+			noting.Go(func() { g.noteUntilDone(ctx, client) })
+			defer noting.Wait()
+			defer stop()
 		}
 	}
 	g.next.ServeHTTP(w, r)

@@ -93,8 +93,9 @@ export function PublishDialog({ name, gray, audience, mine, entered, onFault, on
     onDone({ rest: target && attributes.length > 0 ? rest : undefined, revision: inPlace ? revision : undefined });
   };
   const reread = async (withTick: boolean) => {
-    const { data } = await snapshot.refetch();
-    if (withTick && data) setRefused(JSON.stringify(conflictOf(mine, data.summary, gray)));
+    // The new plan changes the snapshot's key, so its refetch may return the old state.
+    const [{ summary }] = await Promise.all([readConfig(name, gray), snapshot.refetch()]);
+    if (withTick) setRefused(JSON.stringify(conflictOf(mine, summary, gray)));
   };
   const chosen = { ...mine, audience: complete ? target : mine.audience };
   const mergeButton = (reason: string) =>

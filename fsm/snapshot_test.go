@@ -88,13 +88,10 @@ func TestRestore_Golden(t *testing.T) {
 		"snapshot-v16.bin": richMinimums(t), "snapshot-v17.bin": richAttempts(t), "snapshot-v18.bin": richStanding(t),
 		"snapshot-v19.bin": richLinks(t), "snapshot-v20.bin": richEndedClaims(t), "snapshot-v21.bin": richCalls(t),
 		"snapshot-v22.bin": richKeeps(t), "snapshot-v23.bin": richDrafts(t), "snapshot-v24.bin": richDiscards(t),
-		"snapshot-v28-decisions.bin": richDecisions(t),
-		"snapshot-v25.bin":           richAuthMode(t),
-		"snapshot-v26.bin":           richHostDrains(t),
-		"snapshot-v27.bin":           richHeldReads(t), "snapshot-v27-unused.bin": protectedAndUnused(t),
-		"snapshot-v28.bin": richEncrypted(t),
-
-		"snapshot-v28-reasons.bin": richReasons(t),
+		"snapshot-v25.bin": richAuthMode(t),
+		"snapshot-v26.bin": richHostDrains(t),
+		"snapshot-v27.bin": richHeldReads(t), "snapshot-v27-unused.bin": protectedAndUnused(t),
+		"snapshot-v28.bin": richDecisions(t), "snapshot-v28-reasons.bin": richReasons(t),
 	} {
 		path := filepath.Join("testdata", name)
 		if _, err := os.Stat(path); *update && err != nil {
@@ -116,13 +113,6 @@ func TestRestore_Golden(t *testing.T) {
 			t.Errorf("%s: digest %x at %d, want %x at %d", name, d, index, want, wantIndex)
 		}
 	}
-}
-
-// richEncrypted differs from the state of the level before only in its number.
-func richEncrypted(t *testing.T) *node {
-	n := richHeldReads(t)
-	n.ok(command.FeatureLevel{Level: command.LevelEncryptedPeers})
-	return n
 }
 
 // The log was written by the version before sessions; applied by this one it makes the
@@ -157,6 +147,7 @@ func TestApply_LogsOfLaterLevels(t *testing.T) {
 	replay(t, "log-v25.txt")
 	replay(t, "log-v26.txt")
 	replay(t, "log-v27.txt")
+	replay(t, "log-v28-drafts.txt")
 	replay(t, "log-v28-reasons.txt")
 	replay(t, "log-v28-tags.txt")
 }

@@ -1,9 +1,10 @@
 package httpapi
 
 import (
-	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/dustin/go-humanize/english"
 
 	"github.com/rollcall-io/rollcall/internal/config/dependents"
 	"github.com/rollcall-io/rollcall/internal/registry"
@@ -76,7 +77,7 @@ func (f *fake) deleteNamespace(id string) *registry.Error {
 		return registry.ErrNamespaceNotFound
 	}
 	if n := f.state.Size(id); n > 0 {
-		return registry.ErrNamespaceNotEmpty.Because(fmt.Sprintf("namespace holds %d services", n))
+		return registry.ErrNamespaceNotEmpty.Because("namespace holds " + english.Plural(n, "service", ""))
 	}
 	f.state.DropNamespace(id)
 	if found {

@@ -88,7 +88,7 @@ test(
   },
 );
 
-test('changes of namespaces and switches are audited with user and reason', async ({ ui, page }) => {
+test('changes of namespaces and switches are audited with user and reason', daily, async ({ ui, page }) => {
   await ui.open('/namespaces');
   await ui.change('New namespace', page, { ID: 'trial', Reason: 'for the fair' });
   await ui.change('Delete', ui.row('trial'));

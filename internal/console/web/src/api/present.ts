@@ -9,11 +9,11 @@ type Item<Path extends ReadPath> = Body<Path> extends { items: (infer One)[] } ?
 /** Reads a route with all changes that any node has acknowledged. */
 export function readNow<Path extends ReadPath>(path: Path, query?: QueryOf<Path>) {
   const options = { ...withQuery({ ...query, consistency: 'linearizable' }), signal: requestDeadline() };
-  return bodyOf<unknown>(api.GET(path as ReadPath, options as never)) as Promise<Body<Path>>;
+  return bodyOf<unknown>(api.GET(path, options as never)) as Promise<Body<Path>>;
 }
 
 export const unlessAbsent = <T>(read: Promise<T>) =>
-  read.catch((error) => (hasStatus(error, 404) ? undefined : Promise.reject(error)));
+  read.catch((error: Error) => (hasStatus(error, 404) ? undefined : Promise.reject(error)));
 
 /** Finds an item in any page of a list. */
 export async function findNow<Path extends ReadPath>(

@@ -11,6 +11,9 @@ import type { Change } from './attempt';
 /** Request options that make the node refuse a write if its target has changed since it was read. */
 export type Condition = { headers?: { 'If-Match': string } };
 
+/** Values by their labels. */
+export type Shown = Record<string, string | number | boolean | undefined>;
+
 export interface Basis<Thing> {
   /** As the dialog first showed it. Absent for a creation. */
   seen?: Thing;
@@ -19,7 +22,7 @@ export interface Basis<Thing> {
   /** Reads it as it is now; undefined if it does not exist. */
   read(): Promise<Thing | undefined>;
   /** What the person must have seen, by its label. */
-  values(thing: Thing): Record<string, unknown>;
+  values(thing: Thing): Shown;
   /** Undefined if the route takes no condition, or the node is too old. */
   tag?(thing: Thing): number | undefined;
   /** Whether it is as this change leaves it. */
@@ -89,8 +92,8 @@ export function useBasis<Result>(change: BasedChange<Result>): Change<Result> & 
   };
 }
 
-function Differences({ before, present }: Record<'before' | 'present', Record<string, unknown>>) {
-  const textOf = (value: unknown) => String(value ?? '') || '–';
+function Differences({ before, present }: Record<'before' | 'present', Shown>) {
+  const textOf = (value: Shown[string]) => String(value ?? '') || '–';
   const labels = Object.keys({ ...before, ...present }).filter(
     (label) => JSON.stringify(before[label]) !== JSON.stringify(present[label]),
   );

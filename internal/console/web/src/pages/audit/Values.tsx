@@ -11,7 +11,8 @@ const isObject = (value: unknown): value is object => typeof value === 'object' 
 
 function textOf(value: unknown): string {
   if (Array.isArray(value)) return value.map(textOf).join(', ');
-  return isObject(value) ? Object.values(value).map(textOf).join(' ') : String(value ?? '');
+  if (isObject(value)) return Object.values(value).map(textOf).join(' ');
+  return typeof value === 'string' ? value : (JSON.stringify(value ?? undefined) ?? '');
 }
 
 /** The texts in a value by their paths, such as metadata.zone. That of a plain value is empty. */

@@ -106,7 +106,7 @@ function Choices({ group, base, theirs, version, rebased, onMerged, onCancel }: 
           key={i}
           label={t('Overlap {n} of {total}', { n: i + 1, total: overlaps.length })}
           value={chosen.get(overlap) ?? null}
-          onChange={(choice) => choose([overlap], choice as Choice)}
+          onChange={(choice) => choose([overlap], choice)}
         >
           <Sides {...{ overlap, version, inTheirs, inMine, revealed }} />
           <Group mt="xs">

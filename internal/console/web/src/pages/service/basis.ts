@@ -7,12 +7,16 @@ type Settings = Partial<Pick<Schemas['Service'], 'protectThreshold' | 'metadata'
 
 export const readService = (name: ServiceKey) => unlessAbsent(readNow('/service', serviceKey(name)));
 
+export const labelledMetadata = (metadata: Record<string, string>) =>
+  Object.fromEntries(
+    Object.keys(metadata)
+      .sort()
+      .map((key) => [`${t('Metadata')} ${key}`, metadata[key]] as const),
+  );
+
 /** The settings that a service's tag stands for, by their labels. */
 export function settingsOf({ protectThreshold = 0, metadata = {}, selector }: Settings) {
-  const pairs = Object.keys(metadata)
-    .sort()
-    .map((key) => [`${t('Metadata')} ${key}`, metadata[key]]);
-  return { [t('Protect threshold')]: protectThreshold, [t('Selector')]: selector, ...Object.fromEntries(pairs) };
+  return { [t('Protect threshold')]: protectThreshold, [t('Selector')]: selector, ...labelledMetadata(metadata) };
 }
 
 export const hasSettings = (service: Settings | undefined, wanted: Settings) =>

@@ -6,6 +6,7 @@ import { serviceKey } from '../../app/location';
 import type { Basis } from '../../change/basis';
 import { t } from '../../i18n';
 import { formatTime } from '../../i18n/format';
+import { labelledMetadata } from './basis';
 
 type Instance = Schemas['Instance'];
 
@@ -29,14 +30,11 @@ export function labelledValues(
   { enabled, weight, metadata = {} }: Partial<Schemas['Override']>,
   override?: Schemas['Override'],
 ) {
-  const pairs = Object.keys(metadata)
-    .sort()
-    .map((key) => [`${t('Metadata')} ${key}`, metadata[key]]);
   return {
     [t('Status')]: enabled === undefined ? undefined : t(enabled ? 'enabled' : 'disabled'),
     [t('Weight')]: weight,
     [t('Reason')]: termsOf(override),
-    ...Object.fromEntries(pairs),
+    ...labelledMetadata(metadata),
   };
 }
 

@@ -1,8 +1,7 @@
-import type { ClientPathsWithMethod, MethodResponse } from 'openapi-fetch';
+import type { MethodResponse } from 'openapi-fetch';
 import { api, bodyOf, hasStatus, withQuery } from './client';
-import { requestDeadline, type QueryOf } from './queries';
+import { requestDeadline, type QueryOf, type ReadPath } from './queries';
 
-type ReadPath = ClientPathsWithMethod<typeof api, 'get'>;
 type Body<Path extends ReadPath> = MethodResponse<typeof api, 'get', Path>;
 type Item<Path extends ReadPath> = Body<Path> extends { items: (infer One)[] } ? One : never;
 

@@ -20,7 +20,7 @@ export const queryClient = new QueryClient({
   },
 });
 
-type ReadPath = ClientPathsWithMethod<typeof api, 'get'>;
+export type ReadPath = ClientPathsWithMethod<typeof api, 'get'>;
 
 export type QueryOf<Path extends ReadPath> = NonNullable<Routes[Path]['get']['parameters']['query']>;
 

@@ -2,7 +2,6 @@
 export default {
   'Nothing was exported: this address listens to no configuration of this namespace.':
     '没有导出任何内容：此地址未监听该命名空间的任何配置。',
-  'Nothing was exported: this node cannot export a selection.': '没有导出任何内容：此节点不支持只导出所选配置。',
   'those that {address} listens to': '即 {address} 监听的配置',
   'the selected ones': '即所选的配置',
   'those that match the filters': '即符合筛选条件的配置',

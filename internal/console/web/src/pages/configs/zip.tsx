@@ -51,9 +51,6 @@ export async function exportZip(shown: Shown) {
     parseAs: 'blob',
   });
   const count = Number(response.headers.get('X-Rollcall-Count'));
-  // Behind a proxy, the request may have gone to a node that is not upgraded yet.
-  if (names.length > 0 && count > names.length)
-    throw new Error(t('Nothing was exported: this node cannot export a selection.'));
   const file = `configs-${namespace}.zip`;
   saveFile(file, data!);
   const partly = !complete || count < names.length;

@@ -96,6 +96,7 @@ func reachable(ctx context.Context, s *cli.Session) error {
 }
 
 func save(ctx context.Context, s *cli.Session, path string, recipients agefile.Recipients) (saved described, err error) {
+	defer s.Progress("saving").End()
 	if isStream(path) {
 		return saveToStream(ctx, s, path, recipients)
 	}
@@ -128,6 +129,8 @@ func download(ctx context.Context, s *cli.Session, to io.Writer) (size int64, er
 func withDownload(ctx context.Context, s *cli.Session, label string, read func(io.Reader) error) error {
 	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 	defer cancel()
+	progress := s.Progress(label)
+	defer progress.End()
 	resp, err := s.API.Open(ctx, api.Request{Path: api.Path("backup"), Timeout: transferTimeout, Salvage: true})
 	if err != nil {
 		return err
@@ -136,7 +139,8 @@ func withDownload(ctx context.Context, s *cli.Session, label string, read func(i
 	if resp.Header.Get(apiv1.SalvageHeader) != "" {
 		s.Note("Warning: this node is of a cluster that a recovery replaced. The backup holds its old data, not that of the running cluster.")
 	}
-	if err := read(withProgress(s, label, io.LimitReader(resp.Body, archive.MaxSize), resp.ContentLength)); err != nil {
+	body := io.TeeReader(resp.Body, progress.OfBytes(resp.ContentLength))
+	if err := read(io.LimitReader(body, archive.MaxSize)); err != nil {
 		return fmt.Errorf("download the backup: %w", err)
 	}
 	return nil

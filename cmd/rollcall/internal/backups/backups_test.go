@@ -74,18 +74,6 @@ func TestSave_BadDownloadKeepsTheOldFile(t *testing.T) {
 	}
 }
 
-func TestBar_DrawsEachPercentOnce(t *testing.T) {
-	var out strings.Builder
-	b := &bar{to: &out, label: "saving", total: 1000}
-	for _, n := range []int{400, 1, 599} {
-		b.Write(make([]byte, n))
-	}
-	want := "\rsaving [==========               ]  40% of 1000 B\rsaving [=========================] 100% of 1000 B\n"
-	if out.String() != want {
-		t.Errorf("drew %q", out.String())
-	}
-}
-
 func TestRestore_NamesWhatItRevivesOrKeepsTheAccounts(t *testing.T) {
 	memnet.Test(t, func(t *testing.T) {
 		m := cluster.Start(t, 1, nil).Members()[0]

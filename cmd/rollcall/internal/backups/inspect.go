@@ -42,7 +42,9 @@ func withFile(action func(context.Context, *cli.Session, loaded, *io.SectionRead
 		if err != nil {
 			return err
 		}
+		progress := s.Progress("verifying")
 		b, err := load(plain)
+		progress.End()
 		if err != nil {
 			return fmt.Errorf("%s: %w", args[0], err)
 		}
@@ -86,6 +88,7 @@ func (b loaded) onlyBorrowed() (n int) {
 
 // liveManifest describes what the cluster holds now.
 func liveManifest(ctx context.Context, s *cli.Session) (m archive.Manifest, err error) {
+	defer s.Progress("comparing").End()
 	if err := reachable(ctx, s); err != nil {
 		return m, err
 	}

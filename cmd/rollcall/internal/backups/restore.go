@@ -151,13 +151,15 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 		apiv1.RestoreResult
 		UndoFile string `json:"undoFile"`
 	}{UndoFile: undo}
+	progress := s.Progress("restoring")
 	err = s.API.Do(ctx, api.Request{
 		Method: http.MethodPost, Path: api.Path("backup", "restore"), Timeout: transferTimeout,
 		Query: r.query(),
 		Upload: func() (io.ReadCloser, error) {
-			return io.NopCloser(withProgress(s, "restoring", io.NewSectionReader(file, 0, file.Size()), file.Size())), nil
+			return io.NopCloser(io.TeeReader(io.NewSectionReader(file, 0, file.Size()), progress.OfBytes(file.Size()))), nil
 		},
 	}, &result)
+	progress.End()
 	if err != nil {
 		return err
 	}

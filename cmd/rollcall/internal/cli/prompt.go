@@ -61,6 +61,8 @@ func (s *Session) confirm(prompt string, accepts func(string) bool) error {
 // Ask reads one line from standard input; at the end of input it is empty. It blocks until
 // then or until the command is interrupted.
 func (s *Session) Ask(prompt string) (string, error) {
+	resume := s.ticker.Pause()
+	defer resume()
 	in := s.Cmd.InOrStdin()
 	fmt.Fprint(s.Cmd.ErrOrStderr(), output.Escape(prompt))
 	if !IsTerminal(in) {

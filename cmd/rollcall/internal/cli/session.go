@@ -25,6 +25,7 @@ type Session struct {
 	Saved contexts.Context
 
 	answers input.Lines
+	ticker  output.Ticker
 	// confirmed are the stops that the user has passed at the terminal.
 	confirmed []apiv1.Stop
 	// unmet fails a Remote command after it has printed its result, unless it is interrupted or fails anyway.
@@ -86,7 +87,15 @@ func (s *Session) connect() error {
 
 // Note writes one escaped line of progress or warning to standard error.
 func (s *Session) Note(format string, args ...any) {
+	resume := s.ticker.Pause()
+	defer resume()
 	fmt.Fprintln(s.Cmd.ErrOrStderr(), output.Escape(fmt.Sprintf(format, args...)))
+}
+
+// Progress shows on standard error that work goes on. Until its End, print only with Note and Ask.
+func (s *Session) Progress(label string) *output.Progress {
+	to := s.Cmd.ErrOrStderr()
+	return s.ticker.Start(to, IsTerminal(to), label)
 }
 
 // completionTimeout bounds how long the tab key may block a shell.

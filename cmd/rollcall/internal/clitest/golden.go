@@ -20,6 +20,7 @@ type mask struct {
 
 // volatile masks what differs between any two runs.
 var volatile = []mask{
+	{regexp.MustCompile(`(?m)^! .* \.\.\. [\dhms]+\n`), ""}, // progress
 	{regexp.MustCompile(`\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)`), "<time>"},
 	{regexp.MustCompile(`\b(\d+(\.\d+)?(ns|µs|ms|s|m|h|d))+\b`), "<duration>"},
 	{regexp.MustCompile(`127\.\d+\.\d+\.\d+:\d+`), "<address>"},

@@ -216,6 +216,8 @@ func (b *batch) showDiffs(ctx context.Context, differences []difference) error {
 // commitAll sends the changes in turn and returns the number of those that were committed.
 func (b *batch) commitAll(ctx context.Context) (done int, err error) {
 	due := b.due()
+	progress := b.Progress("storing").Of(len(due), "change")
+	defer progress.End()
 	pieces := config.Split(due, entry.load, config.Load{})
 	for _, piece := range pieces {
 		result, err := b.commit(ctx, changesOf(piece)...)
@@ -230,7 +232,9 @@ func (b *batch) commitAll(ctx context.Context) (done int, err error) {
 		for i, step := range result.Steps {
 			b.correct(piece[i], step)
 		}
-		if done += len(piece); len(pieces) > 1 {
+		done += len(piece)
+		progress.Add(len(piece))
+		if len(pieces) > 1 {
 			b.Note("%d of %d changes applied.", done, len(due))
 		}
 	}

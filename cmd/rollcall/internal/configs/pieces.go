@@ -10,6 +10,8 @@ import (
 
 // planPieces joins the plans of as many requests as some entries take.
 func (s session) planPieces(ctx context.Context, entries []entry) (all apiv1.ConfigPlan, err error) {
+	progress := s.Progress("planning").Of(len(entries), "configuration")
+	defer progress.End()
 	for _, piece := range config.Split(entries, entry.load, config.Load{}) {
 		changes := changesOf(piece)
 		plan, err := s.plan(ctx, changes...)
@@ -21,6 +23,7 @@ func (s session) planPieces(ctx context.Context, entries []entry) (all apiv1.Con
 		if err := s.countRest(ctx, &all, changes, plan.Steps); err != nil {
 			return all, err
 		}
+		progress.Add(len(piece))
 	}
 	return all, nil
 }

@@ -131,14 +131,14 @@ func (m *migration) writeAccounts(ctx context.Context, a *accounts, choices acco
 			return err
 		}
 	}
-	bar := m.progress("accounts", len(steps), "item")
-	defer bar.end()
+	bar := m.Progress("accounts").Of(len(steps), "item")
+	defer bar.End()
 	for _, s := range steps {
 		if !r.DryRun {
 			if err := m.send(ctx, s.Request, r.Source); err != nil {
 				return fmt.Errorf("%s %s: %w", s.Kind, s.Name, err)
 			}
-			bar.step()
+			bar.Add(1)
 		}
 		if s.Kind == accountsync.KindUser && a.theirs.Has(s.Name) {
 			a.recordUser(s.Name, userBegun)
@@ -182,6 +182,8 @@ func (m *migration) copyNames(ctx context.Context, a *accounts, r *copied) error
 	for _, f := range refused {
 		r.Failed = append(r.Failed, manifest.Failed(f.Kind, f.Name, errors.New(f.Detail)))
 	}
+	bar := m.Progress("accounts").Of(len(steps), "user")
+	defer bar.End()
 	for _, s := range steps {
 		before := len(r.Changes)
 		if err := m.write(ctx, manifest.NewStep(s.Kind, s.Name, s.Request), r); err != nil {
@@ -190,6 +192,7 @@ func (m *migration) copyNames(ctx context.Context, a *accounts, r *copied) error
 		if a != nil && len(r.Changes) > before {
 			a.recordUser(s.Name, userBegun)
 		}
+		bar.Add(1)
 	}
 	return nil
 }

@@ -55,6 +55,7 @@ func (m *migration) readAccounts(ctx context.Context) (_ *accounts, err error) {
 // pairAccounts works without the record if the cluster serves no configurations. coming are the namespaces that an
 // import may create before it copies permissions.
 func (m *migration) pairAccounts(ctx context.Context, theirs *accountsync.Source, coming ...apiv1.Namespace) (_ *accounts, err error) {
+	defer m.Progress("comparing accounts").End()
 	a := &accounts{theirs: theirs}
 	if a.ours, err = accountsync.ReadTarget(ctx, m.API, theirs); err != nil {
 		return nil, fmt.Errorf("cannot read rollcall's accounts: %w", err)

@@ -107,7 +107,6 @@ func TestRecordedAccounts_KeepTheirPasswordsAndAccess(t *testing.T) {
 					found, ok := live.Responses[strings.TrimSuffix(r.RequestURI, "?")]
 					return ok && responding("", found.Status, found.Body)(w, r) || version == "3.0.3" && asNacos3(w, r)
 				})) + fast
-				sh.Mask(`(?m)^.*% of \d+ items\n`, "")
 				sh.Record("import --accounts SOURCE", sh.Exec("import --accounts "+source))
 				sh.Golden("accounts-" + version)
 				for user, statuses := range live.Statuses {

@@ -5,12 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/nacos"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/migrate/plan"
+	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
@@ -137,20 +137,20 @@ func (c comparer) offered(ctx context.Context, key apiv1.ServiceKey) ([]plan.Ins
 	return plan.Offered(all, service.ProtectThreshold), err
 }
 
-func (c comparer) bar(label string, services []apiv1.ServiceKey) *progress {
-	bar := c.progress(label, len(services), "service")
+func (c comparer) bar(label string, services []apiv1.ServiceKey) *output.Progress {
+	bar := c.Progress(label).Of(len(services), "service")
 	if c.quiet {
-		bar.to = io.Discard
+		bar.End()
 	}
 	return bar
 }
 
 // collect joins the results of ask for all keys, in their order.
-func collect[K, T any](ctx context.Context, bar *progress, keys []K, ask func(context.Context, K) ([]T, error)) ([]T, error) {
+func collect[K, T any](ctx context.Context, bar *output.Progress, keys []K, ask func(context.Context, K) ([]T, error)) ([]T, error) {
 	results := make([][]T, len(keys))
-	defer bar.end()
+	defer bar.End()
 	err := api.Each(ctx, keys, func(ctx context.Context, i int, key K) (err error) {
-		defer bar.step()
+		defer bar.Add(1)
 		results[i], err = ask(ctx, key)
 		return err
 	})

@@ -69,8 +69,8 @@ func (m *migration) newSyncer() *configsync.Syncer {
 }
 
 func (m *migration) configProgress(label string, total int) (step, end func()) {
-	bar := m.progress(label, total, "configuration")
-	return bar.step, bar.end
+	bar := m.Progress(label).Of(total, "configuration")
+	return func() { bar.Add(1) }, bar.End
 }
 
 func noProgress(string, int) (step, end func()) { return func() {}, func() {} }

@@ -68,6 +68,7 @@ func (r *copied) render(t *output.Text) {
 // copy compares the source with the cluster and writes what is missing. It needs no record of
 // an earlier run to continue it.
 func (m *migration) copy(ctx context.Context, f importFlags) (*copied, error) {
+	defer m.Progress("importing").End()
 	r := newCopied(m.source.Product(), f.dryRun)
 	from, err := m.inventory(ctx)
 	if err == nil {
@@ -168,15 +169,15 @@ func (m *migration) writeAll(ctx context.Context, s *survey, f importFlags, r *c
 			due = append(due, it)
 		}
 	}
-	bar := m.progress("writing", len(due), "item")
-	defer bar.end()
+	bar := m.Progress("writing").Of(len(due), "item")
+	defer bar.End()
 	for _, it := range due {
 		if err := m.writeItem(ctx, s, it, r); err != nil {
 			return fmt.Errorf("%s %s: %w\nImported %s so far: run the import again to continue",
 				it.Kind, it.Name, err, output.Count(len(r.Changes), "item"))
 		}
 		if !f.dryRun {
-			bar.step()
+			bar.Add(1)
 		}
 	}
 	return nil

@@ -161,18 +161,3 @@ func TestMigration_SameClusterOrMistypedNamespaceIsNoSuccess(t *testing.T) {
 		}
 	})
 }
-
-func TestProgress_RedrawsOnlyOnATerminal(t *testing.T) {
-	for terminal, want := range map[bool][2]int{true: {100, 1}, false: {0, 10}} {
-		var out strings.Builder
-		p := progress{to: &out, terminal: terminal, label: "reading", noun: "service", total: 700}
-		for range p.total {
-			p.step()
-		}
-		p.end()
-		got := [2]int{strings.Count(out.String(), "\r"), strings.Count(out.String(), "\n")}
-		if got != want || !strings.HasSuffix(out.String(), "100% of 700 services\n") {
-			t.Errorf("terminal %v: %q", terminal, out.String())
-		}
-	}
-}

@@ -51,7 +51,7 @@ func (m *migration) inventory(ctx context.Context) (all inventory, err error) {
 	}
 	m.syncer.Hint(namespacesOf(keys))
 	all.used = namespacesOf(slices.Concat(keys, more))
-	all.readings, err = collect(ctx, m.progress("reading", len(keys), "service"), keys, m.readService)
+	all.readings, err = collect(ctx, m.Progress("reading").Of(len(keys), "service"), keys, m.readService)
 	for _, s := range all.readings {
 		s.addTo(&all.Inventory)
 	}

@@ -183,7 +183,6 @@ func TestRecordedNacos_MovesAndCanBeSwitchedOff(t *testing.T) {
 		if contents := ours.requireEqualConfigs(before); len(all) != 200 || contents != 202 {
 			t.Errorf("%d configurations with %d contents", len(all), contents)
 		}
-		sh.Mask(`(?m)^.*% of 200 configurations\n`, "")
 		sh.Record("compare --switch-off BEFORE", sh.Exec("compare --switch-off "+source))
 
 		source = after.serve(t, asNacos1) + fast

@@ -215,7 +215,7 @@ func (c comparer) addClients(ctx context.Context, v *verdict, m nacos.Member, se
 	for _, conn := range connections {
 		v.Users = append(v.Users, user{"connection", conn.IP, conn.Module, conn.App, conn.Agent, m.Address})
 	}
-	subscribers, subErr := collect(ctx, c.progress("subscribers", len(services), "service"), services,
+	subscribers, subErr := collect(ctx, c.Progress("subscribers").Of(len(services), "service"), services,
 		func(ctx context.Context, key apiv1.ServiceKey) (users []user, err error) {
 			found, err := m.Subscribers(ctx, key, services)
 			for _, s := range found {
@@ -223,7 +223,7 @@ func (c comparer) addClients(ctx context.Context, v *verdict, m nacos.Member, se
 			}
 			return users, err
 		})
-	listeners, err := collect(ctx, c.progress("listeners", len(configs), "configuration"), configs,
+	listeners, err := collect(ctx, c.Progress("listeners").Of(len(configs), "configuration"), configs,
 		func(ctx context.Context, key apiv1.ConfigKey) (users []user, err error) {
 			ips, err := m.Listeners(ctx, key)
 			for _, ip := range ips {

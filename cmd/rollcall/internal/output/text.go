@@ -89,11 +89,6 @@ func shortDuration(d time.Duration) string {
 	}
 }
 
-// Bar formats one line of a progress bar; percent is from 0 to 100.
-func Bar(label string, percent int, total string) string {
-	return fmt.Sprintf("%s [%-25s] %3d%% of %s", label, strings.Repeat("=", percent/4), percent, total)
-}
-
 // Count formats a number with a noun that has a regular plural: "1 node", "3 nodes".
 func Count(n int, noun string) string {
 	if n != 1 {

@@ -197,6 +197,10 @@ bench-kill: ## writes during kills of the leader, beside the baseline
 bench-start: ## time to the first write of a lone node, beside the baseline
 	$(call beside_baseline,LoneStart)
 
+bench-breadth: ## every command and polled route at two sizes; FLAGS='-cases drain -turns 5 -previous /path/to/rollcall'
+	[ -n "$$ROLLCALL_BINARY" ] || scripts/build.sh bin/rollcall
+	. scripts/goflags.sh; ROLLCALL_BINARY=$${ROLLCALL_BINARY:-$(CURDIR)/bin/rollcall} go test ./test/perf/breadth -run '^$$' -bench Breadth -benchtime 1x -timeout 1h $(FLAGS)
+
 bench-clients: CLIENTS ?= 20000
 bench-clients: ## memory, idle CPU and reconnects of gRPC clients; CLIENTS=4000
 	go test ./test/perf -run '^$$' -bench 'Clients$$' -benchtime 1x -timeout 30m -clients $(CLIENTS)

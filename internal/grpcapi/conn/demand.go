@@ -9,39 +9,60 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
-// demand counts the views that ask for clusters, so that finding what clients ask for takes no walk of all subscriptions.
-// The budget of pushes knows the services of the others. No other lock is taken under its own.
+// demand indexes the views, so that no question about some services takes a walk of all connections.
+// No other lock is taken under its own.
 type demand struct {
-	mu    sync.Mutex
-	views map[consumers.Subject]int
+	mu sync.Mutex
+	// services counts the views of each connection, and filtered those that ask for clusters.
+	services map[registry.ServiceKey]map[*Conn]int
+	filtered map[consumers.Subject]int
 }
 
+// add needs the lock of the view's connection.
 func (d *demand) add(v *view, n int) {
-	if v.clusters == "" {
-		return
-	}
-	subject := consumers.Subject{Service: v.sub.key, Clusters: v.clusters}
+	key := v.sub.key
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.views == nil {
-		d.views = map[consumers.Subject]int{}
+	if d.services == nil {
+		d.services = map[registry.ServiceKey]map[*Conn]int{}
+		d.filtered = map[consumers.Subject]int{}
 	}
-	if d.views[subject] += n; d.views[subject] == 0 {
-		delete(d.views, subject)
+	conns := d.services[key]
+	if conns == nil {
+		conns = map[*Conn]int{}
+		d.services[key] = conns
 	}
+	addCount(conns, v.conn, n)
+	if len(conns) == 0 {
+		delete(d.services, key)
+	}
+	if v.clusters != "" {
+		addCount(d.filtered, consumers.Subject{Service: key, Clusters: v.clusters}, n)
+	}
+}
+
+func addCount[K comparable](counts map[K]int, key K, n int) {
+	counts[key] += n
+	if counts[key] == 0 {
+		delete(counts, key)
+	}
+}
+
+// appendSubscribers adds the connections that subscribe to a service, in no order.
+func (d *demand) appendSubscribers(conns []*Conn, key registry.ServiceKey) []*Conn {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return slices.AppendSeq(conns, maps.Keys(d.services[key]))
 }
 
 // Subjects lists what at least one connection subscribes to, in no order. Each of those services is there without clusters too.
 func (r Roster) Subjects() []consumers.Subject {
-	topics := r.Table.budget.Topics()
-	subjects := make([]consumers.Subject, 0, len(topics))
-	for _, topic := range topics {
-		if k, is := topic.(registry.ServiceKey); is {
-			subjects = append(subjects, consumers.Subject{Service: k})
-		}
-	}
 	d := &r.Table.demand
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return slices.AppendSeq(subjects, maps.Keys(d.views))
+	subjects := make([]consumers.Subject, 0, len(d.services)+len(d.filtered))
+	for key := range d.services {
+		subjects = append(subjects, consumers.Subject{Service: key})
+	}
+	return slices.AppendSeq(subjects, maps.Keys(d.filtered))
 }

@@ -164,8 +164,20 @@ func (c *Conn) Abandoned() bool { return c.socket.Abandoned() }
 
 // Consumers calls visit for each subscription that a query selects. visit must not block or call a connection.
 func (r Roster) Consumers(q *consumers.Query, visit func(consumers.Consumer)) {
-	for _, c := range r.selected(q.Connection) {
-		c.eachConsumer(q, visit)
+	if len(q.Services) == 0 || q.Connection != "" {
+		for _, c := range r.selected(q.Connection) {
+			c.eachConsumer(q, visit)
+		}
+		return
+	}
+	var conns []*Conn
+	for _, key := range q.Services {
+		conns = r.Table.demand.appendSubscribers(conns[:0], key)
+		for _, c := range conns {
+			c.mu.Lock()
+			c.eachView(c.subs[key], q, visit)
+			c.mu.Unlock()
+		}
 	}
 }
 
@@ -188,24 +200,38 @@ func (r Roster) ConsumersOf(admits func(*consumers.Identity) bool, q *consumers.
 	}
 }
 
-// Naming calls visit for each connection that can subscribe, with the namespace of its set-up. InUse counts only subscriptions.
-func (r Roster) Naming(visit func(opened consumers.Sign, namespace string)) {
+// Naming calls visit for each connection that can subscribe and was opened from a time on. InUse counts only subscriptions.
+func (r Roster) Naming(since int64, visit func(opened consumers.Sign)) {
 	for _, c := range r.Table.All() {
+		if c.opened.UnixNano() < since {
+			continue
+		}
 		info, _ := c.Info()
-		if info.Module != ModuleNaming {
+		opened := c.openedAt()
+		if info.Module != ModuleNaming || opened < since {
 			continue
 		}
 		c.mu.Lock()
 		subscribes := c.views > 0
 		c.mu.Unlock()
 		id := c.consumer(info, registry.ServiceKey{}, "")
-		visit(consumers.Sign{Process: id.Process(), App: id.App, Connection: c.id, At: c.openedAt(), InUse: subscribes, Heard: c.active.Load()},
-			cmp.Or(info.namespace, registry.DefaultNamespace))
+		visit(consumers.Sign{Process: id.Process(), App: id.App, Connection: c.id, At: opened, InUse: subscribes, Heard: c.active.Load()})
 	}
 }
 
-// lookupsPerVisit is about how many lookups of a service cost as much as the visit of one subscription, which is seldom in a CPU cache.
-const lookupsPerVisit = 16
+// FromDisk calls visit for each connection that can subscribe, and whose SDK may use lists from its disk. The namespace is that
+// of its set-up, or "" if the SDK does not tell it.
+func (r Roster) FromDisk(visit func(connection, namespace string)) {
+	for _, c := range r.Table.All() {
+		switch traits, info := c.SDK(), c.info.Load(); {
+		case !traits.StartsFromDisk, info.Module != ModuleNaming:
+		case traits.OmitsNamespace:
+			visit(c.id, "")
+		default:
+			visit(c.id, cmp.Or(info.namespace, registry.DefaultNamespace))
+		}
+	}
+}
 
 func (c *Conn) eachConsumer(q *consumers.Query, visit func(consumers.Consumer)) {
 	c.mu.Lock()
@@ -213,23 +239,22 @@ func (c *Conn) eachConsumer(q *consumers.Query, visit func(consumers.Consumer)) 
 	if q.LackingSince != 0 && c.lacking == 0 {
 		return
 	}
-	each := func(sub *subscription) {
-		for _, v := range sub.views {
-			if !q.Recent(v.holding.lacks) && q.Wants(v.sub.key) {
-				info, _ := c.Info()
-				visit(c.describe(info, v))
-			}
+	for key, sub := range c.subs {
+		if q.Wants(key) {
+			c.eachView(sub, q, visit)
 		}
 	}
-	if len(q.Services) == 0 || len(q.Services) > lookupsPerVisit*len(c.subs) {
-		for _, sub := range c.subs {
-			each(sub)
-		}
+}
+
+// eachView needs mu. The subscription is nil if it has ended.
+func (c *Conn) eachView(sub *subscription, q *consumers.Query, visit func(consumers.Consumer)) {
+	if sub == nil {
 		return
 	}
-	for _, k := range q.Services {
-		if sub := c.subs[k]; sub != nil {
-			each(sub)
+	info, _ := c.Info()
+	for _, v := range sub.views {
+		if !q.Recent(v.holding.lacks) {
+			visit(c.describe(info, v))
 		}
 	}
 }

@@ -47,6 +47,8 @@ type question struct {
 	// Filter is judged by the state of the index Applied, or a later one.
 	Filter  consumers.Filter `json:",omitzero"`
 	Applied uint64           `json:",omitempty"`
+	// Glance says that the response needs no Idle, which takes a walk of all connections.
+	Glance bool `json:",omitempty"`
 	// Stopping is set by AnnounceStop.
 	Stopping bool `json:",omitempty"`
 }
@@ -166,7 +168,10 @@ func (r *Reach) local(q question) response {
 	}
 	out.Full = !r.each(&q, visit)
 	if len(q.Bars) > 0 || q.Since != 0 {
-		r.addEvidence(&out, &q, subscribed)
+		r.addEvidence(&out, &q)
+	}
+	if len(q.Bars) > 0 && !q.Glance {
+		out.Idle = r.idle(q.Services, subscribed)
 	}
 	if q.Vanished {
 		r.addVanished(&out, &q)
@@ -213,8 +218,21 @@ func textBytes(c *consumers.Consumer) int {
 	return len(c.Service.Grouped) + len(c.Clusters) + len(c.Agent) + len(c.App)
 }
 
-// addEvidence takes the connections that are not Idle.
-func (r *Reach) addEvidence(out *response, q *question, subscribed map[string]bool) {
+// idle is response.Idle, given the connections that subscribe to one of the services.
+func (r *Reach) idle(services []registry.ServiceKey, subscribed map[string]bool) (n int) {
+	if r.opts.Port == nil {
+		return 0
+	}
+	r.opts.Port.FromDisk(func(connection, namespace string) {
+		_, asked := slices.BinarySearchFunc(services, namespace, func(k registry.ServiceKey, id string) int { return strings.Compare(k.Namespace, id) })
+		if (asked || namespace == "") && !subscribed[connection] {
+			n++
+		}
+	})
+	return n
+}
+
+func (r *Reach) addEvidence(out *response, q *question) {
 	cut, bytes := false, 0
 	kept := r.opts.Memory.EachClosed(&q.Query, func(c consumers.Consumer) {
 		switch {
@@ -226,23 +244,16 @@ func (r *Reach) addEvidence(out *response, q *question, subscribed map[string]bo
 			bytes += textBytes(&c)
 		}
 	})
-	if r.opts.Port != nil && q.wantsConnections() {
-		r.opts.Port.Naming(func(opened consumers.Sign, namespace string) {
-			traits := sdk.Of(opened.Agent)
-			_, asked := slices.BinarySearchFunc(q.Services, namespace, func(k registry.ServiceKey, id string) int { return strings.Compare(k.Namespace, id) })
-			if traits.StartsFromDisk && (traits.OmitsNamespace || asked) && !subscribed[opened.Connection] {
-				out.Idle++
-			}
-			switch {
-			case q.Since == 0, opened.At < q.Since:
-			case len(out.Connections) == maxEvidence:
+	if r.opts.Port != nil && q.Since != 0 && q.wantsConnections() {
+		r.opts.Port.Naming(q.Since, func(opened consumers.Sign) {
+			if len(out.Connections) == maxEvidence {
 				cut = true
-			default:
-				_, provides := r.opts.State.Session(opened.Connection)
-				// An SDK repeats its calls one after the other, so the awaited subscription may be the next.
-				opened.InUse = (opened.InUse || provides) && time.Since(time.Unix(0, opened.Heard)) > longestCall
-				out.Connections = append(out.Connections, opened)
+				return
 			}
+			_, provides := r.opts.State.Session(opened.Connection)
+			// An SDK repeats its calls one after the other, so the awaited subscription may be the next.
+			opened.InUse = (opened.InUse || provides) && time.Since(time.Unix(0, opened.Heard)) > longestCall
+			out.Connections = append(out.Connections, opened)
 		})
 	}
 	if q.Since != 0 {

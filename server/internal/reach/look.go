@@ -20,6 +20,10 @@ type wait struct {
 	names *topology.View
 	// since is the Since of the next question. Mostly no consumer is absent, and no evidence is needed.
 	since int64
+	// last is the result of the last look, and lastBars were its question. They are known to hold up to the index compared.
+	last     waits.Result
+	lastBars []waits.Bar
+	compared uint64
 }
 
 func (r *Reach) newWait(request waits.Request) *wait {
@@ -55,6 +59,7 @@ func (w *wait) look(ctx context.Context) (result waits.Result, err error) {
 	for range rounds {
 		// Times count up to the question, so that a slow member makes nobody else's consumers look silent.
 		q := question{Query: consumers.Query{Services: w.judge.Request.Services}, Vanished: true, Bars: w.bars(), Since: w.since}
+		w.lastBars = q.Bars
 		asked := time.Now()
 		responses := w.ask(ctx, q)
 		result = w.result(q, responses, asked)

@@ -21,8 +21,8 @@ const partServices, maxParts = 256, 16
 
 // parts are one call of Await. A part that has succeeded does not look again.
 type parts struct {
-	waits   []*wait
-	results []*waits.Result
+	waits  []*wait
+	looked time.Time
 }
 
 // newParts fixes the services and the revision that a request waits for. The node must have caught up.
@@ -37,7 +37,7 @@ func (r *Reach) newParts(request waits.Request) (p parts) {
 	request.Revision = min(cmp.Or(request.Revision, newest), newest)
 	for services := range slices.Chunk(request.Services, max(partServices, len(request.Services)/maxParts+1)) {
 		request.Services = services
-		p.waits, p.results = append(p.waits, r.newWait(request)), append(p.results, nil)
+		p.waits = append(p.waits, r.newWait(request))
 	}
 	return p
 }
@@ -57,25 +57,25 @@ func (r *Reach) addBorrowers(request *waits.Request) {
 	slices.SortFunc(request.Services, registry.ServiceKey.Compare)
 }
 
-func (p parts) look(ctx context.Context) (all waits.Result, err error) {
+func (p *parts) look(ctx context.Context) (all waits.Result, err error) {
 	var looks errgroup.Group
-	for i, w := range p.waits {
-		if p.results[i] == nil || !p.results[i].Reached() {
-			looks.Go(func() error {
-				result, err := w.look(ctx)
-				p.results[i] = &result
+	for _, w := range p.waits {
+		if !w.last.Reached() {
+			looks.Go(func() (err error) {
+				w.last, err = w.look(ctx)
 				return err
 			})
 		}
 	}
 	err = looks.Wait()
+	p.looked = time.Now()
 	held := 0
-	for _, result := range p.results {
-		held += len(result.Consumers)
+	for _, w := range p.waits {
+		held += len(w.last.Consumers)
 	}
 	all.Consumers = slices.Grow(all.Consumers, held) // a standing drain has thousands, and other writes wait for the collector
-	for _, result := range p.results {
-		all.Add(result)
+	for _, w := range p.waits {
+		all.Add(&w.last)
 	}
 	return all, err
 }

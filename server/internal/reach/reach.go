@@ -59,8 +59,10 @@ type Port interface {
 	ConsumersOf(admits func(*consumers.Identity) bool, q *consumers.Query, visit func(consumers.Consumer))
 	// Subjects lists what its clients subscribe to.
 	Subjects() []consumers.Subject
-	// Naming calls visit for each connection that can subscribe.
-	Naming(visit func(opened consumers.Sign, namespace string))
+	// Naming calls visit for each connection that can subscribe and was opened from a time on.
+	Naming(since int64, visit func(opened consumers.Sign))
+	// FromDisk calls visit for those of any age whose SDK may use lists from its disk. An unknown namespace is "".
+	FromDisk(visit func(connection, namespace string))
 }
 
 // Changes are the last ones that this node has applied.

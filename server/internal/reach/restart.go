@@ -36,8 +36,8 @@ func (r *Reach) AnnounceStop(ctx context.Context) {
 		return
 	}
 	inTransit := false
-	r.opts.Port.Naming(func(opened consumers.Sign, _ string) {
-		if sdk.Of(opened.Agent).SlowRedo && time.Since(time.Unix(0, opened.At)) < r.opts.ComeBack {
+	r.opts.Port.Naming(time.Now().Add(-r.opts.ComeBack).UnixNano(), func(opened consumers.Sign) {
+		if sdk.Of(opened.Agent).SlowRedo {
 			inTransit = true
 		}
 	})

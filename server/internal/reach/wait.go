@@ -65,11 +65,17 @@ func (r *Reach) Await(ctx context.Context, request waits.Request) (waits.Result,
 		return waits.Result{}, err
 	}
 	w := r.newParts(request)
+	var result waits.Result
+	var err error
 	for pause := firstPause; ; pause = min(pause*5/4, lastPause) {
 		began := time.Now()
-		result, err := w.look(ctx)
+		last := !began.Before(deadline)
+		if last || !w.stillBehind(ctx) {
+			result, err = w.look(ctx)
+			last = !time.Now().Before(deadline)
+		}
 		switch left := time.Until(deadline); {
-		case err != nil, result.Reached(), result.Failed(), left <= 0:
+		case err != nil, result.Reached(), result.Failed(), last:
 			return result, err
 		case errors.Is(r.opts.Node.Ready(), registry.ErrShuttingDown):
 			return result, registry.ErrShuttingDown

@@ -8,8 +8,6 @@ package fairshare
 import (
 	"container/heap"
 	"context"
-	"maps"
-	"slices"
 	"sync"
 	"time"
 
@@ -77,13 +75,6 @@ func (b *Budget) Join(topic any) *Share {
 	}
 	s.users++
 	return s
-}
-
-// Topics lists those that have a user, in no order.
-func (b *Budget) Topics() []any {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return slices.AppendSeq(make([]any, 0, len(b.shares)), maps.Keys(b.shares))
 }
 
 // Leave ends one use of a share, and withdraws that user's waiter. A grant may be under way.

@@ -3,7 +3,7 @@ package output
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
+	"encoding/json/jsontext"
 	"regexp"
 	"strconv"
 	"strings"
@@ -23,63 +23,82 @@ func encodeYAML(v any) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	dec := json.NewDecoder(bytes.NewReader(raw))
-	dec.UseNumber()
-	text, _, err := yamlValue(dec)
-	return text + "\n", err
+	w := yamlWriter{tokens: jsontext.NewDecoder(bytes.NewBuffer(raw), jsontext.AllowDuplicateNames(true)), spelled: map[string]string{}}
+	w.Grow(len(raw))
+	err = w.value(0, false)
+	w.WriteByte('\n')
+	return w.String(), err
 }
 
-// yamlValue renders the next value without indentation. A block needs lines of its own.
-func yamlValue(dec *json.Decoder) (text string, block bool, err error) {
-	token, err := dec.Token()
+type yamlWriter struct {
+	strings.Builder
+	tokens *jsontext.Decoder
+	// spelled has the spelling of each string so far. Keys and most values repeat.
+	spelled map[string]string
+}
+
+// value writes the next one. After a key a block begins on a new line, and otherwise where the line has come to.
+func (w *yamlWriter) value(depth int, afterKey bool) error {
+	token, err := w.tokens.ReadToken()
 	if err != nil {
-		return "", false, err
+		return err
 	}
-	switch token {
-	case json.Delim('{'):
-		return yamlCollection(dec, "{}", yamlField)
-	case json.Delim('['):
-		return yamlCollection(dec, "[]", yamlItem)
-	case nil:
-		return "null", false, nil
-	}
-	if s, ok := token.(string); ok && (!plainScalar.MatchString(s) || keyword.MatchString(s)) {
-		return strconv.Quote(s), false, nil
-	}
-	return fmt.Sprint(token), false, nil
-}
-
-func yamlCollection(dec *json.Decoder, empty string, next func(*json.Decoder) (string, error)) (string, bool, error) {
-	var entries []string
-	for dec.More() {
-		entry, err := next(dec)
-		if err != nil {
-			return "", false, err
+	kind := token.Kind()
+	text := token.String()
+	switch kind {
+	case '"':
+		text = w.spell(text)
+	case '{', '[':
+		if !w.atEnd() {
+			return w.block(kind, depth, afterKey)
 		}
-		entries = append(entries, entry)
+		token, err = w.tokens.ReadToken()
+		text += token.String()
 	}
-	_, err := dec.Token() // the closing bracket
-	if len(entries) == 0 {
-		return empty, false, err
+	if afterKey {
+		w.WriteByte(' ')
 	}
-	return strings.Join(entries, "\n"), true, err
+	w.WriteString(text)
+	return err
 }
 
-func yamlField(dec *json.Decoder) (string, error) {
-	key, _, err := yamlValue(dec)
-	if err != nil {
-		return "", err
+// block writes the entries of a collection, and reads its closing bracket.
+func (w *yamlWriter) block(kind jsontext.Kind, depth int, newLine bool) error {
+	for ; !w.atEnd(); newLine = true {
+		if newLine {
+			w.WriteByte('\n')
+			w.WriteString(strings.Repeat(" ", 2*depth))
+		}
+		mark := "- "
+		if kind == '{' {
+			if err := w.value(depth, false); err != nil {
+				return err
+			}
+			mark = ":"
+		}
+		w.WriteString(mark)
+		if err := w.value(depth+1, kind == '{'); err != nil {
+			return err
+		}
 	}
-	value, block, err := yamlValue(dec)
-	if block {
-		return key + ":" + indented("\n"+value), err
-	}
-	return key + ": " + value, err
+	_, err := w.tokens.ReadToken()
+	return err
 }
 
-func yamlItem(dec *json.Decoder) (string, error) {
-	value, _, err := yamlValue(dec)
-	return "- " + indented(value), err
+func (w *yamlWriter) atEnd() bool {
+	next := w.tokens.PeekKind()
+	return next == '}' || next == ']'
 }
 
-func indented(text string) string { return strings.ReplaceAll(text, "\n", "\n  ") }
+func (w *yamlWriter) spell(text string) string {
+	spelling, known := w.spelled[text]
+	if known {
+		return spelling
+	}
+	spelling = text
+	if !plainScalar.MatchString(text) || keyword.MatchString(text) {
+		spelling = strconv.Quote(text)
+	}
+	w.spelled[text] = spelling
+	return spelling
+}

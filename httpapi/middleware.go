@@ -18,10 +18,15 @@ import (
 // adapt makes a route's handler one of gin's: it runs it and writes the error that it
 // returns. All requests pass here.
 func (s *Server) adapt(rt request.Route) gin.HandlerFunc {
+	return s.adaptCounted(rt, s.metrics.route(rt))
+}
+
+// adaptCounted is adapt with the metrics to count in, which may be nil.
+func (s *Server) adaptCounted(rt request.Route, m *routeMetrics) gin.HandlerFunc {
 	if s.opts.GuardNacosAdmin && strings.HasPrefix(rt.Path, request.V3Prefix+"admin/") {
 		rt.Access.Guarded = true
 	}
-	m, run := s.metrics.route(rt), s.run
+	run := s.run
 	if isConfigPath(rt.Path) {
 		run = s.runConfig
 	} else if isAIPath(rt.Path) {
@@ -114,7 +119,9 @@ func (s *Server) finish(r *request.Context, m *routeMetrics) {
 		}
 	}
 	took := time.Since(r.Start)
-	m.observe(r.Gin.Writer.Status(), took)
+	if m != nil {
+		m.observe(r.Gin.Writer.Status(), took)
+	}
 	if n := s.opts.AccessLogEvery; n > 0 && s.log.IsDebug() && s.requests.Add(1)%n == 0 {
 		s.log.Debug("request", "method", r.Gin.Request.Method, "path", r.Gin.Request.URL.Path,
 			"status", r.Gin.Writer.Status(), "took", took, "peer", r.Gin.Request.RemoteAddr)

@@ -4,8 +4,12 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
+
+	"github.com/gin-gonic/gin"
 
 	"github.com/rollcall-io/rollcall/httpapi/audit"
+	"github.com/rollcall-io/rollcall/httpapi/internal/batch"
 	"github.com/rollcall-io/rollcall/httpapi/internal/nativeai"
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/httpapi/native/view"
@@ -25,7 +29,20 @@ func (s *Server) nativeRoutes() []request.Route {
 	env := &rest.Env{Auth: s.opts.Auth, Authenticate: s.auth.login, Writer: s.opts.Writer, Tags: s.opts.Reader,
 		Audit: s.opts.Audit, AuditLogin: s.auth.recordOutsideLogin}
 	endpoints := slices.Concat(s.opts.Native, s.configEndpoints(), nativeai.Endpoints(s.ai.BindAI))
+	endpoints = append(endpoints, batch.Endpoint(sync.OnceValue(s.batchEngine)))
 	return append(rest.Routes(env, endpoints), request.Get(apiv1.Prefix+"/status", request.Figures, s.status).In(request.DialectNative))
+}
+
+// batchEngine serves the writes of a batch, which the metrics do not count as requests. The schema of a batch limits its routes.
+func (s *Server) batchEngine() http.Handler {
+	e := gin.New()
+	for _, rt := range s.routes {
+		if rt.Dialect == request.DialectNative && rt.Access == request.UserWrite {
+			e.Handle(rt.Method, rt.Path, s.adaptCounted(rt, nil))
+		}
+	}
+	e.NoRoute(s.adaptCounted(request.Route{Access: request.Probe, Handler: s.noNativeRoute, Dialect: request.DialectNative}, nil))
+	return e
 }
 
 // status is GET /api/v1/status: this node as it sees itself and the others. It is

@@ -23,6 +23,7 @@ import (
 	"github.com/gin-gonic/gin"
 
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/testkit/twogroups"
 )
 
@@ -243,6 +244,8 @@ func (q *requests) nativeBodies(op *openapi3.Operation, path string, a twogroups
 			twogroups.Mine, a.Group, a.DataID))
 	case path == "/api/v1/plan":
 		return asJSON, q.plans(a)
+	case path == "/api/v1/batch":
+		return asJSON, q.batches(a)
 	case strings.HasSuffix(path, "/fallback") && op.RequestBody != nil:
 		return asJSON, []string{`{"sources":["elsewhere"]}`}
 	case strings.HasSuffix(path, "/link/wait"):
@@ -255,6 +258,24 @@ func (q *requests) nativeBodies(op *openapi3.Operation, path string, a twogroups
 		return op.RequestBody.Value.Content[asJSON].Schema.Value.Properties[name] == nil
 	})
 	return asJSON, []string{string(must(json.Marshal(fields)))}
+}
+
+// batches has each route that a batch takes.
+func (q *requests) batches(a twogroups.Aim) (bodies []string) {
+	service := url.Values{"group": {a.Group}, "service": {a.Service}}.Encode()
+	instance := fmt.Sprint(service, "&ip=127.0.0.1&port=", q.world.Port)
+	for _, w := range []apiv1.BatchWrite{
+		{Path: "/override", Query: instance, Body: `{"enabled":false}`},
+		{Path: "/instance", Query: instance, Body: `{"ephemeral":false,"weight":7}`},
+		{Path: "/service", Query: service, Body: `{"metadata":{"k":"v"}}`},
+		{Path: "/service/cluster", Query: service, Body: `{"checker":{"type":"NONE"}}`},
+		{Path: "/service/minimum", Query: service, Body: `{"minInstances":3}`},
+	} {
+		w.Method = http.MethodPut
+		removal := apiv1.BatchWrite{Method: http.MethodDelete, Path: w.Path, Query: w.Query}
+		bodies = append(bodies, string(must(json.Marshal(apiv1.Batch{Writes: []apiv1.BatchWrite{w, removal}}))))
+	}
+	return bodies
 }
 
 // plans has each kind of change with its removal, and a question about a service without any change.

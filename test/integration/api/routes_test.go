@@ -127,6 +127,8 @@ func TestEveryRoute_ChecksPermissions(t *testing.T) {
 				want["bob"] = 404 // he may read none
 			case "/configs/secrets":
 				want["bob"] = 200 // it reads only the text that he sends
+			case "/batch":
+				want["bob"] = 200 // each write has an outcome of its own; see batch.txt
 			case "/plan":
 				want["bob"] = 400 // its example names no change; see TestPlan_ShowsNothingThatTheCallerMayNotRead
 			case "/configs/import":

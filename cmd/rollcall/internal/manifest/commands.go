@@ -22,10 +22,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/text/input"
 )
 
-const (
-	maxFile       = 64 << 20 // bytes
-	progressEvery = 200      // changes
-)
+const maxFile = 64 << 20 // bytes
 
 // Commands returns the top-level commands of this package.
 func Commands() []*cobra.Command { return []*cobra.Command{newExport(), newDiff(), newApply()} }
@@ -116,6 +113,8 @@ func planned(cmd *cobra.Command, writes bool, run func(ctx context.Context, s *c
 		if err != nil {
 			return cli.Usagef("%s: %w", *file, err)
 		}
+		comparing := s.Progress("comparing")
+		defer comparing.End()
 		if writes {
 			err = s.CheckNamespace(ctx, *scope)
 		} else {
@@ -169,6 +168,7 @@ func planned(cmd *cobra.Command, writes bool, run func(ctx context.Context, s *c
 			s.Note("%s", warning)
 			doubted = true
 		}
+		comparing.End()
 		return run(ctx, s, changes, doubted)
 	})
 }
@@ -228,7 +228,7 @@ func newApply() *cobra.Command {
 		GroupID: cli.GroupChange,
 		Short:   "Make the cluster match a file",
 		Long: `Check the whole file, then create and update what it lists. A second run changes nothing.
-The changes are made one by one: after a failure, run apply again. --prune lists what it
+It is not atomic: after a failure, run apply again. --prune lists what it
 would delete and asks first; it never deletes ephemeral instances, administrators, or people
 who sign in through LDAP or OpenID Connect.
 
@@ -279,8 +279,8 @@ of another service, or if a fallback would lose a live mirror to a namespace tha
 		if err := confirm(s, changes, doubted || judged.Asks()); err != nil {
 			return err
 		}
-		applied, err := apply(ctx, s, changes)
-		return errors.Join(err, result{changes, applied}.print(s, fmt.Sprintf("Applied %d of %s.", applied, total)))
+		done, err := apply(ctx, s, changes)
+		return errors.Join(err, done.print(s, fmt.Sprintf("Applied %d of %s.", done.Applied, total)))
 	})
 }
 
@@ -317,38 +317,4 @@ func confirm(s *cli.Session, changes []change, warned bool) error {
 		return s.Confirm("Go on?")
 	}
 	return nil
-}
-
-// apply makes the changes in order, stops at the first failure and returns how many it made.
-func apply(ctx context.Context, s *cli.Session, changes []change) (int, error) {
-	for i, c := range changes {
-		_, err := s.Write(ctx, c.request)
-		if q := c.request.Query; c.Action == remove && api.KeepsRole(err) {
-			s.Note("The binding is removed, but %s keeps the role %s through a group.", q.Get("user"), q.Get("role"))
-		} else if gone := c.Action == remove && api.IsNotFound(err); err != nil && !gone {
-			return i, fmt.Errorf("%s %s %s: %w\n%s", c.Action, c.Kind, c.Name, err, nextStep(err))
-		}
-		if _, waits := c.request.Body.(apiv1.ImportedUser); waits {
-			s.Note("User %s cannot log in until the nodes sign people in through LDAP: see docs/ldap.md", c.Name)
-		} else if c.Action == create && c.Kind == "user" {
-			s.Note("User %s cannot log in until you run: rollcall accounts password %[1]s", c.Name)
-		}
-		if (i+1)%progressEvery == 0 {
-			s.Note("Applied %d of %d changes", i+1, len(changes))
-		}
-	}
-	return len(changes), nil
-}
-
-// nextStep follows the failure of a change. Repeating helps if the cluster was unavailable, or has changed since it was read.
-func nextStep(err error) string {
-	refusals := []int{http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden, http.StatusConflict, http.StatusRequestEntityTooLarge}
-	refusal, is := errors.AsType[*api.Error](err)
-	if is && slices.Contains(refusals, refusal.Status) && refusal.Code != apiv1.CodeExists {
-		return "The cluster refuses this change. Remove the cause or correct the file; apply then continues from here"
-	}
-	if api.IsOutdated(err) {
-		return "Somebody else has changed it. See their change with rollcall diff, and run apply again to replace it"
-	}
-	return "Run apply again to continue"
 }

@@ -36,10 +36,11 @@ func (m *manifest) normalize(scope string) error {
 	)
 	seen := map[string]bool{}
 	for r := range m.listed() {
-		if seen[r.id()] {
+		id := r.id()
+		if seen[id] {
 			err = errors.Join(err, fmt.Errorf("%s %s is listed twice", r.kind, r.name))
 		}
-		seen[r.id()] = true
+		seen[id] = true
 	}
 	return err
 }

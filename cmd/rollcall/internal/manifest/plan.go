@@ -3,6 +3,7 @@ package manifest
 import (
 	"cmp"
 	"maps"
+	"reflect"
 	"slices"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
@@ -52,6 +53,9 @@ func plan(want manifest, l *live, prune bool) []change {
 		id := r.id()
 		old, found := unlisted[id]
 		delete(unlisted, id)
+		if found && reflect.DeepEqual(old, r.spec) { // most are, and flattening is costly
+			continue
+		}
 		if fields := compare(flatten(old), flatten(r.spec)); !found && !r.implicit {
 			changes = append(changes, change{create, r.kind, r.name, fields, l.guarded(r, r.put)})
 		} else if found && len(fields) > 0 {

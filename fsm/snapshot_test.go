@@ -227,7 +227,7 @@ func forge(t testing.TB, h codec.SnapshotHeader, records ...[]byte) []byte {
 	var total state.Sum
 	for _, r := range records {
 		total.Add(state.HashOf(r))
-		w.Record(append(w.Scratch(), r...))
+		w.Record([]byte(r))
 	}
 	if err := w.Finish(total.Digest()); err != nil {
 		t.Fatal(err)

@@ -51,7 +51,6 @@ type Writer struct {
 	packer  codec.Packer
 	block   []byte
 	stored  []byte
-	buf     []byte
 	records uint64
 	err     error
 }
@@ -77,12 +76,8 @@ func versionOf(level uint32) uint32 { return min(max(level, 1), newest) }
 // Err is the first error, which Finish returns as well.
 func (w *Writer) Err() error { return w.err }
 
-// Scratch is an empty buffer for the next record.
-func (w *Writer) Scratch() []byte { return w.buf[:0] }
-
-// Record adds one whole record and keeps its memory for the next Scratch.
+// Record adds one whole record.
 func (w *Writer) Record(r []byte) {
-	w.buf = r
 	w.block = codec.AppendRecord(w.block, w.packer.Pack(r))
 	w.records++
 	if len(w.block) >= blockSize {

@@ -91,6 +91,19 @@ func (s *Capture) Write(to io.Writer) error {
 	if err != nil {
 		return err
 	}
+	err = s.EachRecord(func(record []byte) error {
+		w.Record(record)
+		return w.Err()
+	})
+	if err != nil {
+		return err
+	}
+	return w.Finish(s.digest)
+}
+
+// EachRecord calls visit for the whole records of the file, in order, until it fails. A record is valid during the call.
+func (s *Capture) EachRecord(visit func(record []byte) error) error {
+	w := &visitor{visit: visit}
 	w.Record(codec.AppendGlobals(w.Scratch(), s.globals))
 	w.Record(codec.AppendSwitches(w.Scratch(), s.switches))
 	known := s.reg.Namespaces()
@@ -106,8 +119,8 @@ func (s *Capture) Write(to io.Writer) error {
 			for _, in := range svc.Instances() {
 				w.Record(codec.AppendInstance(w.Scratch(), svc.Key, in))
 			}
-			if err := w.Err(); err != nil {
-				return err
+			if w.err != nil {
+				return w.err
 			}
 		}
 	}
@@ -155,11 +168,11 @@ func (s *Capture) Write(to io.Writer) error {
 	for _, d := range s.configs.Decisions {
 		w.Record(codec.AppendDecision(w.Scratch(), d))
 	}
-	return w.Finish(s.digest)
+	return w.err
 }
 
 // writeClaims writes the edits by key, then the challenges by claim.
-func (s *Capture) writeClaims(w *snapshot.Writer) {
+func (s *Capture) writeClaims(w recordSink) {
 	for _, e := range table.SortEdits(s.edits) {
 		w.Record(codec.AppendEdit(w.Scratch(), e))
 	}
@@ -170,7 +183,7 @@ func (s *Capture) writeClaims(w *snapshot.Writer) {
 
 // writeSessions writes sessions by id, each with what it publishes, then the owners that
 // wait by key, then the marks.
-func (s *Capture) writeSessions(w *snapshot.Writer) {
+func (s *Capture) writeSessions(w recordSink) {
 	for _, session := range table.SortSessions(s.sessions) {
 		w.Record(codec.AppendSession(w.Scratch(), session))
 		for i := range session.Services {
@@ -186,7 +199,7 @@ func (s *Capture) writeSessions(w *snapshot.Writer) {
 }
 
 // writeTimeline writes the overrides by key, then events and minutes, the oldest first.
-func (s *Capture) writeTimeline(w *snapshot.Writer) {
+func (s *Capture) writeTimeline(w recordSink) {
 	for _, o := range table.SortOverrides(s.overrides) {
 		w.Record(codec.AppendOverride(w.Scratch(), o))
 	}
@@ -198,10 +211,26 @@ func (s *Capture) writeTimeline(w *snapshot.Writer) {
 	}
 }
 
-// recordSink takes records; *snapshot.Writer is one.
+// recordSink takes records. Scratch is an empty buffer for the next one.
 type recordSink interface {
 	Scratch() []byte
 	Record([]byte)
+}
+
+// visitor is a recordSink that ignores what follows its first error.
+type visitor struct {
+	visit func([]byte) error
+	last  []byte
+	err   error
+}
+
+func (v *visitor) Scratch() []byte { return v.last[:0] }
+
+func (v *visitor) Record(r []byte) {
+	v.last = r
+	if v.err == nil {
+		v.err = v.visit(r)
+	}
 }
 
 // writeAccounts writes the records of the accounts, in their own order.

@@ -48,11 +48,12 @@ func (s *Service) Restore(ctx context.Context, from io.Reader, o RestoreOptions)
 	if size > archive.MaxSize {
 		return Result{}, errTooLarge
 	}
-	file, err := archive.Open(upload, size)
+	var loaded archive.Scale
+	file, err := archive.Open(upload, size, loaded.Add)
 	if err != nil {
 		return Result{}, registry.ErrInvalid.Because(err.Error())
 	}
-	result, err := s.opts.plan(ctx, file, o)
+	result, err := s.opts.plan(ctx, file, loaded.Bytes, o)
 	if err != nil {
 		return Result{}, err
 	}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"github.com/rollcall-io/rollcall/internal/backup/archive"
 	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
@@ -24,11 +23,7 @@ type Memory interface {
 // checkMemory refuses a backup that a member could not load, and returns the members for which it cannot
 // tell. A member that dies of a committed switch applies it again at every start. The backup is not
 // loaded for this, since this node may be the one without the memory.
-func (o Options) checkMemory(ctx context.Context, file *archive.File) (unknown []string, err error) {
-	loaded, err := file.LoadedBytes()
-	if err != nil {
-		return nil, registry.ErrInvalid.Because("the backup holds no valid state: " + err.Error())
-	}
+func (o Options) checkMemory(ctx context.Context, staged, loaded int64) (unknown []string, err error) {
 	rooms, smallest := o.Memory.Rooms(ctx), ""
 	for _, id := range slices.Sorted(maps.Keys(rooms)) {
 		if rooms[id] <= 0 {
@@ -37,7 +32,7 @@ func (o Options) checkMemory(ctx context.Context, file *archive.File) (unknown [
 			smallest = id
 		}
 	}
-	present, staged := o.Memory.StateBytes(), file.Manifest.StateBytes
+	present := o.Memory.StateBytes()
 	if need := present + staged + loaded; smallest != "" && need > rooms[smallest] {
 		return nil, registry.ErrGuardFailed.Because(fmt.Sprintf(
 			"nothing was restored: it needs %s (present state %s, staged file %s, new state %s), but member %s has room for %s. "+

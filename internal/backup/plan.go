@@ -20,8 +20,8 @@ type (
 
 var errTooLarge = registry.ErrInvalid.Because(fmt.Sprintf("the backup is larger than %d bytes", int64(archive.MaxSize)))
 
-// plan compares a backup with the present state, and describes the restore.
-func (o Options) plan(ctx context.Context, file *archive.File, want RestoreOptions) (Result, error) {
+// plan compares a backup with the present state, and describes the restore. loaded is the memory of the backup's state.
+func (o Options) plan(ctx context.Context, file *archive.File, loaded int64, want RestoreOptions) (Result, error) {
 	if err := o.catchUp(ctx); err != nil {
 		return Result{}, err
 	}
@@ -37,7 +37,7 @@ func (o Options) plan(ctx context.Context, file *archive.File, want RestoreOptio
 		KeptLive: !want.Exact,
 	}
 	if !want.IgnoreMemory {
-		result.MemoryUnknown, err = o.checkMemory(ctx, file)
+		result.MemoryUnknown, err = o.checkMemory(ctx, file.Manifest.StateBytes, loaded)
 	}
 	return result, err
 }

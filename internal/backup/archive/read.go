@@ -21,10 +21,14 @@ type File struct {
 	found    survey
 }
 
+// Visitor is shown each whole record but those of the timeline, in order and with its encoded text. It must
+// not change the record, which is valid during the call.
+type Visitor func(r *codec.Record, text string)
+
 // Open verifies the SHA-256 of a backup of size bytes, and compares its manifest with its
 // records, in constant memory. from must stay open while the File is used. Errors match
-// ErrNotBackup, ErrDamaged or ErrNewer.
-func Open(from io.ReaderAt, size int64) (*File, error) {
+// ErrNotBackup, ErrDamaged or ErrNewer. Visitors share the pass over the records.
+func Open(from io.ReaderAt, size int64, visitors ...Visitor) (*File, error) {
 	head := bufio.NewReaderSize(io.NewSectionReader(from, 0, size), maxManifest)
 	first, _ := head.ReadSlice('\n') // an incomplete line fails one of the next three checks
 	if !bytes.HasPrefix(first, []byte(magic)) {
@@ -45,7 +49,7 @@ func Open(from io.ReaderAt, size int64) (*File, error) {
 		return nil, fmt.Errorf("%w: it has feature level %d, this build knows %d; use version %q or later",
 			ErrNewer, m.Level, codec.Level, m.Version)
 	}
-	if err := f.checkManifest(size); err != nil {
+	if err := f.checkManifest(size, visitors); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
 	}
 	return f, nil
@@ -65,11 +69,26 @@ func checkSum(from io.ReaderAt, size int64) error {
 	return nil
 }
 
-func (f *File) checkManifest(size int64) error {
+func (f *File) checkManifest(size int64, visitors []Visitor) error {
 	if have := size - f.offset - sha256.Size; have != f.Manifest.StateBytes {
 		return fmt.Errorf("the state has %d bytes, the manifest says %d", have, f.Manifest.StateBytes)
 	}
-	header, err := eachRecord(f.Snapshot(), f.found.add)
+	var decoded codec.Record
+	header, err := eachRecord(f.Snapshot(), func(r record) (err error) {
+		if len(visitors) == 0 || r.kind == codec.RecordEvent || r.kind == codec.RecordMinute {
+			return f.found.add(r)
+		}
+		text := string(r.bytes)
+		decoded, err = codec.DecodeRecord(text)
+		if err != nil {
+			return err
+		}
+		for _, visit := range visitors {
+			visit(&decoded, text)
+		}
+		r.decoded = &decoded
+		return f.found.add(r)
+	})
 	if err != nil {
 		return err
 	}

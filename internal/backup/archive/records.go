@@ -2,7 +2,6 @@ package archive
 
 import (
 	"io"
-	"sync"
 
 	"google.golang.org/protobuf/encoding/protowire"
 
@@ -15,9 +14,21 @@ import (
 type record struct {
 	kind  codec.RecordKind
 	bytes []byte
+	// decoded is nil unless somebody has needed it already.
+	decoded *codec.Record
 }
 
-func (r record) decode() (codec.Record, error) { return codec.DecodeRecord(string(r.bytes)) }
+func recordOf(bytes []byte) record {
+	kind, _, _ := protowire.ConsumeTag(bytes)
+	return record{kind: codec.RecordKind(kind), bytes: bytes}
+}
+
+func (r record) decode() (codec.Record, error) {
+	if r.decoded != nil {
+		return *r.decoded, nil
+	}
+	return codec.DecodeRecord(string(r.bytes))
+}
 
 // eachRecord calls visit for the whole records of a snapshot, in order.
 func eachRecord(from io.Reader, visit func(record) error) (codec.SnapshotHeader, error) {
@@ -42,8 +53,7 @@ func eachRecord(from io.Reader, visit func(record) error) (codec.SnapshotHeader,
 			} else if whole != nil {
 				bytes = whole
 			}
-			kind, _, _ := protowire.ConsumeTag(bytes)
-			if err := visit(record{codec.RecordKind(kind), bytes}); err != nil {
+			if err := visit(recordOf(bytes)); err != nil {
 				return header, err
 			}
 			block = block[n:]
@@ -53,29 +63,5 @@ func eachRecord(from io.Reader, visit func(record) error) (codec.SnapshotHeader,
 
 // eachCaptured is eachRecord for a state in memory.
 func eachCaptured(c *state.Capture, visit func(record) error) error {
-	r, w := io.Pipe()
-	var writer sync.WaitGroup
-	writer.Go(func() { w.CloseWithError(c.Write(w)) })
-	defer writer.Wait()
-	defer r.Close()
-	_, err := eachRecord(r, visit)
-	return err
+	return c.EachRecord(func(bytes []byte) error { return visit(recordOf(bytes)) })
 }
-
-// recordWriter writes a snapshot and keeps the digest that its trailer needs.
-type recordWriter struct {
-	file *snapshot.Writer
-	sum  state.Sum
-}
-
-func newRecordWriter(to io.Writer, h codec.SnapshotHeader) (*recordWriter, error) {
-	file, err := snapshot.NewWriter(to, h)
-	return &recordWriter{file: file}, err
-}
-
-func (w *recordWriter) add(record []byte) {
-	w.sum.Add(state.HashOf(record))
-	w.file.Record(record)
-}
-
-func (w *recordWriter) finish() error { return w.file.Finish(w.sum.Digest()) }

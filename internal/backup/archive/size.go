@@ -1,36 +1,37 @@
 package archive
 
 import (
+	"hash/maphash"
+
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/limits/usage"
 )
 
-// LoadedBytes estimates the memory that the backup's state takes, as the state budget counts it. It
-// passes over the file in constant memory.
-func (f *File) LoadedBytes() (bytes int64, err error) {
-	var last config.Key
-	texts := make(map[string]bool) // of the last key
-	_, err = eachRecord(f.Snapshot(), func(r record) error {
-		decoded, err := r.decode()
-		if err != nil {
-			return err
-		}
-		v := decoded.Config
-		if v == nil {
-			bytes += loadedBytes(&decoded, len(r.bytes))
-			return nil
-		}
-		if v.Key != last || len(texts) > 2*config.MaxHistory { // a key that Apply wrote has fewer
-			last, bytes = v.Key, bytes+v.Key.Weight()
-			clear(texts)
-		}
-		md5 := config.MD5(v.Version.Content)
-		bytes += v.Version.Weight(texts[md5])
-		texts[md5] = true
-		return nil
-	})
-	return bytes, err
+// Scale estimates the memory that a backup's state takes, as the state budget counts it: without the timeline. It needs constant memory.
+type Scale struct {
+	Bytes int64
+
+	last  config.Key
+	texts map[uint64]bool // the hashes of the contents of that key
+}
+
+var seed = maphash.MakeSeed()
+
+// Add is a Visitor.
+func (s *Scale) Add(r *codec.Record, text string) {
+	v := r.Config
+	if v == nil {
+		s.Bytes += loadedBytes(r, len(text))
+		return
+	}
+	if s.texts == nil || v.Key != s.last || len(s.texts) > 2*config.MaxHistory { // a key that Apply wrote has fewer
+		s.last, s.texts = v.Key, map[uint64]bool{}
+		s.Bytes += v.Key.Weight()
+	}
+	sum := maphash.String(seed, v.Version.Content)
+	s.Bytes += v.Version.Weight(s.texts[sum])
+	s.texts[sum] = true
 }
 
 func loadedBytes(r *codec.Record, encoded int) (bytes int64) {
@@ -57,8 +58,8 @@ func loadedBytes(r *codec.Record, encoded int) (bytes int64) {
 		return r.Fallback.Bytes()
 	case codec.RecordEdit:
 		return usage.Edit(r.Edit)
-	case codec.RecordPublication, codec.RecordEvent, codec.RecordMinute:
-		return 0 // part of the instances, or of what is left to the runtime
+	case codec.RecordPublication:
+		return 0 // part of the instances
 	}
 	return usage.MarkBytes + int64(encoded)
 }

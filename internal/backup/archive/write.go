@@ -1,40 +1,49 @@
 package archive
 
 import (
+	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"io"
 	"time"
 
+	"github.com/rollcall-io/rollcall/fsm/snapshot"
 	"github.com/rollcall-io/rollcall/fsm/state"
 )
 
+// maxHeld bounds the compressed state that a Backup keeps in memory, in bytes.
+const maxHeld = 8 << 20
+
 // Backup is a captured state with its manifest, ready to be written. It shares its values
-// with the live state and never holds the file in memory. It is not safe for concurrent use.
+// with the live state. It is not safe for concurrent use.
 type Backup struct {
 	Manifest Manifest
 	capture  *state.Capture
 	head     []byte
+	// held is the compressed state, or nil beyond maxHeld.
+	held [][]byte
 }
 
-// New makes one pass over the state to learn the manifest. The same state always gives the
-// same bytes, so Write needs no temporary file and works on a full disk.
+// New compresses the state, since the manifest has its size. Beyond maxHeld, Write does so again: the same
+// state always gives the same bytes. So a backup needs no temporary file and works on a full disk.
 func New(c *state.Capture, node, version string, now time.Time) (*Backup, error) {
-	var size counter
-	contents, err := writeState(&size, c)
-	if err != nil {
+	var found survey
+	compressed := holder{limit: maxHeld}
+	if err := writeState(&compressed, c, found.add); err != nil {
 		return nil, err
 	}
+	found.finish(c.Header)
 	m := Manifest{
 		Node: node, Version: version, Created: now.UTC().Truncate(time.Second),
-		BackupContents: contents, StateBytes: int64(size),
+		BackupContents: found.Contents, StateBytes: compressed.size,
 	}
 	line, err := json.Marshal(m)
 	if err != nil {
 		return nil, fmt.Errorf("encode the manifest: %w", err)
 	}
-	return &Backup{Manifest: m, capture: c, head: fmt.Appendf(nil, "%s%s\n", firstLine, line)}, nil
+	return &Backup{Manifest: m, capture: c, head: fmt.Appendf(nil, "%s%s\n", firstLine, line), held: compressed.pieces}, nil
 }
 
 // Size is the length of the file in bytes.
@@ -47,40 +56,57 @@ func (b *Backup) Write(to io.Writer) error {
 	if _, err := hashed.Write(b.head); err != nil {
 		return err
 	}
-	if _, err := writeState(hashed, b.capture); err != nil {
+	if err := b.writeState(hashed); err != nil {
 		return err
 	}
 	_, err := to.Write(hash.Sum(nil))
 	return err
 }
 
-// writeState writes the records of a state that belong in a backup as a snapshot.
-func writeState(to io.Writer, c *state.Capture) (Contents, error) {
-	w, err := newRecordWriter(to, c.Header)
-	if err != nil {
-		return Contents{}, err
+func (b *Backup) writeState(to io.Writer) error {
+	if b.held == nil {
+		return writeState(to, b.capture, func(record) error { return nil })
 	}
-	var found survey
-	err = eachCaptured(c, func(r record) error {
-		if r.kind.Info().InBackup {
-			w.add(r.bytes)
-		}
-		if err := w.file.Err(); err != nil {
+	for _, piece := range b.held {
+		if _, err := to.Write(piece); err != nil {
 			return err
 		}
-		return found.add(r)
-	})
-	if err != nil {
-		return Contents{}, err
 	}
-	found.finish(c.Header)
-	return found.Contents, w.finish()
+	return nil
 }
 
-// counter counts the bytes that are written to it.
-type counter int64
+// writeState writes the records of a state that belong in a backup as a snapshot. visit sees the others too.
+func writeState(to io.Writer, c *state.Capture, visit func(record) error) error {
+	w, err := snapshot.NewWriter(to, c.Header)
+	if err != nil {
+		return err
+	}
+	var sum state.Sum
+	err = eachCaptured(c, func(r record) error {
+		if r.kind.Info().InBackup {
+			sum.Add(state.HashOf(r.bytes))
+			w.Record(r.bytes)
+		}
+		return cmp.Or(w.Err(), visit(r))
+	})
+	if err != nil {
+		return err
+	}
+	return w.Finish(sum.Digest())
+}
 
-func (c *counter) Write(b []byte) (int, error) {
-	*c += counter(len(b))
+// holder counts the bytes that are written to it, and keeps them unless they exceed its limit.
+type holder struct {
+	limit, size int64
+	pieces      [][]byte
+}
+
+func (h *holder) Write(b []byte) (int, error) {
+	h.size += int64(len(b))
+	if h.size <= h.limit {
+		h.pieces = append(h.pieces, bytes.Clone(b))
+	} else {
+		h.pieces = nil
+	}
 	return len(b), nil
 }

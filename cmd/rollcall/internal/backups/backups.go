@@ -4,7 +4,6 @@ package backups
 import (
 	"context"
 	"fmt"
-	"io"
 	"os"
 	"time"
 
@@ -15,9 +14,6 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/backup/archive"
-	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/security/agefile"
-	"github.com/rollcall-io/rollcall/internal/system/atomicfile"
 )
 
 // transferTimeout bounds a call that passes over the whole state.
@@ -76,7 +72,7 @@ It contains the accounts and the configurations: keep it secret, or encrypt it w
 				return err
 			}
 		}
-		if err := reachable(ctx, s); err != nil {
+		if err := reachable(ctx, s, true); err != nil {
 			return err
 		}
 		saved, err := save(ctx, s, args[0], recipients)
@@ -90,68 +86,9 @@ It contains the accounts and the configurations: keep it secret, or encrypt it w
 	return cmd
 }
 
-// reachable fails within --timeout where a transfer would wait long for a node or a leader.
-func reachable(ctx context.Context, s *cli.Session) error {
-	return s.API.Do(ctx, api.Request{Path: api.Path("namespaces"), Salvage: true}, nil)
-}
-
-func save(ctx context.Context, s *cli.Session, path string, recipients agefile.Recipients) (saved described, err error) {
-	defer s.Progress("saving").End()
-	if isStream(path) {
-		return saveToStream(ctx, s, path, recipients)
-	}
-	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
-		return saved, cli.Usagef("%s is not a regular file: name the file to write", path)
-	}
-	err = atomicfile.Write(path, 0o600, func(f *os.File) error {
-		if len(recipients) > 0 {
-			saved, err = saveThroughMemory(ctx, s, path, recipients, f)
-			return err
-		}
-		size, err := download(ctx, s, f)
-		if err == nil {
-			saved, err = verifyDownload(path, f, size)
-		}
-		return err
-	})
-	return saved, err
-}
-
-func download(ctx context.Context, s *cli.Session, to io.Writer) (size int64, err error) {
-	err = withDownload(ctx, s, "saving", func(from io.Reader) error {
-		size, err = io.Copy(to, from)
-		return err
-	})
-	return size, err
-}
-
-// withDownload gives a backup of the present state to read. label is for the progress bar.
-func withDownload(ctx context.Context, s *cli.Session, label string, read func(io.Reader) error) error {
-	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
-	defer cancel()
-	progress := s.Progress(label)
-	defer progress.End()
-	resp, err := s.API.Open(ctx, api.Request{Path: api.Path("backup"), Timeout: transferTimeout, Salvage: true})
-	if err != nil {
-		return err
-	}
-	defer resp.Body.Close()
-	if resp.Header.Get(apiv1.SalvageHeader) != "" {
-		s.Note("Warning: this node is of a cluster that a recovery replaced. The backup holds its old data, not that of the running cluster.")
-	}
-	body := io.TeeReader(resp.Body, progress.OfBytes(resp.ContentLength))
-	if err := read(io.LimitReader(body, archive.MaxSize)); err != nil {
-		return fmt.Errorf("download the backup: %w", err)
-	}
-	return nil
-}
-
-func verifyDownload(path string, from io.ReaderAt, size int64) (described, error) {
-	file, err := archive.Open(from, size)
-	if err != nil {
-		return described{}, fmt.Errorf("verify the download: %w", err)
-	}
-	return described{File: path, Bytes: size, Manifest: file.Manifest}, nil
+// reachable fails within --timeout where a transfer would wait long for a node or a leader. salvage is that of api.Request.
+func reachable(ctx context.Context, s *cli.Session, salvage bool) error {
+	return s.API.Do(ctx, api.Request{Path: api.Path("namespaces"), Salvage: salvage}, nil)
 }
 
 // done prints the result. It leaves the standard output alone if a backup went there.

@@ -1,9 +1,7 @@
 package backups
 
 import (
-	"context"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -15,20 +13,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/traffic/standing"
 )
-
-// changesOf works out what the restore of a backup would change. It downloads the present state.
-func changesOf(ctx context.Context, s *cli.Session, backup *outline.Outline, r outline.Restore) (changes outline.Changes, err error) {
-	err = withDownload(ctx, s, "comparing", func(from io.Reader) error {
-		live, err := outline.Read(from)
-		if err != nil {
-			return err
-		}
-		changes = outline.Compare(live, backup, r)
-		_, err = io.Copy(io.Discard, from)
-		return err
-	})
-	return changes, err
-}
 
 func fallbackRow(f outline.FallbackChange) (verb, what string) {
 	what, from, to := "the fallback of "+f.Scope.String(), strings.Join(f.From, ","), strings.Join(f.To, ",")

@@ -23,15 +23,15 @@ import (
 type loaded struct {
 	described
 	state *registry.State
-	// outline is set by restorable.
+	// outline is nil unless withFile was asked for it.
 	outline *outline.Outline
 	// opener is the recipient whose key decrypted the file; none for a plain one.
 	opener agefile.Recipients
 }
 
 // withFile makes an action that is given the verified backup of its first argument, and the
-// plain text of the open file, so that it cannot be replaced meanwhile.
-func withFile(action func(context.Context, *cli.Session, loaded, *io.SectionReader) error) cli.Action {
+// plain text of the open file, so that it cannot be replaced meanwhile. outlined is read after the flags.
+func withFile(outlined *bool, action func(context.Context, *cli.Session, loaded, *io.SectionReader) error) cli.Action {
 	return func(ctx context.Context, s *cli.Session, args []string) error {
 		f, closeFile, err := openBackup(ctx, s, args[0])
 		if err != nil {
@@ -43,7 +43,7 @@ func withFile(action func(context.Context, *cli.Session, loaded, *io.SectionRead
 			return err
 		}
 		progress := s.Progress("verifying")
-		b, err := load(plain)
+		b, err := load(plain, *outlined)
 		progress.End()
 		if err != nil {
 			return fmt.Errorf("%s: %w", args[0], err)
@@ -53,26 +53,28 @@ func withFile(action func(context.Context, *cli.Session, loaded, *io.SectionRead
 	}
 }
 
-func load(f *io.SectionReader) (loaded, error) {
-	file, err := archive.Open(f, f.Size())
-	if err != nil {
-		return loaded{}, err
+func load(f *io.SectionReader, outlined bool) (b loaded, err error) {
+	var file *archive.File
+	if outlined {
+		file, b.outline, err = outline.Open(f, f.Size())
+	} else {
+		file, err = archive.Open(f, f.Size())
 	}
-	state, err := file.Load()
-	return loaded{described: described{Manifest: file.Manifest}, state: state}, err
-}
-
-// restorable adds the outline, and takes the mirrors out of the counts, since a restore drops them.
-func (b loaded) restorable(file *io.SectionReader) (_ loaded, err error) {
-	b.outline, err = outline.Read(io.NewSectionReader(file, 0, file.Size()))
 	if err != nil {
 		return b, err
 	}
+	b.Manifest = file.Manifest
+	b.state, err = file.Load()
+	return b, err
+}
+
+// restorable takes the mirrors out of the counts, since a restore drops them. It needs the outline.
+func (b loaded) restorable() loaded {
 	for id := range b.outline.Mirrors() {
 		dropped := tally{}.of(b.state.Services(id)...)
 		b.Services, b.Instances = b.Services-dropped.Services, b.Instances-dropped.Instances
 	}
-	return b, nil
+	return b
 }
 
 func (b loaded) ownServices(namespace string) []*registry.Service {
@@ -89,7 +91,7 @@ func (b loaded) onlyBorrowed() (n int) {
 // liveManifest describes what the cluster holds now.
 func liveManifest(ctx context.Context, s *cli.Session) (m archive.Manifest, err error) {
 	defer s.Progress("comparing").End()
-	if err := reachable(ctx, s); err != nil {
+	if err := reachable(ctx, s, false); err != nil {
 		return m, err
 	}
 	err = s.API.Do(ctx, api.Request{Path: api.Path("backup", "manifest"), Timeout: transferTimeout}, &m)
@@ -138,12 +140,8 @@ func inspectCommand() *cobra.Command {
 	cmd := cli.Local(&cobra.Command{
 		Use: "inspect FILE", Short: "Show what a backup contains, without a cluster",
 		Example: "  rollcall backup inspect monday.rcbak\n  rollcall backup inspect monday.rcbak --services -o json",
-	}, withFile(func(_ context.Context, s *cli.Session, b loaded, file *io.SectionReader) error {
-		saved, err := outline.Read(io.NewSectionReader(file, 0, file.Size()))
-		if err != nil {
-			return err
-		}
-		found := inspection{described: b.described, ByNamespace: []tally{}, Fallbacks: saved.Fallbacks(), OnlyBorrowed: b.onlyBorrowed(), Mirrors: saved.Mirrors()}
+	}, withFile(new(true), func(_ context.Context, s *cli.Session, b loaded, _ *io.SectionReader) error {
+		found := inspection{described: b.described, ByNamespace: []tally{}, Fallbacks: b.outline.Fallbacks(), OnlyBorrowed: b.onlyBorrowed(), Mirrors: b.outline.Mirrors()}
 		for _, id := range b.state.Namespaces() {
 			all := b.ownServices(id)
 			found.ByNamespace = append(found.ByNamespace, tally{Namespace: id}.of(all...))

@@ -9,7 +9,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/internal/backup/archive"
-	"github.com/rollcall-io/rollcall/internal/security/agefile"
+	"github.com/rollcall-io/rollcall/internal/system/atomicfile"
 )
 
 // standard names the standard input or output in place of a file.
@@ -62,43 +62,29 @@ func isStream(path string) bool {
 	return err == nil && info.Mode()&os.ModeNamedPipe != 0
 }
 
-func saveToStream(ctx context.Context, s *cli.Session, path string, recipients agefile.Recipients) (saved described, err error) {
+// create gives write a stream, or a file that appears only if write succeeds.
+func create(s *cli.Session, path string, write func(io.Writer) error) error {
+	if !isStream(path) {
+		return createFile(path, func(f *os.File) error { return write(f) })
+	}
 	to := s.Cmd.OutOrStdout()
 	if !isStandardOutput(path) {
 		pipe, err := os.OpenFile(path, os.O_WRONLY, 0)
 		if err != nil {
-			return saved, err
+			return err
 		}
 		defer pipe.Close()
 		to = pipe
 	}
 	if cli.IsTerminal(to) {
-		return saved, cli.Usagef("the standard output is a terminal: pipe the backup on, or name a file")
+		return cli.Usagef("the standard output is a terminal: pipe the backup on, or name a file")
 	}
-	return saveThroughMemory(ctx, s, path, recipients, to)
+	return write(to)
 }
 
-// saveThroughMemory writes nothing until the whole backup is verified: a pipe cannot take bytes
-// back, and what is encrypted cannot be verified without the identity.
-func saveThroughMemory(ctx context.Context, s *cli.Session, path string, recipients agefile.Recipients, to io.Writer) (saved described, err error) {
-	var held bytes.Buffer
-	size, err := download(ctx, s, &held)
-	if err != nil {
-		return saved, err
+func createFile(path string, write func(*os.File) error) error {
+	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
+		return cli.Usagef("%s is not a regular file: name the file to write", path)
 	}
-	if saved, err = verifyDownload(path, bytes.NewReader(held.Bytes()), size); err != nil {
-		return saved, err
-	}
-	saved.Encrypted = len(recipients) > 0
-	if saved.Bytes, err = recipients.Size(size); err != nil {
-		return saved, err
-	}
-	err = recipients.Encrypt(to, func(w io.Writer) error {
-		_, err := held.WriteTo(w)
-		return err
-	})
-	if err != nil {
-		return saved, fmt.Errorf("write the backup: %w", err)
-	}
-	return saved, nil
+	return atomicfile.Write(path, 0o600, write)
 }

@@ -57,7 +57,7 @@ The command verifies the file, lists what it changes, asks, and saves the presen
 an undo file before it changes anything. The undo file of an encrypted backup is encrypted to
 the key that opened the backup, unless --recipient names others.`,
 		Example: "  rollcall backup restore monday.rcbak\n  rollcall backup restore monday.rcbak --allow-foreign --yes",
-	}, withFile(r.run))
+	}, withFile(new(true), r.run))
 	cli.AddYes(cmd)
 	addIdentityFlag(cmd)
 	addRecipientFlags(cmd, "the undo file")
@@ -99,10 +99,22 @@ func (r *restorer) saveUndo(ctx context.Context, s *cli.Session, b loaded) (stri
 	if _, err := os.Lstat(undo); err == nil && !isStream(undo) {
 		return "", cli.Usagef("--undo-file %s exists: name a new file", undo)
 	}
-	if err := r.confirm(ctx, s, b); err != nil {
+	if err := reachable(ctx, s, false); err != nil {
 		return "", err
 	}
-	if _, err := save(ctx, s, undo, recipients); err != nil {
+	live, outlined, err := fetchOutline(ctx, s)
+	if err != nil {
+		return "", fmt.Errorf("nothing was restored, because the present state could not be compared: %w", err)
+	}
+	if err := r.confirm(ctx, s, b, live.Manifest, outlined); err != nil {
+		return "", err
+	}
+	if yes, _ := s.Cmd.Flags().GetBool("yes"); yes {
+		err = create(s, undo, func(to io.Writer) error { return live.write(to, recipients) })
+	} else { // the undo must not lose what was written while the question was open
+		_, err = save(ctx, s, undo, recipients)
+	}
+	if err != nil {
 		return "", fmt.Errorf("nothing was restored, because the present state could not be saved (--undo-file): %w", err)
 	}
 	if isStream(undo) {
@@ -139,10 +151,7 @@ func (r *restorer) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 	if yes, _ := s.Cmd.Flags().GetBool("yes"); !yes && (b.File == standard || b.File == "/dev/stdin") {
 		return cli.Usagef("the standard input holds the backup, so nobody can confirm: pass --yes")
 	}
-	b, err := b.restorable(file)
-	if err != nil {
-		return err
-	}
+	b = b.restorable()
 	undo, err := r.saveUndo(ctx, s, b)
 	if err != nil {
 		return err
@@ -200,11 +209,7 @@ func (r *restorer) expectsAccounts(s *cli.Session, result apiv1.RestoreResult) b
 	return r.exact || !archive.IsOwn(result.Restored.ClusterID, result.Replaced.ClusterID)
 }
 
-func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error {
-	now, err := liveManifest(ctx, s)
-	if err != nil {
-		return err
-	}
+func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded, now archive.Manifest, live *outline.Outline) error {
 	if now.Level < command.MinServingLevel { // such a cluster restores by other rules than the plan shows
 		return fmt.Errorf("nothing was restored: the cluster is at feature level %d, and this command needs %d; "+
 			"finish its upgrade, or use the binary of its nodes", now.Level, command.MinServingLevel)
@@ -214,10 +219,7 @@ func (r *restorer) confirm(ctx context.Context, s *cli.Session, b loaded) error 
 		return err
 	}
 	asked := apiv1.RestoreOptions{Exact: r.exact, KeepAccounts: accountsChoice(s)}
-	changes, err := changesOf(ctx, s, b.outline, outline.Restore{Exact: r.exact, Asked: asked, NowMs: now.Created.UnixMilli(), Saved: b.state})
-	if err != nil {
-		return fmt.Errorf("nothing was restored, because the present state could not be compared: %w", err)
-	}
+	changes := outline.Compare(live, b.outline, outline.Restore{Exact: r.exact, Asked: asked, NowMs: now.Created.UnixMilli(), Saved: b.state})
 	if changes.Refusal != nil {
 		return fmt.Errorf("nothing was restored: %w", changes.Refusal)
 	}

@@ -22,7 +22,7 @@ func verifyCommand() *cobra.Command {
 It allows for what a restore keeps, such as the instances of running clients, and for what changes
 by itself, such as health.`,
 		Example: "  rollcall backup verify monday.rcbak\n  rollcall backup verify --live monday.rcbak\n  rollcall backup verify monday.rcbak.age --identity key.txt",
-	}, withFile(v.run))
+	}, withFile(&v.live, v.run))
 	f := cmd.Flags()
 	f.BoolVar(&v.live, "live", false, "also compare with the cluster; exit 7 if a restore would change it")
 	f.BoolVar(&v.exact, "exact", false, "with --live, allow for nothing: the digests must be equal")
@@ -32,7 +32,7 @@ by itself, such as health.`,
 	return cmd
 }
 
-func (v *verifier) run(ctx context.Context, s *cli.Session, b loaded, file *io.SectionReader) error {
+func (v *verifier) run(ctx context.Context, s *cli.Session, b loaded, _ *io.SectionReader) error {
 	asked := apiv1.RestoreOptions{KeepAccounts: accountsChoice(s)}
 	if !v.live && (v.exact || asked.KeepAccounts != nil) {
 		return cli.Usagef("--exact and --keep-accounts say how --live compares: add --live")
@@ -47,10 +47,7 @@ func (v *verifier) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 	if now.Digest == b.Digest {
 		return s.Done(b.described, "the cluster holds exactly %s: %s", b.File, b.summary())
 	}
-	own, err := b.restorable(file)
-	if err != nil {
-		return err
-	}
+	own := b.restorable()
 	differences := comparison(ownCounts(ctx, s, now, own))
 	if !v.exact {
 		changes, err := changesOf(ctx, s, own.outline, outline.Restore{Asked: asked, NowMs: now.Created.UnixMilli()})
@@ -72,6 +69,15 @@ func (v *verifier) run(ctx context.Context, s *cli.Session, b loaded, file *io.S
 		differences += "\n\nThe backup's signing key has been replaced. No restore brings it back, so the digests stay different: leave out --exact."
 	}
 	return cli.Exitf(cli.ExitDiffers, "%s is intact, but the cluster differs:\n%s", b.File, differences)
+}
+
+// changesOf downloads the present state to compare a backup with it.
+func changesOf(ctx context.Context, s *cli.Session, backup *outline.Outline, r outline.Restore) (outline.Changes, error) {
+	_, live, err := fetchOutline(ctx, s)
+	if err != nil {
+		return outline.Changes{}, err
+	}
+	return outline.Compare(live, backup, r), nil
 }
 
 // keepsKey only explains a difference, so it is false if the cluster cannot be read.

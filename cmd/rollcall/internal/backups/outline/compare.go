@@ -211,17 +211,25 @@ func clustersDiffer(present, saved *service) (differ bool) {
 	return differ
 }
 
+// persistent sorts only what it reports, since there are many.
 func (c *comparison) persistent() (differ bool) {
-	for _, k := range keysOf(c.live.persistent, c.backup.persistent) {
-		if saved, found := c.backup.persistent[k]; !found {
+	for k := range c.live.persistent {
+		if _, found := c.backup.persistent[k]; !found {
 			c.Removed = append(c.Removed, k)
-		} else {
-			editDiffers := c.live.edits[k] != c.backup.edits[k] && !c.drainPins(k)
-			differ = differ || !c.kept(k) && (c.live.persistent[k] != saved || editDiffers)
-			if present, found := c.live.persistent[k]; found {
-				c.switched(k, present, saved)
-			}
 		}
+	}
+	for k, saved := range c.backup.persistent {
+		present, found := c.live.persistent[k]
+		editDiffers := c.live.edits[k] != c.backup.edits[k] && !c.drainPins(k)
+		if present != saved || editDiffers {
+			differ = differ || !c.kept(k)
+		}
+		if found {
+			c.switched(k, present, saved)
+		}
+	}
+	for _, keys := range [][]registry.InstanceKey{c.Removed, c.Enabled, c.Disabled} {
+		slices.SortFunc(keys, registry.InstanceKey.Compare)
 	}
 	return differ
 }

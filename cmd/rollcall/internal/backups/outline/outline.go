@@ -4,15 +4,14 @@
 package outline
 
 import (
-	"bufio"
 	"crypto/sha256"
 	"fmt"
 	"io"
 	"strings"
 
 	"github.com/rollcall-io/rollcall/fsm/intern"
-	"github.com/rollcall-io/rollcall/fsm/snapshot"
 	"github.com/rollcall-io/rollcall/fsm/state"
+	"github.com/rollcall-io/rollcall/internal/backup/archive"
 	"github.com/rollcall-io/rollcall/internal/codec"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/registry"
@@ -58,7 +57,9 @@ type Outline struct {
 	// serving are the services with an instance that serves, drains apart. The value says that one of those is ephemeral.
 	serving map[registry.ServiceKey]bool
 
-	texts intern.Table
+	texts   intern.Table
+	scratch []byte
+	service registry.ServiceKey // of the last instance
 }
 
 type service struct {
@@ -86,19 +87,8 @@ func overlayOf(record string, until int64, enabled *bool) overlay {
 	return overlay{values: sumOf(record), until: until, drains: enabled != nil && !*enabled, enables: enabled != nil && *enabled}
 }
 
-// Read reads a backup file as a stream.
-func Read(file io.Reader) (*Outline, error) {
-	from := bufio.NewReader(file)
-	for range 2 { // the format and the manifest
-		if _, err := from.ReadSlice('\n'); err != nil {
-			return nil, fmt.Errorf("read the head of the backup: %w", err)
-		}
-	}
-	r, header, err := snapshot.NewReader(from)
-	if err != nil {
-		return nil, err
-	}
-	defer r.Close()
+// Open is archive.Open, and outlines the backup in the same pass.
+func Open(from io.ReaderAt, size int64) (*archive.File, *Outline, error) {
 	o := &Outline{
 		services: map[registry.ServiceKey]*service{}, persistent: map[registry.InstanceKey]registration{},
 		ephemeral: map[registry.InstanceKey]bool{}, edits: map[registry.InstanceKey]overlay{}, overrides: map[registry.InstanceKey]overlay{},
@@ -106,38 +96,9 @@ func Read(file io.Reader) (*Outline, error) {
 		fallbacks: map[fallback.Scope]*fallback.Rule{}, mirrors: map[string]string{},
 		sources: map[registry.ServiceKey]registry.ServiceKey{}, stale: map[string]bool{}, serving: map[registry.ServiceKey]bool{},
 	}
-	unpacker := &codec.Unpacker{Level: header.Level}
-	for {
-		frame, block, err := r.Frame()
-		if err != nil || frame != snapshot.FrameBlock {
-			o.dropDerived()
-			return o, err
-		}
-		if err := o.addBlock(string(block), unpacker); err != nil {
-			return nil, err
-		}
-	}
-}
-
-func (o *Outline) addBlock(block string, unpacker *codec.Unpacker) error {
-	for block != "" {
-		text, rest, err := codec.NextRecord(block)
-		if err != nil {
-			return err
-		}
-		if whole, err := unpacker.Unpack([]byte(text)); err != nil {
-			return err
-		} else if whole != nil {
-			text = string(whole)
-		}
-		r, err := codec.DecodeRecord(text)
-		if err != nil {
-			return err
-		}
-		o.add(&r, text)
-		block = rest
-	}
-	return nil
+	file, err := archive.Open(from, size, o.add)
+	o.dropDerived()
+	return file, o, err
 }
 
 func (o *Outline) add(r *codec.Record, text string) {
@@ -152,7 +113,10 @@ func (o *Outline) add(r *codec.Record, text string) {
 	case codec.RecordService:
 		o.addService(r.Service)
 	case codec.RecordInstance:
-		o.addInstance(o.texts.InstanceKey(r.Instance.In(r.Key)), r.Instance)
+		if r.Key != o.service {
+			o.service = o.texts.ServiceKey(r.Key)
+		}
+		o.addInstance(o.texts.Address(r.Instance.Address).In(o.service), r.Instance)
 	case codec.RecordEdit:
 		o.edits[o.texts.InstanceKey(r.Edit.Key)] = overlayOf(text, r.Edit.Until, r.Edit.Enabled)
 	case codec.RecordOverride:
@@ -211,8 +175,10 @@ func (o *Outline) addInstance(k registry.InstanceKey, in *registry.Instance) {
 		o.ephemeral[k] = in.Session != ""
 		return
 	}
-	in.Healthy = false // probes decide that
-	o.persistent[k] = registration{sumOf(in.Spec), in.Enabled}
+	registered := registry.Instance{Spec: in.Spec}
+	registered.Healthy = false // probes decide that
+	o.scratch = codec.AppendInstance(o.scratch[:0], registry.ServiceKey{}, &registered)
+	o.persistent[k] = registration{sha256.Sum256(o.scratch), in.Enabled}
 }
 
 // addVersion is given the versions of a key in their order.
@@ -229,5 +195,6 @@ func (o *Outline) addVersion(k config.Key, v *config.Version) {
 	if o.contents[k] == nil {
 		o.contents[k] = map[string]checksum{}
 	}
-	o.contents[k][strings.Clone(v.Gray.Name)] = sumOf(sha256.Sum256([]byte(v.Content)), v.EncryptedDataKey, v.Attributes, v.Gray.Rule)
+	o.scratch = codec.AppendConfigVersion(o.scratch[:0], k, &config.Version{Gray: v.Gray, Value: v.Value})
+	o.contents[k][strings.Clone(v.Gray.Name)] = sha256.Sum256(o.scratch)
 }

@@ -242,6 +242,8 @@ func (q *requests) nativeBodies(op *openapi3.Operation, path string, a twogroups
 		}
 		return asJSON, append(bodies, fmt.Sprintf(`{"changes":[{"action":"clone","group":%q,"dataId":"copy","from":{"group":%q,"dataId":%q}}]}`,
 			twogroups.Mine, a.Group, a.DataID))
+	case strings.HasSuffix(path, "/configs/rollouts"):
+		return asJSON, []string{fmt.Sprintf(`{"items":[{"namespace":"public","group":%q,"dataId":%q}]}`, a.Group, a.DataID)}
 	case path == "/api/v1/plan":
 		return asJSON, q.plans(a)
 	case path == "/api/v1/batch":

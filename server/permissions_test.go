@@ -28,7 +28,7 @@ var aboutNoGroup = regexp.MustCompile(strings.Join([]string{
 }, "|"))
 
 // mayDoNothing are the routes other than GET whose status 200 does not say that a write was permitted.
-var mayDoNothing = regexp.MustCompile(`/login$|/auth(/users?)?/admin$|/cs/|/checksum$|/link/wait$|/plan$|/configs/secrets$|/config/rollout$|/v1/batch$`)
+var mayDoNothing = regexp.MustCompile(`/login$|/auth(/users?)?/admin$|/cs/|/checksum$|/link/wait$|/plan$|/configs/secrets$|/config/rollout$|/configs/rollouts$|/v1/batch$`)
 
 // successTells are the routes whose responses hold none of the secrets, so that a success counts as one.
 var successTells = regexp.MustCompile(`/(rt/service|checksum|instance/beat|backup|subscribers/wait|(standing-drain|fallback|link)/wait|link/changes|(links|failover)/check|application)$|/ns/client(/list|/(publish|subscribe)/list|/service/.*)?$`)

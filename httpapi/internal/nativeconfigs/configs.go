@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
+	"github.com/rollcall-io/rollcall/internal/config/configsyntax"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 	"github.com/rollcall-io/rollcall/internal/registry"
 )
@@ -25,11 +26,12 @@ type handlers struct {
 	namespaces Namespaces
 	lent       func(namespace string) bool
 	suspects   Suspects
+	reports    *configsyntax.Cache
 }
 
 // Endpoints returns the routes. lent reports whether a linked cluster may mirror a namespace.
 func Endpoints(b Binder, namespaces Namespaces, lent func(namespace string) bool, suspects Suspects) []rest.Endpoint {
-	h := handlers{namespaces, lent, suspects}
+	h := handlers{namespaces, lent, suspects, new(configsyntax.Cache)}
 	plan := rest.Post("/configs/plan", "planConfigChanges", "Show what changes would do and whom they would reach, without making them", request.Shared)
 	change := rest.Post("/configs/changes", "changeConfigs", "Publish, delete, promote, roll back or clone configurations, all or none", request.UserWrite)
 	export := rest.Get("/configs/export", "exportConfigs", "Download configurations as a zip in Nacos' format", request.Shared)
@@ -38,7 +40,9 @@ func Endpoints(b Binder, namespaces Namespaces, lent func(namespace string) bool
 	propose := rest.Post("/configs/drafts", "createConfigDraft", "Store changes as a draft, which takes effect only when it is approved", request.UserWrite)
 	approve := rest.Post("/configs/draft/approve", "approveConfigDraft", "Publish a draft, all or nothing", request.UserWrite)
 	verdict := rest.Post("/config/rollout", "judgeConfigRollout", "Tell whether the clients that a change is for have it", request.Shared)
+	verdicts := rest.Post("/configs/rollouts", "judgeConfigRollouts", "Tell for several changes whether their clients have them", request.Shared)
 	verdict.MaxBody = maxStep
+	verdicts.MaxBody = maxChanges
 	propose.MaxBody = maxChanges
 	find.MaxBody = 6*config.MaxContent + 1<<10
 	plan.MaxBody, change.MaxBody, export.Produces, upload.Consumes = maxChanges, maxChanges, zipType, zipType
@@ -52,6 +56,7 @@ func Endpoints(b Binder, namespaces Namespaces, lent func(namespace string) bool
 		rest.JSON(rest.Post("/configs/trim", "trimConfigs", "Remove old versions", request.AdminWrite), bound(b, h.trim)),
 		rest.JSON(rest.Get("/config/rollout", "getConfigRollout", "Show which clients have which revision", request.Shared), bound(b, h.rollout)),
 		rest.JSON(verdict, bound(b, h.verdict)),
+		rest.JSON(verdicts, bound(b, h.verdicts)),
 		rest.JSON(rest.Get("/configs/listeners", "listConfigWatches", "List the configurations that an address listens to", request.Shared), bound(b, h.listening)),
 		rest.JSON(rest.Get("/configs/hold", "getConfigHold", "Show empty-cluster protection, and the configurations that only clients have", request.RoutineReads), bound(b, h.hold)),
 		rest.JSON(rest.Delete("/configs/hold", "releaseConfigHold", "Turn off empty-cluster protection for good: listeners delete their local copies", request.AdminWrite), bound(b, h.release)),

@@ -54,7 +54,7 @@ func (h handlers) replay(c *call, ref DraftRef, check configplan.Syntax) (*repla
 }
 
 func (h handlers) reviewDraft(c *call, in *DraftRef) (out apiv1.ConfigDraftReview, _ error) {
-	r, err := h.replay(c, *in, syntax{c.Request})
+	r, err := h.replay(c, *in, syntax{c.Request, h.reports})
 	if err != nil {
 		return out, err
 	}

@@ -42,7 +42,7 @@ type planning struct {
 }
 
 func (h handlers) planning(c *call, o configplan.Options, why purpose) (*planning, error) {
-	planner, err := configplan.New(o, syntax{c.Request})
+	planner, err := configplan.New(o, syntax{c.Request, h.reports})
 	if err != nil {
 		return nil, err
 	}
@@ -174,13 +174,13 @@ func (translator) Version(v *config.Version) apiv1.ConfigVersion { return versio
 func (translator) Refusal(err error) apiv1.Error                 { return explain(err) }
 
 // syntax is the configplan.Syntax of a request.
-type syntax struct{ r *request.Context }
+type syntax struct {
+	r       *request.Context
+	reports *configsyntax.Cache
+}
 
-func (s syntax) Examine(k config.Key, kind, content string) (report configsyntax.Report, err error) {
-	err = s.r.Building(configsyntax.Cost(k.DataID, kind, content), func() error {
-		report = configsyntax.Examine(k.DataID, kind, content)
-		return nil
-	})
+func (s syntax) Examine(k config.Key, kind, content string) (configsyntax.Report, error) {
+	report, err := s.reports.Examine(s.r.Caller.Name, k.DataID, kind, content, s.r.Building)
 	if never, ok := errors.AsType[*request.Error](err); ok {
 		err = rest.Errorf(apiv1.CodeTooLarge, "%s/%s is too costly to check for syntax errors, so it was not stored; "+
 			"--force (force=true) publishes it unchecked. The check is %s", k.Group, k.DataID, never.Text)

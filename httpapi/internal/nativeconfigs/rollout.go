@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/netip"
 	"slices"
+	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
 	"github.com/rollcall-io/rollcall/internal/config"
@@ -40,6 +41,30 @@ func (h handlers) verdict(c *call, in *verdictInput) (apiv1.ConfigRollout, error
 	}
 	out.Verdict = new(configplan.Verdict(in.Body, out))
 	out.Listeners = out.Listeners[:min(out.Total, in.Limit)]
+	return out, nil
+}
+
+type verdictsInput struct {
+	Limit int `query:"limit" default:"20" minimum:"1" maximum:"100" doc:"The listeners named for each."`
+	Body  apiv1.ConfigWaits
+}
+
+func (h handlers) verdicts(c *call, in *verdictsInput) (out apiv1.ConfigRollouts, _ error) {
+	start := time.Now()
+	for _, w := range in.Body.Items {
+		r, err := h.verdict(c, &verdictInput{Ref(w.ConfigKey), in.Limit, w.ConfigWait})
+		if err != nil {
+			return out, err
+		}
+		if err := c.Request.HoldMore(int64(stepBytes + warningBytes*(len(r.Listeners)+len(r.Refused)))); err != nil {
+			return out, err
+		}
+		r.Listeners = slices.Clone(r.Listeners) // frees those beyond the limit
+		out.Items = append(out.Items, r)
+		if time.Since(start) > countTime || c.Err() != nil {
+			break
+		}
+	}
 	return out, nil
 }
 

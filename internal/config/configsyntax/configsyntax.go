@@ -1,4 +1,4 @@
-// Package configsyntax finds syntax errors in configurations, before an operator publishes them. It is pure.
+// Package configsyntax finds syntax errors in configurations, before an operator publishes them. It is pure, apart from its Cache.
 //
 // An error is what neither Go's parser nor Spring loads. A fatal finding is what else is certain to break an
 // application, such as what only Spring fails on. Any other warning is a guess that the author meant something else.

@@ -212,6 +212,25 @@ type ConfigWait struct {
 	Allow   []string    `json:"allow,omitempty" maxItems:"16" doc:"The doubts that should not fail the wait: leftover-beta, absent-address, refused-client, absent-member, no-listener."`
 }
 
+// MaxConfigWaits is the most items in ConfigWaits.
+const MaxConfigWaits = 100
+
+// ConfigWaits asks whether several changes have arrived.
+type ConfigWaits struct {
+	Items []KeyedConfigWait `json:"items" minItems:"1" maxItems:"100"`
+}
+
+// KeyedConfigWait is a ConfigWait with its configuration.
+type KeyedConfigWait struct {
+	ConfigKey
+	ConfigWait
+}
+
+// ConfigRollouts responds to ConfigWaits.
+type ConfigRollouts struct {
+	Items []ConfigRollout `json:"items" doc:"With verdicts, in the order asked, as far as the node got in two seconds. Ask again for the rest."`
+}
+
 // ConfigVerdict says whether the clients that a change is for have it. Ask again until it is done or has a failure.
 type ConfigVerdict struct {
 	Done     bool     `json:"done"`

@@ -39,5 +39,5 @@ func mayChange(r *http.Request) bool {
 	if r.Method == http.MethodGet || r.URL.Query().Get("dryRun") == "true" {
 		return false
 	}
-	return !slices.Contains([]string{"login", "plan", "configs/plan", "config/rollout"}, strings.TrimPrefix(r.URL.Path, "/api/v1/"))
+	return !slices.Contains([]string{"login", "plan", "configs/plan", "configs/rollouts"}, strings.TrimPrefix(r.URL.Path, "/api/v1/"))
 }

@@ -29,9 +29,15 @@ func (s session) completePlan(ctx context.Context, plan *apiv1.ConfigPlan, decid
 	return nil
 }
 
-// judgeHere is judge for such a node.
-func (s session) judgeHere(ctx context.Context, wait apiv1.ConfigWait, k apiv1.ConfigKey) (apiv1.ConfigRollout, error) {
-	r, err := s.rollout(ctx, k, allListeners)
-	r.Verdict = new(configplan.Verdict(wait, r))
-	return r, err
+// judgeHere gives the verdicts that such a node does not.
+func (s session) judgeHere(ctx context.Context, waits apiv1.ConfigWaits) (out apiv1.ConfigRollouts, _ error) {
+	for _, w := range waits.Items {
+		r, err := s.rollout(ctx, w.ConfigKey, allListeners)
+		if err != nil {
+			return out, err
+		}
+		r.Verdict = new(configplan.Verdict(w.ConfigWait, r))
+		out.Items = append(out.Items, r)
+	}
+	return out, nil
 }

@@ -41,8 +41,8 @@ func (f *fleet) undecided() string {
 		return err
 	}
 	return f.through(func(w http.ResponseWriter, r *http.Request) bool {
-		if r.Method == http.MethodPost && r.URL.Path == "/api/v1/config/rollout" {
-			w.WriteHeader(http.StatusMethodNotAllowed)
+		if r.URL.Path == "/api/v1/configs/rollouts" {
+			w.WriteHeader(http.StatusNotFound)
 		} else {
 			forward.ServeHTTP(w, r)
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net/url"
 	"os"
 	"strconv"
 	"time"
@@ -42,15 +43,9 @@ func newExport() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		resp, err := s.API.Open(ctx, api.Request{Path: api.Path("configs", "export"), Query: api.Query("namespace", s.namespace, "group", s.group),
-			Timeout: max(s.API.Config().Timeout, archiveTimeout)})
+		packed, count, err := s.export(ctx, api.Query("namespace", s.namespace, "group", s.group))
 		if err != nil {
 			return err
-		}
-		defer resp.Body.Close()
-		packed, err := io.ReadAll(io.LimitReader(resp.Body, configzip.MaxPacked))
-		if err != nil {
-			return fmt.Errorf("download the export: %w", err)
 		}
 		if s.noteUnexported(all); path == "-" {
 			_, err = s.W.Write(packed)
@@ -64,9 +59,23 @@ func newExport() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		count, _ := strconv.Atoi(resp.Header.Get(apiv1.CountHeader))
 		return s.Done(map[string]any{"file": path, "configs": count}, "Exported %s to %s", output.Count(count, "configuration"), path)
 	})
+}
+
+// export downloads a zip, and says how many configurations it has.
+func (s session) export(ctx context.Context, query url.Values) (packed []byte, count int, err error) {
+	resp, err := s.API.Open(ctx, api.Request{Path: api.Path("configs", "export"), Query: query, Timeout: max(s.API.Config().Timeout, archiveTimeout)})
+	if err != nil {
+		return nil, 0, err
+	}
+	defer resp.Body.Close()
+	packed, err = io.ReadAll(io.LimitReader(resp.Body, configzip.MaxPacked))
+	if err != nil {
+		return nil, 0, fmt.Errorf("download the export: %w", err)
+	}
+	count, _ = strconv.Atoi(resp.Header.Get(apiv1.CountHeader))
+	return packed, count, nil
 }
 
 // noteUnexported names what a zip cannot hold.

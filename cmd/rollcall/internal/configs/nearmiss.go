@@ -19,7 +19,9 @@ func (s session) noteNearMisses(ctx context.Context, unheard []apiv1.ConfigStep)
 		return found
 	}
 	neighbours := map[string][]apiv1.ConfigSummary{}
-	for _, step := range unheard[:min(len(unheard), maxNamed)] {
+	unheard = unheard[:min(len(unheard), maxNamed)]
+	similar := make([][]apiv1.ConfigKey, len(unheard))
+	for i, step := range unheard {
 		k := step.ConfigKey
 		if _, listed := neighbours[k.Namespace]; !listed {
 			neighbours[k.Namespace] = list("namespace", k.Namespace)
@@ -28,15 +30,33 @@ func (s session) noteNearMisses(ctx context.Context, unheard []apiv1.ConfigStep)
 		if step.Replaces == nil { // each stage of an application has the same keys, and some stages are idle
 			elsewhere = list("search", config.Stem(k.DataID))
 		}
-		for _, other := range similarKeys(k, neighbours[k.Namespace], elsewhere) {
-			r, err := s.rollout(ctx, other, 1)
-			if err == nil && r.Total > 0 {
+		similar[i] = similarKeys(k, neighbours[k.Namespace], elsewhere)
+	}
+	listeners := s.countListeners(ctx, slices.Concat(similar...))
+	for i, step := range unheard {
+		for _, other := range similar[i] {
+			if n := listeners[other]; n > 0 {
 				s.Note("Warning: no client listens to %s, but the similar %s in namespace %s has %s. Did you mean that one?",
-					name(k), name(other), other.Namespace, output.Count(r.Total, "listener"))
+					name(step.ConfigKey), name(other), other.Namespace, output.Count(n, "listener"))
 				break
 			}
 		}
 	}
+}
+
+// countListeners has 0 for a key that it cannot ask about.
+func (s session) countListeners(ctx context.Context, keys []apiv1.ConfigKey) map[apiv1.ConfigKey]int {
+	slices.SortFunc(keys, compareKeys)
+	var steps []apiv1.ConfigStep
+	for _, k := range slices.Compact(keys) {
+		steps = append(steps, apiv1.ConfigStep{ConfigKey: k})
+	}
+	arrivals, _ := s.follow(ctx, steps, 0)
+	counts := map[apiv1.ConfigKey]int{}
+	for _, a := range arrivals {
+		counts[a.step.ConfigKey] = a.rollout.Total
+	}
+	return counts
 }
 
 // similarKeys differ in case, extension, group or namespace, or within the namespace by one typing error. The closest come first.

@@ -1,7 +1,6 @@
 package configs
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -123,20 +122,23 @@ func (s session) noteGrays(prefix string, compared sides) {
 }
 
 func (s session) addDiffs(ctx context.Context, differences []difference) error {
-	return api.Each(ctx, differences, func(ctx context.Context, i int, d difference) error {
-		for _, one := range []*side{&d.from, &d.to} {
+	var stored []*side
+	for i := range differences {
+		for _, one := range []*side{&differences[i].from, &differences[i].to} {
 			if one.md5 == "" {
 				one.label = "/dev/null"
 			} else if one.revision != 0 {
-				c, err := cmp.Or(one.cluster, &s).get(ctx, one.key, "revision", fmt.Sprint(one.revision))
-				if one.content = c.Content; err != nil {
-					return err
-				}
+				stored = append(stored, one)
 			}
 		}
+	}
+	if err := s.readContents(ctx, stored); err != nil {
+		return err
+	}
+	defer s.Progress("comparing").End()
+	return api.Each(ctx, differences, func(_ context.Context, i int, d difference) error {
 		diff, err := unified(d.from, d.to)
-		d.Diff = diff.String()
-		differences[i] = d
+		differences[i].Diff = diff.String()
 		return err
 	})
 }

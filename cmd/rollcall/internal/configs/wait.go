@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -14,13 +13,8 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
-	"github.com/rollcall-io/rollcall/internal/config/configplan"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
-	"github.com/rollcall-io/rollcall/internal/system/clock"
 )
-
-// rolloutInterval lies between two looks at the listeners.
-const rolloutInterval = 200 * time.Millisecond
 
 // doubts are the names that a wait can be allowed.
 var doubts = []string{apiv1.WarnLeftoverBeta, apiv1.WarnAbsentAddress, apiv1.WarnRefusedClient, apiv1.WarnAbsentMember, apiv1.WarnNoListener}
@@ -30,37 +24,13 @@ func addWait(cmd *cobra.Command) {
 	cli.AddAllow(cmd, doubts...)
 }
 
-// arrival is the last look at the clients of a step.
-type arrival struct {
-	step    apiv1.ConfigStep
-	rollout apiv1.ConfigRollout
-	verdict apiv1.ConfigVerdict
-}
-
 // await does what --wait asks for. A step with only a key awaits whatever its listeners are served.
 func (s session) await(ctx context.Context, steps ...apiv1.ConfigStep) error {
 	timeout, wanted := s.Wait()
 	if len(steps) == 0 || !wanted {
 		return nil
 	}
-	start := time.Now()
-	arrivals := make([]arrival, len(steps))
-	ownBetas := configplan.OwnBetas(steps)
-	err := api.Each(ctx, steps, func(ctx context.Context, i int, step apiv1.ConfigStep) error {
-		for {
-			r, err := s.judge(ctx, step, ownBetas[step.ConfigKey])
-			if err != nil {
-				return err
-			}
-			arrivals[i] = arrival{step, r, *r.Verdict}
-			if r.Verdict.Done || r.Verdict.Failure != "" || time.Since(start) > timeout {
-				return nil
-			}
-			if !clock.Sleep(ctx, rolloutInterval) {
-				return ctx.Err()
-			}
-		}
-	})
+	arrivals, err := s.follow(ctx, steps, timeout)
 	if errors.Is(err, api.ErrUnavailable) { // whose exit code would say that nothing was changed
 		return cli.Exitf(cli.ExitDiffers, "cannot tell which listeners have the content: %v", err)
 	} else if err != nil {
@@ -73,24 +43,6 @@ func (s session) await(ctx context.Context, steps ...apiv1.ConfigStep) error {
 	}
 	s.noteNearMisses(ctx, unheard(arrivals))
 	return err
-}
-
-// judge asks the node for its verdict on a step. The rollout names the first of the listeners that are behind.
-func (s session) judge(ctx context.Context, step apiv1.ConfigStep, ownBeta bool) (r apiv1.ConfigRollout, err error) {
-	wait := apiv1.ConfigWait{OwnBeta: ownBeta, Allow: slices.DeleteFunc(slices.Clone(doubts), func(name string) bool { return !s.Allows(name) })}
-	if step.Action != "" {
-		step.Warnings, step.Error = nil, nil
-		wait.Step = &step
-	}
-	err = s.API.Do(ctx, api.Request{Method: http.MethodPost, Path: api.Path("config", "rollout"),
-		Query: query(step.ConfigKey, "limit", fmt.Sprint(maxNamed)), Body: wait, Repeatable: true}, &r)
-	if api.IsNotFound(err) || api.Status(err) == http.StatusMethodNotAllowed {
-		return s.judgeHere(ctx, wait, step.ConfigKey)
-	}
-	if err == nil && r.Verdict == nil {
-		err = errors.New("the node's response has no verdict")
-	}
-	return r, err
 }
 
 // noteExcuses names whom the verdicts leave out.

@@ -103,6 +103,9 @@ func (a *accounts) recordUser(name, value string) {
 
 func (m *migration) copyAccounts(ctx context.Context, a *accounts, admins []string, r *copied) error {
 	choices := accountsync.Choices{Admins: admins, Skip: a.skip}
+	if err := m.checkPasswords(ctx, a); err != nil {
+		return err
+	}
 	if err := m.writeAccounts(ctx, a, choices, r); err != nil {
 		return fmt.Errorf("%w\nImported %s so far: run the import again to continue", err, output.Count(len(r.Changes), "item"))
 	}
@@ -120,6 +123,18 @@ func (m *migration) copyAccounts(ctx context.Context, a *accounts, admins []stri
 		r.Accounts = append(r.Accounts, accountsOff)
 	}
 	return nil
+}
+
+// checkPasswords uses several cores for the slowest part of a plan.
+func (m *migration) checkPasswords(ctx context.Context, a *accounts) error {
+	checks := a.theirs.PasswordChecks(a.ours)
+	bar := m.Progress("checking").Of(len(checks), "password")
+	defer bar.End()
+	return api.Each(ctx, checks, func(_ context.Context, _ int, check func() string) error {
+		check()
+		bar.Add(1)
+		return nil
+	})
 }
 
 // writeAccounts stops at the first refusal, so that no user gets a password before its rights are complete.

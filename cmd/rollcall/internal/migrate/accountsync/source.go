@@ -36,11 +36,16 @@ type sourceUser struct {
 // NewSource translates the accounts of a Nacos.
 func NewSource(rows Rows, v Version) *Source {
 	s := &Source{users: map[string]*sourceUser{}, roles: map[string]rights{}}
+	defaults := map[string]func() bool{} // by hash: users whom a script has made often share one
 	for _, u := range rows.Users {
+		if defaults[u.Hash] == nil {
+			defaults[u.Hash] = sync.OnceValue(func() bool { return pwhash.Matches(u.Hash, "nacos") })
+		}
+		isDefault := defaults[u.Hash]
 		if err := account.ValidateUser(account.User{Name: u.Name, Hash: account.NoPassword}); err != nil {
 			s.remarks = append(s.remarks, Finding{KindUser, u.Name, "cannot log in: " + err.Error(), remedyRename})
 		} else {
-			s.users[u.Name] = &sourceUser{User: u, withheld: sync.OnceValue(func() string { return whyWithheld(u) })}
+			s.users[u.Name] = &sourceUser{User: u, withheld: func() string { return whyWithheld(u, isDefault) }}
 		}
 	}
 	for _, b := range slices.Compact(slices.SortedFunc(slices.Values(rows.Bindings), account.RoleBinding.Compare)) {
@@ -95,7 +100,7 @@ func remedyForCase[V any](name string, known map[string]V) Remedy {
 // IsAdmin reports whether a user is an administrator in Nacos.
 func (s *Source) IsAdmin(name string) bool { return s.users[name] != nil && s.users[name].admin }
 
-func whyWithheld(u account.User) string {
+func whyWithheld(u account.User, isDefault func() bool) string {
 	switch err := pwhash.Check(u.Hash); {
 	case inDirectory(u.Name):
 		return "Nacos stores only a placeholder password for a directory user"
@@ -103,10 +108,21 @@ func whyWithheld(u account.User) string {
 		return "the source does not show its password hash, which a SQL dump would"
 	case err != nil:
 		return "its password in Nacos " + err.Error()
-	case pwhash.Matches(u.Hash, "nacos"):
+	case isDefault():
 		return "it has Nacos' default password, which everybody knows"
 	}
 	return ""
+}
+
+// PasswordChecks returns the slow work that Plan would otherwise do in turn: a comparison with Nacos'
+// default password for each user who has none in rollcall. The checks can run at the same time.
+func (s *Source) PasswordChecks(to *Target) (checks []func() string) {
+	for name, u := range s.users {
+		if ours := to.users[name]; ours == nil || ours.noPassword && ours.source == "" {
+			checks = append(checks, u.withheld)
+		}
+	}
+	return checks
 }
 
 // Users lists the names, sorted.

@@ -75,5 +75,6 @@ func TestBody_JSON(t *testing.T) {
 	wantAnswer(t, send(request.V2NamingPrefix+"/instance", body), 200, `{"code":0,"message":"success","data":"ok"}`)
 	wantAnswer(t, send(request.NamingPrefix+"/instance", body), 400, "caused: Param 'serviceName' is required.;")
 	wantAnswer(t, send(request.V2NamingPrefix+"/instance", body+"x"), 400,
-		`{"code":20002,"message":"parameter validate error","data":"body \"`+strings.ReplaceAll(body, `"`, `\"`)+`x\": must be a JSON object"}`)
+		`{"code":20002,"message":"parameter validate error","data":"body \"`+strings.ReplaceAll(body, `"`, `\"`)+`x\": must be a JSON object; `+
+			`it is not valid JSON at line 1, column 69: invalid character after top-level value"}`)
 }

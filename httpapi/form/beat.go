@@ -72,7 +72,7 @@ func parseBeat(text, fallbackPort string) (registry.Spec, error) {
 	case bad != nil:
 		return spec, bad
 	case !ok:
-		return spec, registry.Invalid("beat", text, "must be a JSON object")
+		return spec, request.NotJSON("beat", text, "object")
 	case spec.IP == "":
 		return spec, request.Missing("ip")
 	case portText == "":

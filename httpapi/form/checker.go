@@ -50,7 +50,7 @@ func ParseChecker(text string) (registry.Checker, error) {
 		}
 		return bad == nil
 	}); bad == nil && !ok {
-		bad = registry.Invalid("healthChecker", text, "must be a JSON object")
+		bad = request.NotJSON("healthChecker", text, "object")
 	}
 	if c.Type != registry.CheckHTTP {
 		c.ExpectedCode = 0

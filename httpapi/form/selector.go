@@ -29,7 +29,7 @@ func ParseSelector(text string) (registry.Selector, error) {
 		}
 		return true
 	}); !ok {
-		return none, registry.Invalid("selector", text, "must be a JSON object")
+		return none, request.NotJSON("selector", text, "object")
 	}
 	switch sel.Type {
 	case registry.SelectorNone:
@@ -72,7 +72,7 @@ func ParseMetadataFilter(text string) (metadataFilter, error) {
 		}
 		return true
 	}); !ok {
-		return f, registry.Invalid("selector", text, "must be a JSON object")
+		return f, request.NotJSON("selector", text, "object")
 	}
 	if kind != registry.SelectorLabel || expression == "" {
 		return f, nil

@@ -42,7 +42,7 @@ func ParseTargets(text string) (targets []registry.Target, err error) {
 		return nil, err
 	}
 	if !ok || jsonscan.SkipSpace(rest) != "" {
-		return nil, registry.Invalid("instances", text, "must be a JSON array of objects with ip and port")
+		return nil, request.NotJSON("instances", text, "array of objects with ip and port")
 	}
 	return targets, nil
 }

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 	"golang.org/x/text/transform"
 
+	"github.com/rollcall-io/rollcall/internal/config/configsyntax"
 	"github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
 	"github.com/rollcall-io/rollcall/internal/registry"
 )
@@ -88,7 +89,16 @@ func (p *Params) parseJSON(text string) error {
 	case tooMany:
 		return errTooManyParams
 	case !ok || jsonscan.SkipSpace(rest) != "":
-		return registry.Invalid("body", text, "must be a JSON object")
+		return NotJSON("body", text, "object")
 	}
 	return nil
+}
+
+// NotJSON refuses a parameter that is not the JSON of what, such as "object". For a fault of syntax it gives the place.
+func NotJSON(field, text, what string) error {
+	reason := "must be a JSON " + what
+	if bad := configsyntax.InvalidJSON(text); bad != nil {
+		reason += "; it is " + bad.Error()
+	}
+	return registry.Invalid(field, text, reason)
 }

@@ -1,7 +1,6 @@
 package grpcapi
 
 import (
-	"encoding/json"
 	"errors"
 	"net/http"
 	"strings"
@@ -9,6 +8,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/config/airegistry"
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
+	"github.com/rollcall-io/rollcall/internal/config/configsyntax"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/internal/configmsg"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/message"
@@ -171,7 +171,7 @@ func (c *call) aiFailure(err error) *payload.Payload {
 		return c.unregistered(c.in.Type, c.conn)
 	case configservice.Unavailable(err), errors.Is(err, registry.ErrOverloaded), errors.Is(err, registry.ErrDiskFull):
 		code, outcome = http.StatusServiceUnavailable, outcomeFailed
-	case publish.Permanent(err), errors.As(err, new(*badBody)), errors.As(err, new(*json.SyntaxError)), errors.As(err, new(*inflight.TooLargeError)):
+	case publish.Permanent(err), errors.As(err, new(*badBody)), errors.As(err, new(*configsyntax.Error)), errors.As(err, new(*inflight.TooLargeError)):
 	default:
 		c.metrics.count(c.in.Type, outcomeFailed)
 		return message.Error(message.ErrorServer, err.Error())

@@ -2,7 +2,6 @@ package grpcapi
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"runtime/debug"
@@ -12,6 +11,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 
+	"github.com/rollcall-io/rollcall/internal/config/configsyntax"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/internal/configmsg"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/internal/refusal"
@@ -145,7 +145,7 @@ func (s *Server) unregistered(kind string, c *conn.Conn) *payload.Payload {
 // decode reads the body of the call.
 func (c *call) decode(into any) error {
 	err := message.Decode(c.in.Body, into)
-	var syntax *json.SyntaxError
+	var syntax *configsyntax.Error
 	if err == nil || errors.As(err, &syntax) {
 		return err
 	}

@@ -1,9 +1,9 @@
 package grpcapi
 
 import (
-	"encoding/json"
 	"errors"
 
+	"github.com/rollcall-io/rollcall/internal/config/configsyntax"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/conn"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/internal/refusal"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/message"
@@ -63,7 +63,7 @@ func (c *call) failure(err error) *payload.Payload {
 		r.Cause = refusal.Deferred
 	case errors.Is(err, registry.ErrOverloaded):
 		r.Cause = refusal.Overloaded
-	case errors.As(err, new(*json.SyntaxError)):
+	case errors.As(err, new(*configsyntax.Error)):
 		c.metrics.count(kind, outcome)
 		return message.Error(message.ErrorBadBody, err.Error())
 	case publish.Permanent(err), errors.As(err, new(*badBody)):

@@ -1,6 +1,7 @@
 package grpcapi
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"unicode/utf8"
@@ -69,7 +70,8 @@ func checkSize(kind string, bytes int) error {
 
 // reserveParsed checks the shape of a body, and reserves what decoding and serving it allocates.
 func reserveParsed(ctx context.Context, p *payload.Payload, loan *inflight.Loan) error {
-	if len(p.Body) <= wire.Small {
+	small := len(p.Body) <= wire.Small
+	if small && bytes.Count(p.Body, []byte("{"))+bytes.Count(p.Body, []byte("[")) <= maxDepth {
 		return nil
 	}
 	shape := jsonscan.Measure(unsafe.String(&p.Body[0], len(p.Body))) // which keeps nothing
@@ -78,19 +80,21 @@ func reserveParsed(ctx context.Context, p *payload.Payload, loan *inflight.Loan)
 		return registry.ErrInvalid.Because(fmt.Sprintf("request body: nested deeper than the limit of %d", maxDepth))
 	case shape.LongestArray > registry.MaxPublish:
 		return registry.ErrInvalid.Because(fmt.Sprintf("request body: a list has %d elements, the limit is %d", shape.LongestArray, registry.MaxPublish))
+	case small:
+		return nil
 	}
 	cost := namingCost
 	if configmsg.IsRequest(p.Type) {
 		cost = configCost
 	}
-	bytes := cost(p, shape) + int64(shape.ErrorBytes())
+	needed := cost(p, shape) + int64(shape.ErrorBytes())
 	if isAI(p.Type) { // a specification is checked, completed and copied into the log and the state
-		bytes += 12 * int64(len(p.Body))
+		needed += 12 * int64(len(p.Body))
 	}
 	if p.Type == message.TypeConnectionSetup { // its labels are sorted too
-		bytes += 100 * int64(shape.Members)
+		needed += 100 * int64(shape.Members)
 	}
-	return loan.Wait(ctx, bytes)
+	return loan.Wait(ctx, needed)
 }
 
 // namingCost is that of encoding/json, in bytes. A text with escapes gets a decoder of its own, and a

@@ -29,3 +29,10 @@ func TestTranslate_AddsACauseAndKeepsTheCode(t *testing.T) {
 		}
 	}
 }
+
+func TestTranslate_LeavesTheWordsOfAnUnknownOutcomeToItsCode(t *testing.T) {
+	got := Translate(registry.ErrUncertain.Because("outcome unknown: rpc error"))
+	if got.Code != apiv1.CodeOutcomeUnknown || got.Message != "not confirmed: rpc error" {
+		t.Errorf("got %+v", got)
+	}
+}

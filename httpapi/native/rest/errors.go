@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
@@ -94,6 +95,9 @@ func Translate(err error) apiv1.Error {
 		}
 		renamed := *e
 		renamed.Field = cmp.Or(fieldNames[e.Field], e.Field)
+		if code == apiv1.CodeOutcomeUnknown { // tools put the words of the code before the message
+			renamed.Reason = strings.Replace(e.Reason, registry.ErrUncertain.Reason, "not confirmed", 1)
+		}
 		out := apiv1.Error{Code: code, Message: renamed.Error(), Field: renamed.Field, Cause: causeOf(err)}
 		if e.Cause != "" {
 			out.Cause, out.Value, out.Argument = string(e.Cause), e.Value, e.Argument

@@ -5,12 +5,15 @@ import (
 	"encoding/json/jsontext"
 	"encoding/json/v2"
 	"errors"
+	"fmt"
 	"strconv"
 	"strings"
+	"unsafe"
 
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/rollcall-io/rollcall/httpapi/request"
+	"github.com/rollcall-io/rollcall/internal/config/configsyntax"
 )
 
 var jsonFormat = huma.Format{Marshal: huma.DefaultJSONFormat.Marshal, Unmarshal: unmarshal}
@@ -30,7 +33,9 @@ const beforeKey = "\n"
 func unmarshal(body []byte, into any) error {
 	err := json.Unmarshal(body, into, strict)
 	if bad, ok := errors.AsType[*jsontext.SyntacticError](err); ok {
-		return errors.New(syntaxProblem(bad.Err) + beforeKey + keyOf(bad.JSONPointer))
+		line, column := configsyntax.Position(unsafe.String(unsafe.SliceData(body), len(body)), int(bad.ByteOffset)) // which keeps nothing
+		place := fmt.Sprintf(" (line %d, column %d)", line, column)
+		return errors.New(syntaxProblem(bad.Err) + place + beforeKey + keyOf(bad.JSONPointer))
 	}
 	if bad, ok := errors.AsType[*json.SemanticError](err); ok && bad.Err != nil {
 		return errors.New(request.Shorten(strings.ReplaceAll(bad.Err.Error(), beforeKey, " ")) + beforeKey + keyOf(bad.JSONPointer))

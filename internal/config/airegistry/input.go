@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/rollcall-io/rollcall/internal/config"
+	"github.com/rollcall-io/rollcall/internal/config/configsyntax"
 	"github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
 )
 
@@ -63,7 +64,7 @@ func (s shape) read(field, text string) (Object, error) {
 	}
 	var compact bytes.Buffer
 	if err := json.Compact(&compact, []byte(text)); err != nil {
-		return nil, invalid("%s is not JSON: %v", field, err)
+		return nil, invalid("%s is %v", field, configsyntax.InvalidJSON(text))
 	}
 	return s.of(field, compact.String())
 }

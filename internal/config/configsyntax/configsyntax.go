@@ -77,8 +77,8 @@ func formatOf(dataID, contentType string) string {
 	return contentType
 }
 
-// position is the line and column of an offset. Lines end in LF, CRLF or CR.
-func position(content string, offset int) (line, column int) {
+// Position is the line and column of an offset. Lines end in LF, CRLF or CR.
+func Position(content string, offset int) (line, column int) {
 	before := content[:min(max(offset, 0), len(content))]
 	line = 1 + count(before, "\n", "\r") - count(before, "\r\n")
 	return line, 1 + utf8.RuneCountInString(before[lineStart(before, len(before)):])

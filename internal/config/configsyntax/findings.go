@@ -64,7 +64,7 @@ func (f *findings) springFails(offset int, problem string) {
 }
 
 func (f *findings) add(offset int, found Finding) {
-	found.Line, found.Column = position(f.content, offset)
+	found.Line, found.Column = Position(f.content, offset)
 	end := offset + len(firstLine(f.content[offset:]))
 	f.warnings = append(f.warnings, warning{found, lineStart(f.content, offset), end})
 }
@@ -74,7 +74,7 @@ func (f *findings) note(line, column int, message string) {
 }
 
 func (f *findings) errorAt(format string, offset int, problem string) *Error {
-	line, column := position(f.content, offset)
+	line, column := Position(f.content, offset)
 	return &Error{format, line, column, problem}
 }
 

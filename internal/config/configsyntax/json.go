@@ -29,8 +29,8 @@ func examineJSON(f *findings) *Error {
 			o.text = o.text[:o.end]
 		}
 	}
-	if bad, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(o.text, new(json.RawMessage))); ok {
-		return f.errorAt("JSON", startOfInvalidJSON(f.content, o.text), jsonProblem(bad.Error()))
+	if err := o.syntaxError(f.content); err != nil {
+		return err
 	}
 	switch {
 	case !object && root[0] != '[': // not fatal, since a flag or a limit for another reader is written so
@@ -38,7 +38,7 @@ func examineJSON(f *findings) *Error {
 	case o.tooDeep > 0:
 		f.springFails(o.tooDeep, "more than 1,000 levels of nesting")
 	case object && !o.values:
-		line, column := position(f.content, start)
+		line, column := Position(f.content, start)
 		f.note(line, column, "Spring cannot load an object without any value, but other loaders can")
 	}
 	repeatedJSONKeys(f, o.text)
@@ -46,10 +46,29 @@ func examineJSON(f *findings) *Error {
 		if i := strings.IndexFunc(f.content[:len(o.text)], isControl); i >= 0 {
 			f.springFails(i, controlCharacter)
 		}
-		line, column := position(f.content, o.comment)
+		line, column := Position(f.content, o.comment)
 		f.note(line, column, "Spring and .NET load JSON with comments, but strict parsers refuse it")
 	}
 	return nil
+}
+
+// InvalidJSON says where and why a text is not JSON, which has no comments. It is nil for JSON.
+// It copies the text, so call it after a decoder has failed.
+func InvalidJSON(text string) *Error {
+	o := outlineJSON(text)
+	if o.comment >= 0 {
+		o.text[o.comment] = '/'
+	}
+	return o.syntaxError(text)
+}
+
+func (o *jsonOutline) syntaxError(content string) *Error {
+	bad, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(o.text, new(json.RawMessage)))
+	if !ok {
+		return nil
+	}
+	line, column := Position(content, startOfInvalidJSON(content, o.text))
+	return &Error{"JSON", line, column, jsonProblem(bad.Error())}
 }
 
 // commentKey finds the keys that stand in for comments, and are repeated on purpose.

@@ -28,7 +28,7 @@ func (f *findings) repeatedKey(offset, first int) {
 	if !f.takes(offset) {
 		return
 	}
-	line, _ := position(f.content, first)
+	line, _ := Position(f.content, first)
 	f.warn(offset, fmt.Sprintf("this key is already at line %d, and only its last value counts; remove one", line))
 }
 

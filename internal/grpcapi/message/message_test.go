@@ -122,3 +122,17 @@ func FuzzDecode(f *testing.F) {
 		}
 	})
 }
+
+func TestDecode_NamesThePlaceOfAnErrorInTheTermsOfJSON(t *testing.T) {
+	for body, want := range map[string]string{
+		`{"instance":{"metadata":["a"]}}`:       "instance.metadata must be an object, not a list",
+		`{"instance":"a"}`:                      "instance must be an object, not a string",
+		`[]`:                                    "it must be an object, not a list",
+		"{\"namespace\":\"a\"\n \"type\":\"\"}": "not valid JSON at line 2, column 2: invalid character after object key:value pair",
+		"{} // a":                               "not valid JSON at line 1, column 4: invalid character '/' after top-level value",
+	} {
+		if err := Decode([]byte(body), new(InstanceRequest)); err == nil || err.Error() != "request body: "+want {
+			t.Errorf("%s: got %v, want %s", body, err, want)
+		}
+	}
+}

@@ -205,7 +205,10 @@ func TestBadSpecifications_AreRefusedWithTheCauseAndStoreNothing(t *testing.T) {
 				t.Errorf("%s over HTTP: %s %v", words, outcome, data)
 			}
 		}
-		has(t, w.want("400/20002", "POST", "mcp", "serverSpecification", `{"name":`), "", "serverSpecification is not JSON: unexpected end of JSON input")
+		has(t, w.want("400/20002", "POST", "mcp", "serverSpecification", `{"name":`), "", "serverSpecification is not valid JSON at line 1, column 8: unexpected end of JSON input")
+		has(t, w.want("400/20002", "POST", "mcp", "serverSpecification", "{\n\"a\":1\n \"b\":2}"), "",
+			"serverSpecification is not valid JSON at line 3, column 2: invalid character after object key:value pair")
+		w.refused(400, "nested deeper", releaseServer, `{"a":`+strings.Repeat("[", 64)+strings.Repeat("]", 64)+"}")
 		w.want("400/10000", "POST", "mcp", "serverSpecification", good)
 		w.refused(400, "JSON", releaseServer, `{"serverSpecification":{`)
 		w.refused(400, "supportedInterfaces", releaseAgent, releaseCard(`{"name":"a","version":"1"}`, true))

@@ -27,6 +27,7 @@ func TestInput_IsRefusedWithItsKeyWhereItWouldBeChanged(t *testing.T) {
 			{"PUT " + someInstance, `{"app":"\ude007731 and more"}`, "app", "surrogate"},
 			{"PUT " + someInstance, `{"app":"\ud83d\u7731"}`, "app", "surrogate"},
 			{"POST /api/v1/configs/changes", `{"changes":[{` + change + `,"content":"` + gbk + `"}]}`, "changes[0].content", "UTF-8"},
+			{"PUT " + someInstance, "{\"app\":\"7731\"\n \"weight\":1}", "body", "line 2, column 2"},
 			{"PUT " + someInstance, `{"weight":1,"Weight":7}`, "Weight", "repeated"},
 			{"PUT " + someInstance, `{"WEIGHT":1,"\u0057eight":7}`, "Weight", "repeated"},
 			{"PUT " + someInstance, `{"metadata":{"a":"b"},"Metadata":null}`, "Metadata", "repeated"},

@@ -182,7 +182,7 @@ func TestLimits_AreNamedAndStoreNothing(t *testing.T) {
 			"must not be blank":               shop.With(object{"content": " \n"}),
 			"should not exceed 256":           name{Group: "G", DataID: strings.Repeat("x", 257)}.With(object{"content": secret}),
 			"content has the wrong JSON type": shop.With(object{"content": object{"password": secret}}),
-			"not a JSON object":               `{"content":"` + secret,
+			"JSON at line 1, column 19":       `{"content":"` + secret,
 			"grayName":                        shop.With(object{"content": secret, "additionMap": object{"grayRuleExp": "a=b"}}),
 		} {
 			code, got := c.Code(publish, body)

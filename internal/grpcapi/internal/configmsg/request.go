@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/rollcall-io/rollcall/internal/config/configservice"
+	"github.com/rollcall-io/rollcall/internal/config/configsyntax"
 	"github.com/rollcall-io/rollcall/internal/protocol/jsonscan"
 	"github.com/rollcall-io/rollcall/internal/registry"
 )
@@ -71,6 +72,9 @@ func Decode(body []byte) (r Request, err error) {
 	case err != nil:
 		return Request{}, registry.ErrInvalid.Because(fmt.Sprintf("request body: %s %v", field, err))
 	case !ok || jsonscan.SkipSpace(rest) != "":
+		if bad := configsyntax.InvalidJSON(bodyText(body)); bad != nil {
+			return Request{}, registry.ErrInvalid.Because("request body: " + bad.Error())
+		}
 		return Request{}, registry.ErrInvalid.Because("request body: not a JSON object")
 	}
 	return r, nil

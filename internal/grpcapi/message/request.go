@@ -1,11 +1,8 @@
 package message
 
 import (
-	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"reflect"
 	"strings"
 	"unsafe"
 
@@ -20,38 +17,9 @@ func Decode(body []byte, into any) error {
 		return nil
 	}
 	if err := json.Unmarshal(body, into); err != nil {
-		return fmt.Errorf("request body: %w", explain(body, err))
+		return fmt.Errorf("request body: %w", configsyntax.ExplainJSON(unsafe.String(&body[0], len(body)), err)) // which keeps nothing
 	}
 	return nil
-}
-
-// explain gives an error of syntax its place, as a *configsyntax.Error, and words a wrong type without the names of Go.
-func explain(body []byte, err error) error {
-	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		return fmt.Errorf("%.200s must be %s, not %s", cmp.Or(wrong.Field, "it"), nounOf(wrong.Type), cmp.Or(jsonNouns[wrong.Value], "this value"))
-	}
-	if errors.As(err, new(*json.SyntaxError)) {
-		if bad := configsyntax.InvalidJSON(unsafe.String(&body[0], len(body))); bad != nil { // which keeps nothing
-			return bad
-		}
-	}
-	return err
-}
-
-var jsonNouns = map[string]string{"object": "an object", "array": "a list", "string": "a string", "number": "a number", "bool": "true or false"}
-
-func nounOf(t reflect.Type) string {
-	switch t.Kind() {
-	case reflect.Map, reflect.Struct:
-		return "an object"
-	case reflect.Slice:
-		return "a list"
-	case reflect.String:
-		return "a string"
-	case reflect.Bool:
-		return "true or false"
-	}
-	return "a number in its range"
 }
 
 // Service is what every naming request says of its service.

@@ -1,6 +1,7 @@
 package breadth
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"os"
@@ -15,13 +16,16 @@ import (
 
 var (
 	selection = flag.String("cases", "", "run only the operations whose names match this regular expression")
-	rounds    = flag.Int("turns", 3, "turns of each operation at each size")
+	rounds    = flag.Int("turns", 0, "turns of each operation at each size; by default 3, or 1 if that takes long")
 	previous  = flag.String("previous", os.Getenv("ROLLCALL_PREVIOUS"), "another binary, which takes turns at the larger size")
 	linger    = flag.Duration("linger", 0, "keep the larger node for so long afterwards, for a profiler")
 )
 
 // censusAge is a little more than the time for which a node shares one census of its clients.
 const censusAge = 1600 * time.Millisecond
+
+// By default an operation gets usualTurns, unless its first round takes longer than longRound.
+const usualTurns, longRound = 3, 2500 * time.Millisecond
 
 // contender is an operation at a site, with its cost in each turn.
 type contender struct {
@@ -73,7 +77,11 @@ func BenchmarkBreadth(b *testing.B) {
 // takeTurns passes over the contenders that are nil, and ends at the first failure.
 func takeTurns(contenders ...*contender) error {
 	contenders = slices.DeleteFunc(contenders, func(c *contender) bool { return c == nil })
-	for turn, c := range turns.Alternate(*rounds, contenders...) {
+	began := time.Now()
+	for turn, c := range turns.Alternate(cmp.Or(*rounds, usualTurns), contenders...) {
+		if *rounds == 0 && turn == len(contenders) && time.Since(began) > longRound {
+			break
+		}
 		if c.op.sharesCensus && turn%len(contenders) == 0 {
 			time.Sleep(censusAge)
 		}

@@ -31,10 +31,10 @@ type applicationQuery struct {
 }
 
 func (q *applicationQuery) matches(a *topology.App, text search) bool {
-	return (q.IP == "" || slices.ContainsFunc(a.Hosts(), func(host string) bool { return ipaddr.Same(q.IP, host) })) &&
+	return (q.IP == "" || a.HasHost(func(host string) bool { return ipaddr.Same(q.IP, host) })) &&
 		(q.Client == "" || slices.Contains(a.Connections(), q.Client)) &&
 		(q.Q == "" || text.inName(a.Text) || slices.ContainsFunc(a.SDKs(), text.inName) ||
-			slices.ContainsFunc(a.Hosts(), func(host string) bool { return text.inAddress(host, 0) }))
+			a.HasHost(func(host string) bool { return text.inAddress(host, 0) }))
 }
 
 func (h applications) list(c *rest.Call, q *applicationQuery) (out apiv1.Applications, err error) {
@@ -45,7 +45,7 @@ func (h applications) list(c *rest.Call, q *applicationQuery) (out apiv1.Applica
 	text := newSearch(q.Q)
 	found := slices.DeleteFunc(m.Apps(), func(a *topology.App) bool { return !q.matches(a, text) })
 	key := func(b []byte, a *topology.App) []byte { return rest.AppendKey(b, a.Namespace, a.Text) }
-	if out.Doubts = doubts; len(found) == 0 {
+	if out.Doubts = doubts; len(found) == 0 && q.Q != "" {
 		out.Suggestion = nearest(q.Q, names(m))
 	}
 	out.Page, err = rest.Paginate(q.Paging, slices.Values(found), key, m.Describe)

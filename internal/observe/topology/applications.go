@@ -11,9 +11,6 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
-// heartbeat is the protocol of an instance that its client renews over HTTP.
-const heartbeat = "heartbeat"
-
 type set[T comparable] map[T]struct{}
 
 func (s *set[T]) add(item T) {
@@ -35,11 +32,12 @@ type App struct {
 	Namespace string
 	Name
 
-	guest                               bool // see addBorrowers
-	clients                             int
-	addresses                           set[registry.Address]
-	hosts, sdks, protocols, connections set[string]
-	provides, subscribes                map[registry.ServiceKey]int
+	guest bool // see addBorrowers
+	// Most applications of a Map are never shown, so their hosts, SDKs and connections are derived from these on demand.
+	instances []*registry.Instance
+	peers     []*Peer
+
+	provides, subscribes map[registry.ServiceKey]int
 }
 
 // Troubles says which problems there are. Its results are kinds of apiv1.Problem, or "".
@@ -67,9 +65,7 @@ func NewMap(v *View, r *Report, namespace string, troubles Troubles) *Map {
 		if namespace == "" && v.IsMirror(s.Key.Namespace) {
 			continue
 		}
-		for _, in := range s.Instances() {
-			m.addInstance(s.Key, in)
-		}
+		m.addProviders(s)
 	}
 	wanted := make([]bool, len(r.Services))
 	for i, k := range r.Services {
@@ -93,23 +89,22 @@ func (m *Map) app(namespace string, name Name) *App {
 	return a
 }
 
-func (m *Map) addInstance(k registry.ServiceKey, in *registry.Instance) {
-	a := m.app(k.Namespace, m.view.Provider(k, in))
-	if a.provides[k]++; a.provides[k] == 1 {
-		m.providers[k] = append(m.providers[k], a)
+// addProviders looks an application up once for each run of instances with its name.
+func (m *Map) addProviders(s *registry.Service) {
+	instances := s.Instances()
+	for len(instances) > 0 {
+		name, n := m.view.Provider(s.Key, instances[0]), 1
+		for n < len(instances) && m.view.Provider(s.Key, instances[n]) == name {
+			n++
+		}
+		a := m.app(s.Key.Namespace, name)
+		if a.provides[s.Key] == 0 {
+			m.providers[s.Key] = append(m.providers[s.Key], a)
+		}
+		a.provides[s.Key] += n
+		a.instances = append(a.instances, instances[:n]...)
+		instances = instances[n:]
 	}
-	a.addresses.add(registry.Address{IP: in.IP, Port: in.Port})
-	a.hosts.add(registry.BareIP(in.IP))
-	switch {
-	case in.Session != "":
-		a.protocols.add(string(consumers.GRPC))
-		a.connections.add(in.Session)
-	case in.Ephemeral:
-		a.protocols.add(heartbeat)
-	default: // its origin is an operator's tool
-		return
-	}
-	a.sdks.add(agentOf(in))
 }
 
 func (m *Map) addClient(c *Client, services []registry.ServiceKey, wanted []bool) {
@@ -142,14 +137,7 @@ func (m *Map) subscribe(a *App, k registry.ServiceKey) {
 	}
 }
 
-func (a *App) addPeer(p *Peer) {
-	a.clients++
-	a.hosts.add(p.Host())
-	a.sdks.add(p.Agent)
-	if a.protocols.add(string(p.Protocol)); p.Protocol == consumers.GRPC {
-		a.connections.add(p.Connection)
-	}
-}
+func (a *App) addPeer(p *Peer) { a.peers = append(a.peers, p) }
 
 // Apps lists the applications by namespace and name.
 func (m *Map) Apps() []*App {
@@ -165,7 +153,7 @@ func (m *Map) App(namespace, name string) *App { return m.apps[appKey{namespace,
 // Shares reports whether another application is on one of an application's hosts too.
 func (m *Map) Shares(a *App, host string) bool {
 	for _, other := range m.apps {
-		if _, there := other.hosts[host]; there && other != a && !other.guest {
+		if other != a && !other.guest && other.HasHost(func(own string) bool { return own == host }) {
 			return true
 		}
 	}
@@ -175,16 +163,11 @@ func (m *Map) Shares(a *App, host string) bool {
 // Dependents counts the applications that subscribe to a service.
 func (m *Map) Dependents(k registry.ServiceKey) int { return len(m.consumers[k]) }
 
-// Hosts, SDKs and Connections are sorted.
-func (a *App) Hosts() []string       { return sorted(a.hosts) }
-func (a *App) SDKs() []string        { return sorted(a.sdks) }
-func (a *App) Connections() []string { return sorted(a.connections) }
-
 // Describe converts an application.
 func (m *Map) Describe(a *App) apiv1.Application {
 	out := apiv1.Application{
-		Namespace: a.Namespace, Name: a.Text, NamedBy: a.By, Instances: len(a.addresses), Clients: a.clients,
-		Hosts: a.Hosts(), SDKs: a.SDKs(), Protocols: sorted(a.protocols),
+		Namespace: a.Namespace, Name: a.Text, NamedBy: a.By, Instances: a.addresses(), Clients: len(a.peers),
+		Hosts: a.Hosts(), SDKs: a.SDKs(), Protocols: a.protocols(),
 		Provides:   m.uses(a.provides, m.troubles.Of),
 		Subscribes: m.uses(a.subscribes, func(k registry.ServiceKey) string { return m.troubles.For(k, a.Text) }),
 	}

@@ -41,6 +41,6 @@ func (m *Map) borrower(p *Peer, home, lender string) *App {
 	}
 	name.Text += " (" + home + ")"
 	a := m.app(lender, name)
-	a.guest = a.guest || a.clients == 0 && len(a.provides) == 0
+	a.guest = a.guest || len(a.peers) == 0 && len(a.provides) == 0
 	return a
 }

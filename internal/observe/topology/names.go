@@ -130,8 +130,11 @@ func IsDubboName(k registry.ServiceKey) bool { return dubbo.IsInterface(k.Name()
 
 // ofSession is zero for a connection that has registered nothing readable in the namespace.
 func (v *View) ofSession(id, namespace string) Name {
+	if id == "" {
+		return Name{}
+	}
 	name, known := v.sessions[sessionIn{id, namespace}]
-	if known || id == "" {
+	if known {
 		return name
 	}
 	if session, found := v.state.Session(id); found {

@@ -32,6 +32,9 @@ func (m *Map) WeakSpots(namespace string) (spots []apiv1.WeakSpot) {
 	zones := map[string]set[string]{} // by namespace
 	for _, s := range services {
 		of := zones[s.Key.Namespace]
+		if len(of) > 1 { // only whether there are several matters
+			continue
+		}
 		for _, in := range s.Instances() {
 			if zone := Zone(in); zone != registry.DefaultCluster {
 				of.add(zone)
@@ -45,10 +48,17 @@ func (m *Map) WeakSpots(namespace string) (spots []apiv1.WeakSpot) {
 			spots = append(spots, apiv1.WeakSpot{Kind: kind, Namespace: k.Namespace, Group: k.Group, Service: k.Service, Detail: detail, Dependents: m.Dependents(s.Key)})
 		}
 	}
+	old := map[string]bool{}
+	isRecent := func(agent string) bool {
+		if _, known := old[agent]; !known {
+			old[agent] = oldSDK.MatchString(agent)
+		}
+		return !old[agent]
+	}
 	for _, a := range m.Apps() {
 		spot := apiv1.WeakSpot{Kind: apiv1.WeakSDK, Namespace: a.Namespace, Application: a.Text}
-		sdks := slices.DeleteFunc(a.SDKs(), func(agent string) bool { return !oldSDK.MatchString(agent) })
-		if _, beats := a.protocols[heartbeat]; len(sdks) == 0 && !beats {
+		sdks := slices.DeleteFunc(a.SDKs(), isRecent)
+		if len(sdks) == 0 && !a.sendsHeartbeats() {
 			continue
 		} else if len(sdks) == 0 {
 			spot.Kind, sdks = apiv1.WeakHeartbeats, a.SDKs()

@@ -3,6 +3,7 @@ package native
 import (
 	"encoding/binary"
 	"iter"
+	"reflect"
 	"slices"
 	"strings"
 	"unicode"
@@ -78,6 +79,11 @@ type InstanceFilter struct {
 	byName bool
 }
 
+// narrowsInstances reports whether the filter can leave out an instance of a service in its scope.
+func (f *InstanceFilter) narrowsInstances() bool {
+	return !reflect.DeepEqual(*f, InstanceFilter{Scope: f.Scope, byName: f.byName})
+}
+
 // matches leaves Q to the caller.
 func (f *InstanceFilter) matches(in *registry.Instance) bool {
 	return f.hasAddress(in.Address) && fits(f.Owner, view.Owner(in)) &&
@@ -150,6 +156,13 @@ func hasClient(in *registry.Instance, client string) bool {
 
 // appendInstanceKey writes a cursor key in the order of registry.InstanceKey.Compare.
 func appendInstanceKey(b []byte, k registry.InstanceKey) []byte {
-	b = rest.AppendKey(b, k.Service.Namespace, k.Service.Grouped, k.Cluster, k.IP)
-	return binary.BigEndian.AppendUint16(b, k.Port)
+	return appendAddress(appendServiceKey(b, k.Service), k.Address())
+}
+
+func appendServiceKey(b []byte, k registry.ServiceKey) []byte {
+	return rest.AppendKey(b, k.Namespace, k.Grouped)
+}
+
+func appendAddress(b []byte, a registry.Address) []byte {
+	return binary.BigEndian.AppendUint16(rest.AppendKey(b, a.Cluster, a.IP), a.Port)
 }

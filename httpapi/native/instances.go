@@ -38,13 +38,24 @@ func (h instances) list(c *rest.Call, q *instanceQuery) (apiv1.Page[apiv1.Instan
 	if q.Borrowed {
 		return h.listBorrowed(c, q)
 	}
-	key := func(b []byte, p placed) []byte { return appendInstanceKey(b, p.In(p.service)) }
-	page, err := rest.Paginate(q.Paging, h.instancesIn(c, &q.InstanceFilter), key, func(p placed) placed { return p })
+	page, err := h.page(c, q)
 	if err != nil {
 		return apiv1.Page[apiv1.Instance]{}, err
 	}
 	h.noteBridge(c, page.Items)
 	return apiv1.Page[apiv1.Instance]{Items: h.describe(c, page.Items...), Total: page.Total, Next: page.Next}, nil
+}
+
+// page seeks to the cursor, unless it takes a look at each instance to count those that match.
+func (h instances) page(c *rest.Call, q *instanceQuery) (apiv1.Page[placed], error) {
+	if q.narrowsInstances() {
+		key := func(b []byte, p placed) []byte { return appendInstanceKey(b, p.In(p.service)) }
+		return rest.Paginate(q.Paging, h.instancesIn(c, &q.InstanceFilter), key, func(p placed) placed { return p })
+	}
+	prefix := func(b []byte, s *registry.Service) []byte { return appendServiceKey(b, s.Key) }
+	address := func(b []byte, in *registry.Instance) []byte { return appendAddress(b, in.Address) }
+	place := func(s *registry.Service, in *registry.Instance) placed { return placed{s.Key, in} }
+	return rest.PaginateGroups(q.Paging, h.servicesIn(c, q.Scope), prefix, (*registry.Service).Instances, address, place)
 }
 
 func (h instances) get(c *rest.Call, ref *rest.InstanceRef) (apiv1.Instance, error) {

@@ -1,9 +1,11 @@
 package rest
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/base64"
 	"iter"
+	"sort"
 	"strconv"
 
 	"github.com/rollcall-io/rollcall/httpapi/internal/bulk"
@@ -56,6 +58,43 @@ func (p Paging) badCursor() error {
 func Paginate[T, V any](
 	p Paging, items iter.Seq[T], appendKey func([]byte, T) []byte, view func(T) V,
 ) (apiv1.Page[V], error) {
+	return paginate(p, items, appendKey, view, true)
+}
+
+// PaginateGroups is Paginate for items that come in slices. It reads only the groups of the page and the few that a
+// binary search for the cursor needs, and counts the others by their lengths. The keys of a group's items must begin with what
+// appendPrefix writes, which ascends and is no start of another group's prefix.
+func PaginateGroups[G, T, V any](
+	p Paging, groups []G, appendPrefix func([]byte, G) []byte, itemsOf func(G) []T, appendRest func([]byte, T) []byte, view func(G, T) V,
+) (apiv1.Page[V], error) {
+	after, _ := base64.RawURLEncoding.DecodeString(p.Cursor) // paginate reports the error
+	first := sort.Search(len(groups), func(i int) bool {
+		prefix := appendPrefix(nil, groups[i])
+		return bytes.Compare(prefix, after[:min(len(prefix), len(after))]) >= 0
+	})
+	var group G // that of the last item
+	items := func(yield func(T) bool) {
+		for _, group = range groups[first:] {
+			for _, item := range itemsOf(group) {
+				if !yield(item) {
+					return
+				}
+			}
+		}
+	}
+	appendKey := func(key []byte, item T) []byte { return appendRest(appendPrefix(key, group), item) }
+	page, err := paginate(p, items, appendKey, func(item T) V { return view(group, item) }, false)
+	page.Total = 0
+	for _, g := range groups {
+		page.Total += len(itemsOf(g))
+	}
+	return page, err
+}
+
+// paginate goes on after the page only to count.
+func paginate[T, V any](
+	p Paging, items iter.Seq[T], appendKey func([]byte, T) []byte, view func(T) V, counts bool,
+) (apiv1.Page[V], error) {
 	page := apiv1.Page[V]{Items: []V{}}
 	after, err := base64.RawURLEncoding.DecodeString(p.Cursor)
 	if err != nil {
@@ -64,7 +103,7 @@ func Paginate[T, V any](
 	var key []byte
 	var work bulk.Work
 	defer work.Pause()
-	bytes, full := 0, false
+	size, full := 0, false
 	for item := range items {
 		work.Did(scanBytes)
 		page.Total++
@@ -72,12 +111,15 @@ func Paginate[T, V any](
 			if key = appendKey(key[:0], item); string(key) > string(after) {
 				work.Pause() // a view or a reservation may wait
 				page.Items = append(page.Items, view(item))
-				if full, err = p.reserve(&page.Items[len(page.Items)-1], &bytes); err != nil {
+				if full, err = p.reserve(&page.Items[len(page.Items)-1], &size); err != nil {
 					return page, err
 				}
 			}
 		} else if page.Next == "" {
 			page.Next = base64.RawURLEncoding.EncodeToString(key)
+			if !counts {
+				break
+			}
 		}
 	}
 	return page, nil

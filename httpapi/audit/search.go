@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"math"
@@ -112,22 +113,27 @@ func (s *scan) selects(r *apiv1.AuditRecord) bool {
 	return (s.User == "" || s.User == r.User) && strings.HasPrefix(r.Action, s.Action) && s.inNamespace(r) && s.hasText(r)
 }
 
-// consider takes the record of a line, if it is selected. Most are not, so it decodes their values only then.
+// consider takes the record of a line, if it is selected. A filter selects few, so it decodes their values only then.
 func (s *scan) consider(line []byte) {
-	var head struct{ User, Address, Action, Target, Detail, Reason, Outcome, Error string }
-	if json.Unmarshal(line, &head) != nil { // a crash may have torn it
+	if s.filters() && !s.selectsLine(line) {
 		return
 	}
-	shown := apiv1.AuditRecord{
-		Origin: apiv1.Origin{User: head.User, Address: head.Address},
-		Action: head.Action, Target: head.Target, Detail: head.Detail, Reason: head.Reason, Outcome: head.Outcome, Error: head.Error,
-	}
-	if !s.selects(&shown) {
-		return
-	}
-	if r := new(apiv1.AuditRecord); json.Unmarshal(line, r) == nil {
+	if r := new(apiv1.AuditRecord); json.Unmarshal(line, r) == nil { // a crash may have torn it
 		s.take(r, len(line))
 	}
+}
+
+func (s *Search) filters() bool { return cmp.Or(s.User, s.Action, s.Namespace, s.Text) != "" }
+
+func (s *scan) selectsLine(line []byte) bool {
+	var head struct{ User, Address, Action, Target, Detail, Reason, Outcome, Error string }
+	if json.Unmarshal(line, &head) != nil {
+		return false
+	}
+	return s.selects(&apiv1.AuditRecord{
+		Origin: apiv1.Origin{User: head.User, Address: head.Address},
+		Action: head.Action, Target: head.Target, Detail: head.Detail, Reason: head.Reason, Outcome: head.Outcome, Error: head.Error,
+	})
 }
 
 func (s *scan) take(r *apiv1.AuditRecord, size int) {

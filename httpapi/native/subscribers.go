@@ -2,8 +2,8 @@ package native
 
 import (
 	"cmp"
-	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/rollcall-io/rollcall/httpapi/native/rest"
@@ -35,7 +35,7 @@ type subscriberQuery struct {
 }
 
 func (q *subscriberQuery) filter() consumers.Filter {
-	f := consumersAt(q.IP)
+	f := consumersAt(cmp.Or(q.IP, q.Client)) // with a filter, the members report no other connections
 	f.Application = q.App
 	if q.State != "" {
 		f.Current = new(q.State == apiv1.StateCurrent)
@@ -54,34 +54,42 @@ func (h subscribers) list(c *rest.Call, q *subscriberQuery) (apiv1.Subscribers, 
 	if q.grouped() == "" {
 		ask.Group = q.Group
 	}
-	filter := q.filter()
-	census := h.Reach.Census(c, ask, filter)
-	visible, names, rows := q.visible(c), h.view(c), map[string]subscriberRow{}
-	add := func(id consumers.Identity, row subscriberRow) {
-		key := rest.AppendKey(nil, id.Service.Namespace, id.Service.Grouped, id.Addr.String(), id.Connection)
-		key = rest.AppendKey(key, id.Agent, id.Clusters, id.App, row.Protocol)
-		if _, listed := rows[string(key)]; !listed && visible(id.Service) && filter.Locates(&id) {
-			row.Application = names.Consumer(new(topology.PeerOf(&id)), id.Service.Namespace).Text
-			rows[string(key)] = row
-		}
-	}
-	past, now := histories{h.Reach, map[registry.ServiceKey]*consumers.History{}}, time.Now()
-	for i := range census.Consumers {
-		one := &census.Consumers[i]
-		history := past.of(one.Service)
-		current := history.Assess(one, now)
-		add(one.Identity, subscriberRow{view.Consumer(*one, history.Service, current), one})
-	}
-	maps.DeleteFunc(rows, func(_ string, s subscriberRow) bool { return !fits(q.State, s.State) || !fits(q.App, s.Application) })
-	page, err := rest.Paginate(q.Paging, slices.Values(slices.Sorted(maps.Keys(rows))), rest.ByName,
-		func(key string) apiv1.Subscriber { return rows[key].withDifference(past) })
+	census := h.Reach.Census(c, ask, q.filter())
+	past := histories{h.Reach, map[registry.ServiceKey]*consumers.History{}}
+	rows := h.rows(c, q, census.Consumers, past)
+	key := func(b []byte, r subscriberRow) []byte { return append(b, r.key...) }
+	page, err := rest.Paginate(q.Paging, slices.Values(rows), key, func(r subscriberRow) apiv1.Subscriber { return h.show(r, past) })
 	out := apiv1.Subscribers{Page: page, Incomplete: census.Incomplete, Uncounted: h.uncounted("list", h.lentIn(c, q))}
 	for _, row := range rows {
-		if row.State == apiv1.StateCurrent {
+		if row.current {
 			out.Current++
 		}
 	}
 	return out, err
+}
+
+// rows has the consumers that a query selects and the caller may see, by key. Of those with the same key, the first counts.
+func (h subscribers) rows(c *rest.Call, q *subscriberQuery, all []consumers.Consumer, past histories) []subscriberRow {
+	visible, names, filter, now := q.visible(c), h.view(c), q.filter(), time.Now()
+	rows := make([]subscriberRow, 0, len(all))
+	listed := make(map[string]bool, len(all))
+	var key []byte
+	for i := range all {
+		one := &all[i]
+		key = appendServiceKey(key[:0], one.Service)
+		key = rest.AppendKey(key, one.Addr.String(), one.Connection, one.Agent, one.Clusters, one.App, string(one.Protocol))
+		if listed[string(key)] || !visible(one.Service) || !filter.Locates(&one.Identity) {
+			continue
+		}
+		row := subscriberRow{key: string(key), consumer: one, current: past.of(one.Service).Assess(one, now)}
+		row.application = names.Consumer(new(topology.PeerOf(&one.Identity)), one.Service.Namespace).Text
+		listed[row.key] = true
+		if fits(q.State, row.state()) && fits(q.App, row.application) {
+			rows = append(rows, row)
+		}
+	}
+	slices.SortFunc(rows, func(a, b subscriberRow) int { return strings.Compare(a.key, b.key) })
+	return rows
 }
 
 // lentIn has the lent namespaces in which a query covers a service that the caller may read. One about a client is about this cluster.
@@ -97,19 +105,31 @@ func (h subscribers) lentIn(c *rest.Call, q *subscriberQuery) (ids []string) {
 	return ids
 }
 
-// subscriberRow has no consumer if its state is unknown.
+// subscriberRow is what it takes to select and sort a consumer.
 type subscriberRow struct {
-	apiv1.Subscriber
-	consumer *consumers.Consumer
+	key, application string
+	consumer         *consumers.Consumer
+	current          bool
 }
 
-// withDifference takes a walk of the service, so it is only for the rows of one page.
-func (r subscriberRow) withDifference(past histories) apiv1.Subscriber {
-	if r.State == apiv1.StateBehind {
-		stale, missing := past.of(r.consumer.Service).Difference(r.consumer)
-		r.Stale, r.Missing = someAddresses(stale), someAddresses(missing)
+func (r subscriberRow) state() string {
+	if r.current {
+		return apiv1.StateCurrent
 	}
-	return r.Subscriber
+	return apiv1.StateBehind
+}
+
+// show takes a walk of the service, so it is only for the rows of one page.
+func (h subscribers) show(r subscriberRow, past histories) apiv1.Subscriber {
+	history := past.of(r.consumer.Service)
+	out := view.Consumer(*r.consumer, history.Service, r.current)
+	out.Application = r.application
+	out.Borrowed = view.Borrowed(h.State.Service(r.consumer.Service))
+	if !r.current {
+		stale, missing := history.Difference(r.consumer)
+		out.Stale, out.Missing = someAddresses(stale), someAddresses(missing)
+	}
+	return out
 }
 
 // consumersAt takes an IP, IP:PORT, a connection id or nothing.

@@ -47,10 +47,17 @@ func Service(s *registry.Service) apiv1.Service {
 	}
 	Count(&out.Counts, s)
 	out.Unavailable = s.Len() > 0 && topology.Serving(s.Served()) == 0
-	if source, borrows := s.Source(); borrows {
-		out.Borrowed = &apiv1.Borrowed{From: fallback.From(s), Source: ServiceKey(source), Serving: topology.Serving(s.Served())}
-	}
+	out.Borrowed = Borrowed(s)
 	return out
+}
+
+// Borrowed is nil unless a service, which may be nil, falls back to another.
+func Borrowed(s *registry.Service) *apiv1.Borrowed {
+	source, borrows := s.Source()
+	if !borrows {
+		return nil
+	}
+	return &apiv1.Borrowed{From: fallback.From(s), Source: ServiceKey(source), Serving: topology.Serving(s.Served())}
 }
 
 // ServiceSpec converts the settings of a service.

@@ -164,7 +164,9 @@ func (c *Consumer) MayReconnect(now time.Time) bool {
 // Present merges reports into the consumers that still run, as far as the evidence tells.
 func Present(reports []Consumer, e Evidence, now time.Time) (present []Consumer) {
 	absences := NewAbsences(reports, e, now)
-	for _, c := range Merge(reports, e) {
+	merged := Merge(reports, e)
+	present = merged[:0]
+	for _, c := range merged {
 		switch {
 		case c.OnlyDenied:
 			continue

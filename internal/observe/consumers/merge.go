@@ -11,6 +11,7 @@ import (
 // to say which of two events came last.
 func Merge(reports []Consumer, e Evidence) (merged []Consumer) {
 	reports = slices.Concat(reports, e.Closed)
+	merged = slices.Grow(merged, len(reports))
 	pollers, clients := map[Identity][]Consumer{}, map[Identity][]Consumer{}
 	anyLeft := slices.ContainsFunc(reports, func(c Consumer) bool { return c.Left != 0 })
 	for _, c := range reports {

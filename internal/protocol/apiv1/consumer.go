@@ -33,7 +33,8 @@ type Subscriber struct {
 
 	LastSeen time.Time `json:"lastSeen,omitzero" doc:"Of a vanished consumer: when its connection ended, or when it last polled."`
 
-	Application string `json:"application,omitempty" doc:"As /applications names it."`
+	Application string    `json:"application,omitempty" doc:"As /applications names it."`
+	Borrowed    *Borrowed `json:"borrowed,omitempty" doc:"In the list of subscribers, while it gets the instances of a fallback."`
 
 	Overdue   bool     `json:"overdue,omitempty" doc:"It is unusual for such a consumer to be behind for so long, or for this reason."`
 	Stale     []string `json:"stale,omitempty" doc:"Up to ten instances that are available in its list, but no longer in the registry."`

@@ -9,8 +9,8 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-// pageSize is the number of items that one request asks for.
-const pageSize = 1000
+// pageSize is the number of items that a list's first request asks for, and maxPage the most that a node gives.
+const pageSize, maxPage = 1000, 10_000
 
 // List reads all pages of a list. The result is not nil.
 func List[T any](ctx context.Context, c *Client, path string, filter url.Values) ([]T, error) {
@@ -22,7 +22,7 @@ func First[T any](ctx context.Context, c *Client, path string, filter url.Values
 	query, items := url.Values{}, []T{}
 	maps.Copy(query, filter)
 	for {
-		size := pageSize
+		size := min(max(pageSize, 4*len(items)), maxPage) // for most lists, a node makes all rows to cut out one page
 		if limit > 0 {
 			size = min(size, limit-len(items))
 		}
@@ -78,14 +78,27 @@ func ListIn[T any](ctx context.Context, c *Client, path string, namespaces []str
 
 // Pages reads all pages of a list that has more fields than its page. Those of whole are the last page's, and page is a part of whole.
 func Pages[T any](ctx context.Context, c *Client, path string, filter url.Values, whole any, page *apiv1.Page[T]) ([]T, error) {
-	query, items := url.Values{"limit": {"10000"}}, []T{} // each page may ask all members
-	for maps.Copy(query, filter); ; query.Set("cursor", page.Next) {
+	return FirstPages(ctx, c, path, filter, whole, page, 0)
+}
+
+// FirstPages is Pages for at most limit items; 0 means all. If there are more, page.Next is not empty.
+func FirstPages[T any](ctx context.Context, c *Client, path string, filter url.Values, whole any, page *apiv1.Page[T], limit int) ([]T, error) {
+	query, items := url.Values{}, []T{}
+	maps.Copy(query, filter)
+	for {
+		size := maxPage // each page may ask all members
+		if limit > 0 {
+			size = min(size, limit-len(items))
+		}
+		query.Set("limit", strconv.Itoa(size))
 		*page = apiv1.Page[T]{}
 		if err := c.Get(ctx, path, query, whole); err != nil {
 			return nil, err
 		}
-		if items = append(items, page.Items...); page.Next == "" {
+		items = append(items, page.Items...)
+		if page.Next == "" || limit > 0 && len(items) >= limit {
 			return items, nil
 		}
+		query.Set("cursor", page.Next)
 	}
 }

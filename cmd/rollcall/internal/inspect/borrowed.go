@@ -20,11 +20,11 @@ import (
 const borrowedHeader = "FALLBACK"
 
 // sourceOf is "" for a service that borrows nothing.
-func sourceOf(v apiv1.Service) string {
-	if v.Borrowed == nil {
+func sourceOf(b *apiv1.Borrowed) string {
+	if b == nil {
 		return ""
 	}
-	return fmt.Sprintf("%s (%d available)", v.Borrowed.From, v.Borrowed.Serving)
+	return fmt.Sprintf("%s (%d available)", b.From, b.Serving)
 }
 
 // serviceAt is the service of a source that lends to a borrower.
@@ -62,6 +62,9 @@ func listWithBorrowed(ctx context.Context, s *cli.Session, scope apiv1.ServiceKe
 		return nil, err
 	}
 	borrowed, err := listBorrowed(ctx, s, scope, filter)
+	if len(borrowed) == 0 {
+		return own, err
+	}
 	return SortByInstance(append(own, borrowed...), func(in apiv1.Instance) apiv1.InstanceKey { return in.InstanceKey }), err
 }
 

@@ -16,11 +16,11 @@ import (
 // printChanges prints the timeline of everything. limit is 0 for all lines.
 func printChanges(ctx context.Context, s *cli.Session, query url.Values, limit int) (err error) {
 	var found apiv1.Changes
-	if found.Items, err = api.Pages(ctx, s.API, api.Path("changes"), query, &found, &found.Page); err != nil {
+	if found.Items, err = api.FirstPages(ctx, s.API, api.Path("changes"), query, &found, &found.Page, limit); err != nil {
 		return err
 	}
-	if limit > 0 && len(found.Items) > limit {
-		found.Items = found.Items[:limit]
+	if found.Next != "" {
+		found.Next = "" // a script cannot pass it on
 		defer s.NoteCut(limit, "changes")
 	}
 	defer noteDropped(s, found.CompleteSince)

@@ -13,26 +13,43 @@ import (
 // SortByInstance sorts as the API does, except that IPs go by value (.8 before .10) and before host names. The API
 // keeps the order of their text, on which its cursors rely.
 func SortByInstance[T any](items []T, key func(T) apiv1.InstanceKey) []T {
-	slices.SortStableFunc(items, func(x, y T) int {
-		a, b := key(x), key(y)
-		if a.ServiceKey != b.ServiceKey {
-			return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Group+"@@"+a.Service, b.Group+"@@"+b.Service))
-		}
-		return cmp.Or(cmp.Compare(a.Cluster, b.Cluster), compareIPs(a.IP, b.IP), cmp.Compare(a.Port, b.Port))
-	})
+	// Items are large, and parsing an IP is dear: so it sorts small entries, which it makes once.
+	entries := make([]sortEntry, len(items))
+	for i, item := range items {
+		k := key(item)
+		ip, _ := netip.ParseAddr(registry.BareIP(k.IP)) // a host name has none
+		entries[i] = sortEntry{k.Namespace, k.Group + "@@" + k.Service, k.Cluster, k.IP, ip, k.Port, i}
+	}
+	slices.SortFunc(entries, sortEntry.compare)
+	unsorted := slices.Clone(items)
+	for i, e := range entries {
+		items[i] = unsorted[e.place]
+	}
 	return items
 }
 
-func compareIPs(a, b string) int {
-	x, errX := netip.ParseAddr(registry.BareIP(a))
-	y, errY := netip.ParseAddr(registry.BareIP(b))
+type sortEntry struct {
+	namespace, grouped, cluster, host string
+	ip                                netip.Addr
+	port                              uint16
+	place                             int
+}
+
+func (a sortEntry) compare(b sortEntry) int {
+	if order := cmp.Or(strings.Compare(a.namespace, b.namespace), strings.Compare(a.grouped, b.grouped)); order != 0 {
+		return order
+	}
+	return cmp.Or(strings.Compare(a.cluster, b.cluster), a.compareHosts(b), cmp.Compare(a.port, b.port), cmp.Compare(a.place, b.place))
+}
+
+func (a sortEntry) compareHosts(b sortEntry) int {
 	switch {
-	case errX == nil && errY == nil:
-		return x.Compare(y)
-	case errX == nil:
+	case a.ip.IsValid() && b.ip.IsValid():
+		return a.ip.Compare(b.ip)
+	case a.ip.IsValid():
 		return -1
-	case errY == nil:
+	case b.ip.IsValid():
 		return 1
 	}
-	return strings.Compare(a, b)
+	return strings.Compare(a.host, b.host)
 }

@@ -61,7 +61,7 @@ func newServices() *cobra.Command {
 			},
 			Empty: "No services found",
 		}, func(v apiv1.Service) apiv1.ServiceKey { return v.ServiceKey }).
-			WithOptional(borrowedHeader, all, sourceOf).Print(s, all)
+			WithOptional(borrowedHeader, all, func(v apiv1.Service) string { return sourceOf(v.Borrowed) }).Print(s, all)
 	})
 }
 
@@ -157,7 +157,7 @@ func (d description) render(t *output.Text) {
 	t.Row("Namespace:", v.Namespace)
 	counted := "Instances:"
 	if v.Borrowed != nil {
-		t.Row("Falls back to:", sourceOf(v))
+		t.Row("Falls back to:", sourceOf(v.Borrowed))
 		counted = "Own instances:"
 	}
 	t.Row(counted, fmt.Sprintf("%d healthy, %d unhealthy, %d disabled", v.Healthy, v.Unhealthy, v.Disabled))

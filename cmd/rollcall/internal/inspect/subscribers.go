@@ -40,10 +40,6 @@ consumer has been behind. Clients of DNS and gRPC clients that only look service
 		if err != nil {
 			return err
 		}
-		borrowers, err := borrowersIn(ctx, s, key.ServiceKey)
-		if err != nil {
-			return err
-		}
 		empty := "No subscribers found"
 		if state, _ := cmd.Flags().GetString("state"); state != "" {
 			empty = "No subscriber is " + state
@@ -73,7 +69,7 @@ consumer has been behind. Clients of DNS and gRPC clients that only look service
 			Empty: empty,
 		}, func(v apiv1.Subscriber) apiv1.ServiceKey { return v.ServiceKey })
 		listing.Service = nil // SERVICE IP would name a provider
-		return listing.WithOptional(borrowedHeader, all, func(v apiv1.Subscriber) string { return sourceOf(borrowers[v.ServiceKey]) }).Print(s, all)
+		return listing.WithOptional(borrowedHeader, all, func(v apiv1.Subscriber) string { return sourceOf(v.Borrowed) }).Print(s, all)
 	})
 }
 

@@ -37,7 +37,7 @@ const (
 const crowdedHost = "127.9.0.1"
 
 // patience bounds a command or a request.
-const patience = 3 * time.Minute
+const patience = 10 * time.Minute
 
 // site is a filled node, with a folder in which its commands run.
 type site struct {

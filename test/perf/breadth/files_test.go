@@ -34,16 +34,11 @@ func (s *site) unprobed(namespace string) string {
 	})
 }
 
-// writeSettings writes the manifest of the namespaces and accounts.
+// writeSettings writes the manifest of the namespaces.
 func (s *site) writeSettings() {
-	accounts := usualAccounts * s.scale
 	text := manifestHead + "namespaces:\n  - {id: legacy}\n  - {id: fresh}\n  - {id: copies}\n"
 	text += lines(namespaces, func(i int) string { return fmt.Sprintf("  - {id: %s}", namespace(i)) })
 	text += s.unprobed("legacy")
-	text += "users:\n" + lines(accounts, func(i int) string { return fmt.Sprintf("  - {name: user-%d, roles: [team-%d]}", i, i) })
-	text += "permissions:\n" + lines(accounts, func(i int) string {
-		return fmt.Sprintf("  - {role: team-%d, resource: '%s:*:*', action: rw}", i, namespace(i))
-	})
 	s.write("settings.yaml", []byte(text))
 }
 
@@ -91,15 +86,17 @@ func (s *site) writeChangedDump() {
 	s.writeDump("changed.sql", s.configs()/namespaces, func(int) string { return "copies" })
 }
 
-// writeAccounts writes a dump with new users. Their hashes have the lowest cost, since Nacos' would take half a minute.
-func (s *site) writeAccounts() {
+func (s *site) writeNewAccounts() { s.writeAccounts(fmt.Sprintf("turn-%d-", s.turn)) }
+
+// writeAccounts writes a dump of users with a role each. Their hashes have the lowest cost, since Nacos' would take half a minute.
+func (s *site) writeAccounts(prefix string) {
 	hash, err := bcrypt.GenerateFromPassword([]byte(password), bcrypt.MinCost)
 	s.check(err)
 	dump := lines(usualAccounts*s.scale, func(i int) string {
 		return fmt.Sprintf("INSERT INTO users (username, password, enabled) VALUES ('%[1]s', '%[2]s', 1);\n"+
-			"INSERT INTO roles (username, role) VALUES ('%[1]s', '%[1]s');\n"+
-			"INSERT INTO permissions (role, resource, action) VALUES ('%[1]s', '%[3]s:*:*', 'rw');",
-			fmt.Sprintf("imported-%d-%d", s.turn, i), hash, namespace(i))
+			"INSERT INTO roles (username, role) VALUES ('%[1]s', '%[4]s');\n"+
+			"INSERT INTO permissions (role, resource, action) VALUES ('%[4]s', '%[3]s:*:*', 'rw');",
+			fmt.Sprint(prefix, "user-", i), hash, namespace(i), fmt.Sprint(prefix, "team-", i))
 	})
 	s.write("accounts.sql", []byte(dump))
 }

@@ -253,7 +253,7 @@ func accountWrites() []*operation {
 		plain(single, `
 			accounts password user-1 --yes
 			accounts rotate-key --now --yes`),
-		[]*operation{{line: "import accounts.sql --accounts --yes", limit: everything, prepare: (*site).writeAccounts}},
+		[]*operation{{line: "import accounts.sql --accounts --yes", limit: everything, prepare: (*site).writeNewAccounts}},
 	)
 }
 

@@ -67,6 +67,8 @@ func newSite(b *testing.B, binary string, scale int) *site {
 
 	s.writeSettings()
 	s.must("apply -f settings.yaml --yes")
+	s.writeAccounts("")
+	s.must("import accounts.sql --accounts --yes") // apply would hash a random password for each user
 	s.writeDump("all.sql", s.configs(), namespace)
 	s.must("configs import all.sql --yes")
 	s.each(s.services()*perService, s.register)

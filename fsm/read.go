@@ -218,6 +218,26 @@ func (r *Reader) Session(id string) (s *registry.Session, found bool) {
 	return s, s != nil
 }
 
+// Replaced tells whether a session is there, but none of its instances is listed by its own registration.
+// That is so once its client has registered them all through another connection.
+func (r *Reader) Replaced(id string) bool {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	s := r.state.Sessions.Peek(id)
+	if s == nil {
+		return false
+	}
+	for _, p := range s.Services {
+		for _, a := range p.Addresses {
+			in := r.state.Reg.Instance(a.In(p.Service))
+			if in != nil && in.Session == id {
+				return false
+			}
+		}
+	}
+	return true
+}
+
 // Returning is the part of a set that a client had before it reconnected, in the form that was accepted.
 func (r *Reader) Returning(client *registry.SessionInfo, k registry.ServiceKey, specs []registry.Spec) []registry.Spec {
 	r.mu.RLock()

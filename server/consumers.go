@@ -30,6 +30,7 @@ func (n *Node) newReach() *reach.Reach {
 		Timeline: n.inspector(), Now: n.raft.Now, WallClock: n.opts.wallClock,
 		Leads: func() bool { leader, _, _ := n.raft.Leader(); return leader == n.raft.ID() },
 	}
+	o.Returning = n.sessions.Returning
 	o.IsProxy = n.opts.isProxy()
 	o.Claims = func() []mistakes.Claim { return n.claims(mistakes.Claims{}) }
 	if n.grpc != nil {

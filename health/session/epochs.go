@@ -52,7 +52,7 @@ func (m *Manager) serveFor(ctx context.Context, served *stopwatch, d time.Durati
 	for {
 		if m.opts.Ready() {
 			*served = served.at(m.opts.Now(), readyPoll, m.opts.fenceAfter())
-			if served.total >= d && (!m.postponed.Load() || served.total >= m.opts.TTL+maxPostponement) {
+			if served.total >= max(d, m.opts.TTL+m.postponement()) {
 				return true
 			}
 		}
@@ -60,6 +60,17 @@ func (m *Manager) serveFor(ctx context.Context, served *stopwatch, d time.Durati
 			return false
 		}
 	}
+}
+
+// postponement is the most that the leader may add to the TTL now, by its last answer.
+func (m *Manager) postponement() time.Duration {
+	if n := m.notes.get(m.opts.Now()); n.Returning > n.Age {
+		return maxReturn
+	}
+	if m.postponed.Load() {
+		return maxPostponement
+	}
+	return 0
 }
 
 func (m *Manager) hasOtherEpochs() bool { return len(m.otherEpochs()) > 0 }

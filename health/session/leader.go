@@ -13,6 +13,7 @@ import (
 	"github.com/rollcall-io/rollcall/health/propose"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/liveness"
 )
 
 // term is one term of this node as the leader.
@@ -26,6 +27,10 @@ type term struct {
 	proposer *propose.Proposer
 	judge    *judge // the close loop's own
 	due      chan due
+
+	// These are the scan loop's own: due.back of the last scan, and whether it had awaited sessions.
+	back     map[string]bool
+	awaiting bool
 }
 
 // Lead does a leader's work for one term: it takes renewals and closes the sessions of nodes
@@ -49,9 +54,16 @@ func (m *Manager) Lead(ctx context.Context, number uint64) {
 	group.Go(func() error { t.closeLoop(ctx); return nil })
 	_ = group.Wait()
 	m.term.Store(nil)
-	list, as := t.table.silent()
-	m.notes.set(number, list, as)
+	last, as := t.answer()
+	m.notes.set(last, as)
 	m.metrics.setAges(nil)
+}
+
+// answer is what the other nodes and the next leader must know, as of a time on the node's clock.
+func (t *term) answer() (a liveness.SessionRenewalAnswer, as time.Duration) {
+	a = liveness.SessionRenewalAnswer{Term: t.number, Postpones: t.table.postpones(), Returning: t.table.returningFor(t.clock.Now())}
+	a.Silent, as = t.table.silent()
+	return a, as
 }
 
 // scanLoop looks at all nodes at each interval until ctx ends. It waits for nothing.
@@ -68,6 +80,7 @@ func (t *term) scan() {
 		return
 	}
 	d := t.table.scan(t.opts.State.SessionNodes())
+	t.watchReturns(&d)
 	t.metrics.setAges(t.table.ages())
 	d.challenges = t.opts.State.Challenges()
 	if len(d.lost)+len(d.excepted)+len(d.challenges) == 0 {
@@ -101,11 +114,12 @@ func (t *term) close(ctx context.Context, d due) error {
 		return err
 	}
 	for _, key := range d.lost {
-		if err := t.closeLost(ctx, key, d.at); err != nil {
+		if err := t.closeLost(ctx, key, d); err != nil {
 			return err
 		}
 	}
 	for key, ids := range d.excepted {
+		ids = slices.DeleteFunc(ids, func(id string) bool { return d.awaited[id] })
 		for chunk := range slices.Chunk(ids, registry.MaxSessionClose) {
 			if err := t.closeExcepted(ctx, key, chunk, d.at); err != nil {
 				return err
@@ -117,22 +131,24 @@ func (t *term) close(ctx context.Context, d due) error {
 
 // closeLost closes the sessions of a silent start that have no grace left, batch by batch.
 // Leadership is confirmed after a batch was collected, and the silence read again.
-func (t *term) closeLost(ctx context.Context, key start, at time.Duration) error {
+func (t *term) closeLost(ctx context.Context, key start, d due) error {
+	late := t.table.pastTTL(key, d.at)
+	expired := slices.DeleteFunc(t.opts.State.SessionsOf(key.node, key.epoch, math.MaxInt), func(r registry.SessionRef) bool {
+		return d.awaited[r.ID] || extraGrace(t.opts.State, r.ID) > late
+	})
+	// While a fleet returns, each scan closes the sessions that have just been replaced.
+	routine := len(d.awaited) > 0 && !slices.ContainsFunc(expired, func(r registry.SessionRef) bool { return !d.back[r.ID] })
 	closed := 0
 	defer func() {
-		if closed > 0 {
+		if closed > 0 && !routine {
 			t.log.Warn("node is lost: its sessions are closed", "node", key.node, "epoch", key.epoch, "sessions", closed)
 		}
 	}()
-	late := t.table.pastTTL(key, at)
-	expired := slices.DeleteFunc(t.opts.State.SessionsOf(key.node, key.epoch, math.MaxInt), func(r registry.SessionRef) bool {
-		return extraGrace(t.opts.State, r.ID) > late
-	})
 	for items := range slices.Chunk(expired, registry.MaxSessionClose) {
 		if err := t.proposer.Verify(ctx); err != nil {
 			return err
 		}
-		if !t.table.lost(key, at) {
+		if !t.table.lost(key, d.at) {
 			return nil
 		}
 		n, err := t.propose(ctx, items, true)

@@ -62,11 +62,11 @@ func (m *Manager) HandleRenewal(r liveness.SessionRenewal) (liveness.SessionRene
 		return liveness.SessionRenewalAnswer{}, fmt.Errorf("renewal of %s: %w", r.Node, err)
 	}
 	t.table.inherit(r.Notes)
-	list, _ := t.table.silent()
+	answer, _ := t.answer()
 	if m.term.Load() != t {
 		return liveness.SessionRenewalAnswer{}, registry.ErrNotLeader
 	}
-	return liveness.SessionRenewalAnswer{Term: t.number, Silent: list, Postpones: t.table.postpones()}, nil
+	return answer, nil
 }
 
 // Status is what an operator wants to know of the sessions.

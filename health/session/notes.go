@@ -21,29 +21,27 @@ type start struct {
 // that passed under leaders that had taken it over silent.
 type silence struct{ age, graceUsed time.Duration }
 
-// notes are the newest list of silent nodes that a leader told this node.
+// notes are the newest answer that a leader gave this node.
 type notes struct {
-	mu   sync.Mutex
-	term uint64
-	at   time.Duration
-	list []liveness.SilentNode
+	mu     sync.Mutex
+	at     time.Duration
+	answer liveness.SessionRenewalAnswer
 }
 
-// set replaces the list by that of a term's leader, as of now on the clock; one of an
-// earlier term changes nothing.
-func (n *notes) set(term uint64, list []liveness.SilentNode, now time.Duration) {
+// set takes the answer of a leader, as of now on the clock; one of an earlier term changes nothing.
+func (n *notes) set(a liveness.SessionRenewalAnswer, now time.Duration) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if term >= n.term {
-		n.term, n.at, n.list = term, now, list
+	if a.Term >= n.answer.Term {
+		n.answer, n.at = a, now
 	}
 }
 
-// get is the list at time now on the clock.
+// get is the notes at time now on the clock.
 func (n *notes) get(now time.Duration) liveness.SessionNotes {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return liveness.SessionNotes{Term: n.term, Age: now - n.at, Silent: n.list}
+	return liveness.SessionNotes{Term: n.answer.Term, Age: now - n.at, Silent: n.answer.Silent, Returning: n.answer.Returning}
 }
 
 // inherit takes the ages of the starts that have not renewed in this term from a node's notes, if those
@@ -59,6 +57,7 @@ func (t *table) inherit(n liveness.SessionNotes) {
 		return
 	}
 	t.inherited = n
+	t.returning = max(t.returning, t.began+n.Returning)
 	known := make(map[start]silence, len(n.Silent))
 	for _, s := range n.Silent {
 		known[start{s.Node, s.Epoch}] = silence{age: s.Age + min(n.Age, listGrowth), graceUsed: min(s.GraceUsed, s.Age)}

@@ -48,7 +48,7 @@ func (m *Manager) renew(ctx context.Context, f *failure) bool {
 	answer, err := m.renewAtLeader(ctx, r)
 	m.metrics.renewing.Add(max(m.opts.Now()-began, 0).Seconds())
 	if err == nil {
-		m.notes.set(answer.Term, answer.Silent, m.opts.Now())
+		m.notes.set(answer, m.opts.Now())
 		m.postponed.Store(answer.Postpones)
 		if m.opts.Ready() { // a leader whose disk hangs still takes its own renewals
 			m.excepted = excepted

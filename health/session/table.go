@@ -56,6 +56,8 @@ type table struct {
 	scanned time.Duration // lease time of the last scan
 	skipped time.Duration // what the clock had skipped by then
 	held    time.Duration // lease time until which some node counts as holding clients back
+	// returning is the lease time until which late returns keep the sessions of a slow SDK.
+	returning time.Duration
 	// inherited are the notes that the ages were taken from, with their age at the take-over.
 	inherited liveness.SessionNotes
 }
@@ -144,6 +146,10 @@ type due struct {
 	lost       []start
 	excepted   map[start][]string
 	challenges []registry.Challenge
+
+	absent []absence
+	// By session: back says whether an absent one has been replaced. The awaited ones are overdue, but stay since their fleet is returning.
+	back, awaited map[string]bool
 }
 
 // scan takes up what the state shows and returns what is due.
@@ -164,6 +170,9 @@ func (t *table) scan(nodes []registry.SessionNode) due {
 	}
 	d := due{at: now, excepted: make(map[start][]string)}
 	for key, e := range t.entries {
+		if e.sessions > 0 {
+			d.absent = append(d.absent, t.absencesLocked(key, e, now)...)
+		}
 		switch {
 		case e.sessions == 0:
 			if now-e.seen > t.ttl {

@@ -13,7 +13,7 @@ func (m *Manager) Window(s *registry.Session) (left time.Duration, silent, ok bo
 	if current == nil {
 		return 0, false, false
 	}
-	lifetime := m.opts.TTL + extraGrace(m.opts.State, s.ID)
+	extra := extraGrace(m.opts.State, s.ID)
 	t := current.table
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -27,6 +27,7 @@ func (m *Manager) Window(s *registry.Session) (left time.Duration, silent, ok bo
 		since = e.seen
 	}
 	silent = now-e.seen > silentAfter
-	left = max(lifetime, t.lifetime(now)) - (now - since)
+	age := now - since
+	left = max(t.ttl+extra-age, t.lifetime(now)-age, t.keptFor(t.returning-now, extra, age))
 	return max(left, time.Second), silent, excepted || silent || !e.renewed
 }

@@ -32,6 +32,7 @@ type world struct {
 	leader   string
 	nodes    map[string]*node
 	log      []logged
+	replaced map[string]bool // by session
 	// challenges are open until a test removes them.
 	challenges []registry.Challenge
 	// verifying runs without the lock while leadership is proven; proposeErr refuses commands.
@@ -69,7 +70,7 @@ type node struct {
 func inWorld(t *testing.T, test func(w *world, n1, n2, n3 *node)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		w := &world{t: t, sessions: make(map[string]*registry.Session), nodes: make(map[string]*node)}
+		w := &world{t: t, sessions: make(map[string]*registry.Session), nodes: make(map[string]*node), replaced: map[string]bool{}}
 		n1, n2, n3 := w.start("n1", 1), w.start("n2", 1), w.start("n3", 1)
 		defer w.stop()
 		w.elect("n1")
@@ -207,6 +208,12 @@ func (w *world) Session(id string) (*registry.Session, bool) {
 	defer w.mu.Unlock()
 	s, found := w.sessions[id]
 	return s, found
+}
+
+func (w *world) Replaced(id string) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.sessions[id] != nil && w.replaced[id]
 }
 
 func (w *world) apply(term uint64, c command.Command) (res command.Result) {

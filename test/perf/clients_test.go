@@ -26,8 +26,9 @@ const (
 	// connecting is how many clients of a fleet connect at a time.
 	connecting = 64
 	// linear is how much more a client of the larger fleet may cost, which leaves room for noise.
-	linear  = 1.5
-	cpuTime = "process_cpu_seconds_total"
+	linear        = 1.5
+	cpuTime       = "process_cpu_seconds_total"
+	instanceCount = "rollcall_fsm_instances"
 )
 
 // clientCost is what one client costs the three nodes together.
@@ -40,14 +41,15 @@ type clientCost struct {
 }
 
 // BenchmarkClients measures fleets of gRPC clients that each publish one instance and subscribe to ten
-// services: a small one, the same with accounts and TLS, and one ten times as large. It fails on a
-// failed call, on a short list, and on a cost that grows faster than the fleet.
+// services: a small one, the same with accounts and TLS, and one ten times as large. Then all nodes restart, and
+// a tenth of the clients never return. It fails on a failed call, on a short list, on dead instances that stay for two minutes,
+// and on a cost that grows faster than the fleet.
 func BenchmarkClients(b *testing.B) {
 	if *fleetSize < 2000 || *fleetSize%2000 != 0 {
 		b.Fatalf("-clients %d: must be a multiple of 2000", *fleetSize)
 	}
 	path := binary(b)
-	fmt.Println("for each client      live KiB  resident KiB  idle µs/s  replicated  reconnect CPU µs   all reconnected")
+	fmt.Println("for each client      live KiB  resident KiB  idle µs/s  replicated  reconnect CPU µs   all reconnected   dead gone after")
 	small := measureFleet(b, path, *fleetSize/10, false)
 	measureFleet(b, path, *fleetSize/10, true)
 	large := measureFleet(b, path, *fleetSize, false)
@@ -89,8 +91,7 @@ func grpcAddrs(of []*nodes.Node) (addrs []string) {
 }
 
 func measureFleet(b *testing.B, binary string, size int, secure bool) (cost clientCost) {
-	// The clients share the cores with the nodes, and may need longer than the default TTL to reconnect.
-	f := newClientFleet(b, binary, nodes.New(b, binary, 3, "--session-ttl=5m"))
+	f := newClientFleet(b, binary, nodes.New(b, binary, 3))
 	plan, kind := clientWorker{Total: size, Addrs: grpcAddrs(f.Nodes())}, "plain"
 	if secure {
 		plan.CAFile, kind = f.secure(), "auth, TLS"
@@ -121,9 +122,26 @@ func measureFleet(b *testing.B, binary string, size int, secure bool) (cost clie
 	began := time.Now()
 	rate := f.cpuRate(func() { f.step(stepReconnect) })
 	took := time.Since(began).Seconds()
-	cost.reconnectMicros, cost.reconnectCPUMicros = took*each*1e6, rate*took*each*1e6
-	fmt.Printf(" %11.1f %17.0f %15.1f s\n", cost.replicatedKiB, cost.reconnectCPUMicros, took)
+	living := float64(size - size/oneDiesOf)
+	cost.reconnectMicros, cost.reconnectCPUMicros = took/living*1e6, rate*took/living*1e6
+	fmt.Printf(" %11.1f %17.0f %15.1f s", cost.replicatedKiB, cost.reconnectCPUMicros, took)
+	fmt.Printf(" %15.1f s\n", f.awaitInstances(living).Seconds())
 	return cost
+}
+
+// awaitInstances waits until each node has that many instances, and fails if it has fewer.
+func (f *clientFleet) awaitInstances(want float64) time.Duration {
+	began := time.Now()
+	for {
+		listed := f.sum(instanceCount) / float64(len(f.Nodes()))
+		if listed == want {
+			return time.Since(began)
+		}
+		if listed < want || time.Since(began) > 2*time.Minute {
+			f.b.Fatalf("%.0f instances %s after the last return, want %.0f", listed, time.Since(began), want)
+		}
+		time.Sleep(time.Second)
+	}
 }
 
 func (f *clientFleet) start() {

@@ -24,6 +24,7 @@ const (
 	subscriptions  = 10
 	healthInterval = 5 * time.Second
 	idleRounds     = 3
+	oneDiesOf      = 10
 )
 
 // The steps of a worker: a line on its input, to which it responds with a line.
@@ -134,6 +135,9 @@ func (w *clientWorker) subscribe(ctx context.Context, i int) error {
 
 func (w *clientWorker) reconnect(ctx context.Context, i int) error {
 	w.clients[i].Close()
+	if i%oneDiesOf == 0 {
+		return nil
+	}
 	if err := w.publish(ctx, i); err != nil {
 		return err
 	}

@@ -1960,6 +1960,7 @@ type SessionRenewalAnswer struct {
 	AgeMs         []uint32               `protobuf:"varint,4,rep,packed,name=age_ms,json=ageMs,proto3" json:"age_ms,omitempty"`
 	GraceUsedMs   []uint32               `protobuf:"varint,5,rep,packed,name=grace_used_ms,json=graceUsedMs,proto3" json:"grace_used_ms,omitempty"`
 	Postpones     bool                   `protobuf:"varint,6,opt,name=postpones,proto3" json:"postpones,omitempty"`
+	ReturningMs   uint32                 `protobuf:"varint,7,opt,name=returning_ms,json=returningMs,proto3" json:"returning_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2034,6 +2035,13 @@ func (x *SessionRenewalAnswer) GetPostpones() bool {
 		return x.Postpones
 	}
 	return false
+}
+
+func (x *SessionRenewalAnswer) GetReturningMs() uint32 {
+	if x != nil {
+		return x.ReturningMs
+	}
+	return 0
 }
 
 var File_peer_proto protoreflect.FileDescriptor
@@ -2201,14 +2209,15 @@ const file_peer_proto_rawDesc = "" +
 	"\x10exception_age_ms\x18\x05 \x03(\rR\x0eexceptionAgeMs\x12<\n" +
 	"\x05notes\x18\x06 \x01(\v2&.rollcall.peer.v1.SessionRenewalAnswerR\x05notes\x12 \n" +
 	"\fnotes_age_ms\x18\a \x01(\rR\n" +
-	"notesAgeMs\"\xad\x01\n" +
+	"notesAgeMs\"\xd0\x01\n" +
 	"\x14SessionRenewalAnswer\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04node\x18\x02 \x03(\tR\x04node\x12\x14\n" +
 	"\x05epoch\x18\x03 \x03(\x04R\x05epoch\x12\x15\n" +
 	"\x06age_ms\x18\x04 \x03(\rR\x05ageMs\x12\"\n" +
 	"\rgrace_used_ms\x18\x05 \x03(\rR\vgraceUsedMs\x12\x1c\n" +
-	"\tpostpones\x18\x06 \x01(\bR\tpostpones2\xdf\x06\n" +
+	"\tpostpones\x18\x06 \x01(\bR\tpostpones\x12!\n" +
+	"\freturning_ms\x18\a \x01(\rR\vreturningMs2\xdf\x06\n" +
 	"\x04Peer\x12N\n" +
 	"\aPropose\x12 .rollcall.peer.v1.ProposeRequest\x1a!.rollcall.peer.v1.ProposeResponse\x12T\n" +
 	"\tReadIndex\x12\".rollcall.peer.v1.ReadIndexRequest\x1a#.rollcall.peer.v1.ReadIndexResponse\x12H\n" +

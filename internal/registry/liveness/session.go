@@ -24,6 +24,8 @@ type SessionNotes struct {
 	Term   uint64
 	Age    time.Duration
 	Silent []SilentNode
+	// Returning is that of the answer.
+	Returning time.Duration
 }
 
 // SessionRenewalAnswer is the leader's answer to a renewal.
@@ -34,6 +36,8 @@ type SessionRenewalAnswer struct {
 	Silent []SilentNode
 	// Postpones says that the leader postpones expiry, because some node holds clients back.
 	Postpones bool
+	// Returning is how much longer the leader keeps overdue sessions at most, because other clients have come back late.
+	Returning time.Duration
 }
 
 // SilentNode is one start of a node that holds sessions and does not renew them.

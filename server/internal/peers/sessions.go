@@ -87,7 +87,7 @@ func AnswerRenewal(
 func encodeRenewal(r liveness.SessionRenewal) ([]byte, error) {
 	m := &peerpb.SessionRenewal{
 		Node: r.Node, Epoch: r.Epoch, Exceptions: r.Exceptions, HoldsBack: r.HoldsBack,
-		Notes: silentColumns(r.Notes.Term, r.Notes.Silent), NotesAgeMs: millis(r.Notes.Age),
+		Notes: silentColumns(r.Notes.Term, r.Notes.Returning, r.Notes.Silent), NotesAgeMs: millis(r.Notes.Age),
 	}
 	for _, age := range r.ExceptionAges {
 		m.ExceptionAgeMs = append(m.ExceptionAgeMs, millis(age))
@@ -116,7 +116,7 @@ func decodeRenewal(b []byte) (liveness.SessionRenewal, error) {
 	}
 	r := liveness.SessionRenewal{
 		Node: m.Node, Epoch: m.Epoch, Exceptions: m.Exceptions, HoldsBack: m.HoldsBack,
-		Notes: liveness.SessionNotes{Term: m.Notes.GetTerm(), Age: fromMillis(m.NotesAgeMs), Silent: silent},
+		Notes: liveness.SessionNotes{Term: m.Notes.GetTerm(), Age: fromMillis(m.NotesAgeMs), Silent: silent, Returning: fromMillis(m.Notes.GetReturningMs())},
 	}
 	for _, age := range m.ExceptionAgeMs {
 		r.ExceptionAges = append(r.ExceptionAges, fromMillis(age))
@@ -125,7 +125,7 @@ func decodeRenewal(b []byte) (liveness.SessionRenewal, error) {
 }
 
 func encodeAnswer(a liveness.SessionRenewalAnswer) ([]byte, error) {
-	m := silentColumns(a.Term, a.Silent)
+	m := silentColumns(a.Term, a.Returning, a.Silent)
 	m.Postpones = a.Postpones
 	b, err := proto.Marshal(m)
 	if err != nil {
@@ -143,11 +143,11 @@ func decodeAnswer(b []byte) (liveness.SessionRenewalAnswer, error) {
 	if err != nil {
 		return liveness.SessionRenewalAnswer{}, fmt.Errorf("answer to a renewal of sessions: %w", err)
 	}
-	return liveness.SessionRenewalAnswer{Term: m.Term, Silent: silent, Postpones: m.Postpones}, nil
+	return liveness.SessionRenewalAnswer{Term: m.Term, Silent: silent, Postpones: m.Postpones, Returning: fromMillis(m.ReturningMs)}, nil
 }
 
-func silentColumns(term uint64, list []liveness.SilentNode) *peerpb.SessionRenewalAnswer {
-	m := &peerpb.SessionRenewalAnswer{Term: term}
+func silentColumns(term uint64, returning time.Duration, list []liveness.SilentNode) *peerpb.SessionRenewalAnswer {
+	m := &peerpb.SessionRenewalAnswer{Term: term, ReturningMs: millis(returning)}
 	for _, s := range list {
 		m.Node, m.Epoch = append(m.Node, s.Node), append(m.Epoch, s.Epoch)
 		m.AgeMs, m.GraceUsedMs = append(m.AgeMs, millis(s.Age)), append(m.GraceUsedMs, millis(s.GraceUsed))

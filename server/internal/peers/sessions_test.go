@@ -32,10 +32,10 @@ func (w wire) QueryPeers(context.Context, string, []byte) map[string][]byte { re
 
 func TestSessions_RenewalThereAndBack(t *testing.T) {
 	want := liveness.SessionRenewal{Node: "n1", Epoch: 1 << 41, Exceptions: []string{"a", "b"}}
-	answer := liveness.SessionRenewalAnswer{Term: 7, Silent: []liveness.SilentNode{
+	answer := liveness.SessionRenewalAnswer{Term: 7, Returning: time.Minute, Silent: []liveness.SilentNode{
 		{Node: "n3", Epoch: 5, Age: 4500 * time.Millisecond, GraceUsed: 200 * time.Millisecond}, {Node: "n4", Epoch: 6, Age: time.Second},
 	}}
-	want.ExceptionAges, want.Notes = []time.Duration{0, time.Minute}, liveness.SessionNotes{Term: 6, Age: time.Second, Silent: answer.Silent[:1]}
+	want.ExceptionAges, want.Notes = []time.Duration{0, time.Minute}, liveness.SessionNotes{Term: 6, Age: time.Second, Silent: answer.Silent[:1], Returning: 2 * time.Second}
 	s := Sessions{wire{leader: AnswerRenewal(func(got liveness.SessionRenewal) (liveness.SessionRenewalAnswer, error) {
 		if !reflect.DeepEqual(got, want) {
 			t.Errorf("the leader read %+v, want %+v", got, want)

@@ -27,6 +27,8 @@ type absent struct {
 	Remembers bool `json:",omitempty"`
 	// Crashed are the members that have lately lost what they knew of consumers, by a crash, a new disk or their removal.
 	Crashed []string `json:",omitempty"`
+	// Returning says that the clients of a lost or restarted member are still coming back, however long that takes.
+	Returning bool `json:",omitempty"`
 	// Clock is its wall clock in nanoseconds since 1970, and 0 while it refuses clients.
 	Clock int64 `json:",omitempty"`
 	// AfterJump is how much longer a jump of that clock is a cause for doubt.
@@ -103,6 +105,7 @@ func (a *absences) look() absent {
 	out := absent{
 		Silent: ages(a.heard, now), Restarted: ages(a.restarted, now), Serving: now.Sub(a.began), Remembers: remembers,
 		Crashed: slices.Sorted(maps.Keys(a.crashed)), AfterJump: afterJump,
+		Returning: a.opts.Returning != nil && a.opts.Returning(),
 	}
 	if serves {
 		out.Clock = a.opts.WallClock().UnixNano()
@@ -142,7 +145,9 @@ func ages(times map[string]time.Time, now time.Time) map[string]time.Duration {
 // while no node hears it: one that still follows the leader keeps its clients.
 func doubts(responses map[string]response, members []report.Member, records roster.Roster, comeBack time.Duration) (c consumers.Census) {
 	silent, restarted := map[string]time.Duration{}, map[string]time.Duration{}
+	returning := false
 	for id, r := range responses {
+		returning = returning || r.Returning
 		keepShortest(silent, r.Silent)
 		keepShortest(restarted, r.forgetful(id))
 		if known := records.Get(id).Incarnation; known != "" && known != r.Incarnation {
@@ -178,6 +183,9 @@ func doubts(responses map[string]response, members []report.Member, records rost
 		default:
 			doubt("%s does not respond, and its consumers may need another %v to come back", id, seconds(comeBack-ago))
 		}
+	}
+	if returning {
+		doubt("the clients of a lost or restarted node are still reconnecting")
 	}
 	c.Incomplete = append(c.Incomplete, clockDoubts(responses)...)
 	slices.Sort(c.Incomplete)

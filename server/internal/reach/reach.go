@@ -98,6 +98,8 @@ type Options struct {
 	IsProxy func(host string) bool
 	// ComeBack is how long clients may need to find another node.
 	ComeBack time.Duration
+	// Returning, unless nil, reports whether a fleet is still coming back, which may take longer than that. It does not block.
+	Returning func() bool
 }
 
 // Reach is safe for concurrent use.

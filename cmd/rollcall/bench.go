@@ -8,6 +8,7 @@ import (
 	"math"
 	"os"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -38,8 +39,8 @@ fleet        starts --apps applications at any server that speaks Nacos 2, --con
              fails if some do not within --wait after the last start
 compare      puts registrations, lists and pushes over HTTP and gRPC on --addr and on --peer,
              any server that speaks Nacos, in --turns of --duration; reports the medians of
-             the turns' rates and ratios, with their ranges; with --apps it then starts the
-             fleet on each as often
+             the turns' rates and ratios, with their ranges; with --apps it then starts two
+             fleets on each as often: one of equal instances, one of mixed zones and versions
 configs      measures the configuration service of any server that speaks Nacos, over HTTP and
              gRPC with contents of 1 KiB: publishes and reads a second; stale reads on another
              node after --samples publishes; the time from a publish to a listener on another
@@ -128,8 +129,9 @@ func showComparison(t *output.Text, rows []loadgen.Comparison) {
 	}
 	for _, r := range rows {
 		if r.RollcallFleet != nil {
+			fleet := strings.TrimSuffix(r.Load, " start")
 			t.Line("")
-			showFleets(t, []string{"fleet, rollcall", "fleet, peer"}, *r.RollcallFleet, *r.PeerFleet)
+			showFleets(t, []string{fleet + ", rollcall", fleet + ", peer"}, *r.RollcallFleet, *r.PeerFleet)
 		}
 	}
 }

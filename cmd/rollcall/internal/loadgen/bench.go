@@ -56,6 +56,8 @@ type Options struct {
 	// long they may lack their lists after the last one has started.
 	Apps int
 	Wait time.Duration
+	// mixed gives each instance of a service another pair of zone and version.
+	mixed bool
 }
 
 // instancesPerService is the size of the services that a run makes.

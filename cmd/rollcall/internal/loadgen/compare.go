@@ -39,7 +39,7 @@ type Comparison struct {
 	RollcallRange *Range `json:"rollcallRange"`
 	PeerRange     *Range `json:"peerRange"`
 	RatioRange    *Range `json:"ratioRange"`
-	// RollcallFleet and PeerFleet are set for the fleet start: the turns with the median rates.
+	// RollcallFleet and PeerFleet are set for a fleet start: the turns with the median rates.
 	RollcallFleet *FleetReport `json:"rollcallFleet,omitempty"`
 	PeerFleet     *FleetReport `json:"peerFleet,omitempty"`
 }
@@ -100,11 +100,15 @@ func Compare(ctx context.Context, o Options, progress io.Writer) ([]Comparison, 
 	if o.Apps == 0 {
 		return rows, nil
 	}
-	row, err := compareFleets(ctx, o, progress)
-	if err != nil {
-		return nil, err
+	for _, mixed := range []bool{false, true} {
+		o.mixed = mixed
+		row, err := compareFleets(ctx, o, progress)
+		if err != nil {
+			return nil, err
+		}
+		rows = append(rows, row)
 	}
-	return append(rows, row), nil
+	return rows, nil
 }
 
 // comparison takes the rates of each side's turns, none of which is 0.
@@ -117,9 +121,12 @@ func comparison(load string, ours, theirs []float64) Comparison {
 }
 
 func compareFleets(ctx context.Context, o Options, progress io.Writer) (Comparison, error) {
-	const name = "fleet start"
+	name, number := "fleet start", len(portableLoads)
+	if o.mixed {
+		name, number = "mixed fleet start", number+1
+	}
 	rate := func(r FleetReport) float64 { return r.PerSecond }
-	fleets, err := alternate(o, len(portableLoads), name, progress, func(o Options) (FleetReport, error) {
+	fleets, err := alternate(o, number, name, progress, func(o Options) (FleetReport, error) {
 		return startFleet(ctx, o, progress)
 	}, rate)
 	if err != nil {

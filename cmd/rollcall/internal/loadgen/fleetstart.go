@@ -165,6 +165,15 @@ func (f *fleetStart) diagnose(ctx context.Context, failure error) error {
 	return errors.New("check the gRPC address and the server's limit on connections")
 }
 
+// instance is what an application registers. In a mixed fleet, no two of a service's ten have the same metadata.
+func (f *fleetStart) instance(app int) simclient.Instance {
+	in := simclient.Instance{IP: ipOf(app), Port: 8080}
+	if f.opts.mixed {
+		in.Metadata = map[string]string{"zone": fmt.Sprint("z", app%3), "version": fmt.Sprint("1.", app%4)}
+	}
+	return in
+}
+
 // start makes the calls of one application, one after the other.
 func (f *fleetStart) start(ctx context.Context, app int) error {
 	client, err := f.fleet.connect(ctx, simclient.Options{
@@ -174,7 +183,7 @@ func (f *fleetStart) start(ctx context.Context, app int) error {
 		return err
 	}
 	f.clients[app] = client
-	if err := client.Register(ctx, f.fleet.service(app), simclient.Instance{IP: ipOf(app), Port: 8080}); err != nil {
+	if err := client.Register(ctx, f.fleet.service(app), f.instance(app)); err != nil {
 		return err
 	}
 	for _, service := range f.lists.servicesOf(app) {

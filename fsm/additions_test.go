@@ -5,6 +5,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 func TestFeed_TellsAdditionsThatCanWait(t *testing.T) {
@@ -35,29 +36,29 @@ func TestFeed_TellsAdditionsThatCanWait(t *testing.T) {
 	type commands = []command.Command
 	for name, c := range map[string]struct {
 		before, then commands
-		canWait      bool
+		leeway       notify.Leeway
 	}{
-		"a second instance":               {commands{first}, commands{second}, true},
-		"two more":                        {commands{first}, commands{second, third}, true},
-		"beside a healthy and a sick one": {commands{unhealthy, second}, commands{third}, true},
-		"under a threshold, all healthy":  {commands{protected, first}, commands{second}, true},
-		"the second of a version":         {commands{v1, v2}, commands{v2Too}, true},
-		"another timestamp":               {commands{early}, commands{late}, true},
+		"a second instance":               {commands{first}, commands{second}, notify.LongLeeway},
+		"two more":                        {commands{first}, commands{second, third}, notify.LongLeeway},
+		"beside a healthy and a sick one": {commands{unhealthy, second}, commands{third}, notify.LongLeeway},
+		"under a threshold, all healthy":  {commands{protected, first}, commands{second}, notify.LongLeeway},
+		"the second of a version":         {commands{v1, v2}, commands{v2Too}, notify.LongLeeway},
+		"another timestamp":               {commands{early}, commands{late}, notify.LongLeeway},
 
-		"the first of a version":           {commands{v1}, commands{v2}, false},
-		"the first two of a version":       {commands{v1}, commands{v2, v2Too}, false},
-		"the first instance":               {nil, commands{first}, false},
-		"the first two":                    {nil, commands{first, second}, false},
-		"the first healthy one":            {commands{unhealthy}, commands{second}, false},
-		"the first enabled one":            {commands{disabled}, commands{second}, false},
-		"the first with a weight":          {commands{weightless}, commands{second}, false},
-		"the first of an earlier cluster":  {commands{first}, commands{inCluster("A")}, false},
-		"the first of a later cluster":     {commands{first}, commands{inCluster("Z")}, false},
-		"one that may end the protection":  {commands{protected, unhealthy, second}, commands{third}, false},
-		"a removal":                        {commands{first, second}, commands{removal}, false},
-		"a removal between additions":      {commands{second}, commands{first, removal, third}, false},
-		"a change to unhealthy":            {commands{first, second}, commands{unhealthy}, false},
-		"a drain, and then a new instance": {commands{first, second}, commands{disabled, third}, false},
+		"the first of a version":           {commands{v1}, commands{v2}, notify.ShortLeeway},
+		"the first two of a version":       {commands{v1}, commands{v2, v2Too}, notify.ShortLeeway},
+		"the first instance":               {nil, commands{first}, notify.NoLeeway},
+		"the first two":                    {nil, commands{first, second}, notify.NoLeeway},
+		"the first healthy one":            {commands{unhealthy}, commands{second}, notify.NoLeeway},
+		"the first enabled one":            {commands{disabled}, commands{second}, notify.NoLeeway},
+		"the first with a weight":          {commands{weightless}, commands{second}, notify.NoLeeway},
+		"the first of an earlier cluster":  {commands{first}, commands{inCluster("A")}, notify.NoLeeway},
+		"the first of a later cluster":     {commands{first}, commands{inCluster("Z")}, notify.NoLeeway},
+		"one that may end the protection":  {commands{protected, unhealthy, second}, commands{third}, notify.NoLeeway},
+		"a removal":                        {commands{first, second}, commands{removal}, notify.NoLeeway},
+		"a removal between additions":      {commands{second}, commands{first, removal, third}, notify.NoLeeway},
+		"a change to unhealthy":            {commands{first, second}, commands{unhealthy}, notify.NoLeeway},
+		"a drain, and then a new instance": {commands{first, second}, commands{disabled, third}, notify.NoLeeway},
 	} {
 		for _, oneEntry := range []bool{false, true} {
 			n := newNode(t)
@@ -79,7 +80,7 @@ func TestFeed_TellsAdditionsThatCanWait(t *testing.T) {
 			}
 			close(h.hold)
 			await(t, name, func() bool { return len(h.heard()) == 2 })
-			if got := h.heard()[1]; got.OnlyAdded != c.canWait {
+			if got := h.heard()[1]; got.Leeway != c.leeway {
 				t.Errorf("%s, in one entry %v: %+v", name, oneEntry, got)
 			}
 		}

@@ -113,9 +113,9 @@ func (f told) SessionDisplaced(id string, key registry.InstanceKey) {
 	}
 }
 
-func (f told) ServiceChanged(key registry.ServiceKey, index uint64) { f.feed.Changed(key, index) }
-
-func (f told) ServiceGrew(key registry.ServiceKey, index uint64) { f.feed.Grew(key, index) }
+func (f told) ServiceChanged(key registry.ServiceKey, index uint64, leeway notify.Leeway) {
+	f.feed.Changed(key, index, leeway)
+}
 
 func (f told) InstanceFailed(key registry.InstanceKey, registered, now int64) {
 	f.failures.Add(outbox.Failure{Key: key, Registered: registered, At: now})

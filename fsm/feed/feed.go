@@ -68,7 +68,7 @@ type Feed struct {
 type feedTask struct {
 	revision uint64
 	since    time.Time
-	urgent   bool
+	leeway   notify.Leeway
 }
 
 // New is an empty feed with its notifier running; end it with Close.
@@ -96,18 +96,14 @@ func (f *Feed) Listen(l Listener) {
 }
 
 // Changed puts a service in. A full queue is emptied in favour of one resync.
-func (f *Feed) Changed(key registry.ServiceKey, revision uint64) { f.put(key, revision, true) }
-
-// Grew is Changed for changes of the kind that notify.ChangeTask's OnlyAdded describes.
-func (f *Feed) Grew(key registry.ServiceKey, revision uint64) { f.put(key, revision, false) }
-
-func (f *Feed) put(key registry.ServiceKey, revision uint64, urgent bool) {
+func (f *Feed) Changed(key registry.ServiceKey, revision uint64, leeway notify.Leeway) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	t, added := f.queue.Put(key)
-	if t.revision, t.urgent = revision, t.urgent || urgent; added {
-		t.since = time.Now()
+	if added {
+		t.since, t.leeway = time.Now(), leeway
 	}
+	t.revision, t.leeway = revision, min(t.leeway, leeway)
 	if f.queue.Len() > f.opts.Capacity {
 		f.opts.Dropped(f.queue.Len())
 		f.reset()
@@ -188,7 +184,7 @@ func (f *Feed) next() (task notify.ChangeTask, listeners []Listener, found bool)
 	if !found {
 		return task, nil, false
 	}
-	task = notify.ChangeTask{Kind: notify.TaskDelete, Key: key, Revision: t.revision, Since: t.since, OnlyAdded: !t.urgent}
+	task = notify.ChangeTask{Kind: notify.TaskDelete, Key: key, Revision: t.revision, Since: t.since, Leeway: t.leeway}
 	return task, f.listeners, true
 }
 

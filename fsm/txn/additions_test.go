@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 // described is the nth instance with metadata such as "version=1 pid=#", where # stands for n.
@@ -35,6 +36,10 @@ func times(n int, metadata ...string) (all []string) {
 		all = append(all, metadata...)
 	}
 	return all
+}
+
+func addsCapacity(svc *registry.Service, added *registry.Instance) bool {
+	return leewayOf(svc, nil, added) == notify.LongLeeway
 }
 
 // What Spring Cloud Alibaba registers, and Dubbo for an interface and for an application.

@@ -18,10 +18,8 @@ type Observer interface {
 	SessionLost(id string, key registry.InstanceKey)
 	SessionDisplaced(id string, key registry.InstanceKey)
 	// ServiceChanged reports a service that was published with a visible change, or is gone,
-	// and the index of its last change.
-	ServiceChanged(key registry.ServiceKey, index uint64)
-	// ServiceGrew is called instead of ServiceChanged if all changes were as notify.ChangeTask's OnlyAdded describes.
-	ServiceGrew(key registry.ServiceKey, index uint64)
+	// the index of its last change, and the least leeway of them all.
+	ServiceChanged(key registry.ServiceKey, index uint64, leeway notify.Leeway)
 	// InstanceFailed reports a usable instance that has turned unhealthy, expired or lost its connection. The times are
 	// in milliseconds since 1970.
 	InstanceFailed(key registry.InstanceKey, registered, now int64)

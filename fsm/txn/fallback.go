@@ -122,8 +122,11 @@ func (b *borrowing) choose(k registry.ServiceKey, rule *fallback.Rule, byRule bo
 	}
 	t.Services.resume(e)
 	e.borrowed = b.event(e, was, source, change)
-	e.urgent = e.urgent || source != was || change != nil && change.urgent
+	if change != nil {
+		e.limitLeeway(change.leeway())
+	}
 	if source != was {
+		e.limitLeeway(notify.NoLeeway)
 		e.Draft.SetSource(source, t.Now)
 		b.reportSwitch(e, was, byRule)
 	}

@@ -40,7 +40,8 @@ type Edit struct {
 	dirty   bool
 	visible bool   // a client can see a change
 	changed uint64 // index of the last one
-	urgent  bool   // one of them does more than add capacity
+	// leewayLost is by how much they have lowered notify.LongLeeway.
+	leewayLost notify.Leeway
 
 	// changes, edited and borrowed are what the current entry did, for its event.
 	changes  []notify.InstanceEvent
@@ -121,7 +122,8 @@ func (s *Services) resume(e *Edit) {
 
 // SettingsChanged records a visible change of the settings of a service or of its clusters.
 func (s *Services) SettingsChanged(e *Edit) {
-	e.edited, e.urgent = true, true
+	e.edited = true
+	e.limitLeeway(notify.NoLeeway)
 	s.show(e)
 }
 
@@ -131,7 +133,8 @@ func (s *Services) Delete(k registry.ServiceKey) {
 	// A service made anew under the name goes on above this stamp.
 	globals.DeletedStamp = max(globals.DeletedStamp, e.Draft.Service().Stamp)
 	e.Draft = nil
-	e.edited, e.visible, e.urgent, e.changed = true, true, true, s.tx.Index
+	e.edited, e.visible, e.changed = true, true, s.tx.Index
+	e.limitLeeway(notify.NoLeeway)
 	s.deletedIn = append(s.deletedIn, e.Key.Namespace)
 }
 
@@ -220,7 +223,9 @@ func (s *Services) noteChange(e *Edit, before, after *registry.Instance) {
 		e.changes = append(e.changes, notify.InstanceEvent{Reason: reason, Before: before, After: after})
 	}
 	s.tx.Webhooks.instanceChanged(e, before, after)
-	e.urgent = e.urgent || before != nil || !addsCapacity(e.Draft.Service(), after)
+	if e.leeway() != notify.NoLeeway {
+		e.limitLeeway(leewayOf(e.Draft.Service(), before, after))
+	}
 }
 
 func (s *Services) show(e *Edit) {

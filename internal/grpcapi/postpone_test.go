@@ -31,9 +31,11 @@ func onBusyNode(t *testing.T, test func(t *testing.T, w *world, c *grpcclient.Cl
 }
 
 // grew adds an instance, and feeds that as a change that can wait.
-func (w *world) grew(service, ip string) {
+func (w *world) grew(service, ip string) { w.added(service, ip, notify.LongLeeway) }
+
+func (w *world) added(service, ip string, leeway notify.Leeway) {
 	w.set(func() { w.index++; w.edit(key(service), put(ip, 1)) })
-	w.streams.ServiceChanged(notify.ChangeTask{Kind: notify.TaskChange, Key: key(service), Since: time.Now(), OnlyAdded: true})
+	w.streams.ServiceChanged(notify.ChangeTask{Kind: notify.TaskChange, Key: key(service), Since: time.Now(), Leeway: leeway})
 }
 
 func (w *world) remove(service, ip string) {
@@ -82,8 +84,6 @@ func TestPostpone_AdditionsMergeForFiveSeconds(t *testing.T) {
 func TestPostpone_AllOfAConnectionLeaveWhenTheNodeHasTime(t *testing.T) {
 	onBusyNode(t, func(t *testing.T, w *world, c *grpcclient.Client, busy *load) {
 		c.Subscribe("payments", "")
-		expectPushes(t, c, 600*time.Millisecond, 1) // the one after a subscription does not wait
-		drain(c)
 		w.grew("orders", "10.0.0.2")
 		time.Sleep(time.Second)
 		w.grew("payments", "10.0.0.3")
@@ -124,4 +124,53 @@ func TestPostpone_NothingLeavesWhilePushesAreSwitchedOff(t *testing.T) {
 		w.set(func() { w.switches.PushEnabled = true })
 		c.Told("orders", "10.0.0.1", "10.0.0.2")
 	})
+}
+
+func TestPostpone_AnInstanceWithoutATwinWaitsASecondAndTakesTheOthersAlong(t *testing.T) {
+	onBusyNode(t, func(t *testing.T, w *world, c *grpcclient.Client, _ *load) {
+		w.grew("orders", "10.0.0.2")
+		expectPushes(t, c, time.Second, 0)
+		w.added("orders", "10.0.0.3", notify.ShortLeeway)
+		expectPushes(t, c, 900*time.Millisecond, 0)
+		w.added("orders", "10.0.0.4", notify.ShortLeeway)
+		expectPushes(t, c, 100*time.Millisecond, 1)
+		c.Told("orders", "10.0.0.1", "10.0.0.2", "10.0.0.3", "10.0.0.4")
+		expectNoPush(t, c)
+	})
+}
+
+// Java ignores the response to a subscription that it repeats after a reconnect, and Go keeps it.
+func TestPostpone_ThePushAfterASubscriptionWaitsOnlyIfTheClientHasTheList(t *testing.T) {
+	for name, c := range map[string]struct {
+		setup     string
+		unchanged time.Duration
+		overtaken bool
+		waits     bool
+	}{
+		"Go":                          {setup: grpcclient.GoSetup, waits: true},
+		"Go, with a push in between":  {setup: grpcclient.GoSetup, overtaken: true},
+		"Java, a recent change":       {setup: grpcclient.JavaSetup, unchanged: 11 * time.Minute},
+		"Java, no change for an hour": {setup: grpcclient.JavaSetup, unchanged: time.Hour, waits: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
+				busy := new(load)
+				busy.Store(true)
+				w := startPushing(t, func(o *grpcapi.Options) { o.Conn.Load = busy })
+				w.set(func() { w.clock = time.Now().Add(-c.unchanged).UnixMilli() })
+				w.changed(key("orders"), put("10.0.0.1", 1))
+				client := w.dialAs(c.setup)
+				client.Subscribe("orders", "")
+				if c.overtaken {
+					w.changed(key("orders"), put("10.0.0.1", 2))
+					expectPushes(t, client, 200*time.Millisecond, 1)
+					drain(client)
+				}
+				if c.waits {
+					expectPushes(t, client, 5*time.Second, 0)
+				}
+				expectPushes(t, client, time.Second, 1)
+			})
+		})
+	}
 }

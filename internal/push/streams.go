@@ -45,7 +45,7 @@ type Streams struct {
 	topics map[registry.ServiceKey]*streamTopic
 }
 
-type dueFunc = func(since time.Time, onlyAdded bool)
+type dueFunc = func(since time.Time, leeway notify.Leeway)
 
 // streamTopic is a service with those who want to be told.
 type streamTopic struct {
@@ -76,10 +76,10 @@ func (s *Streams) Current() bool { return s.current() }
 func (s *Streams) ServiceChanged(task notify.ChangeTask) { s.schedule.Changed(task) }
 
 // Follow has due called whenever a service's subscribers are to be told of it, until cancel is called. since is the time of
-// the oldest change since the call before, and onlyAdded is notify.ChangeTask's OnlyAdded for all those changes. due must not
+// the oldest change since the call before, and leeway is the least of all those changes. due must not
 // block, and reads the service's present value itself. It is called without a lock held, by one goroutine at a time, and may be
 // called once more while cancel runs.
-func (s *Streams) Follow(key registry.ServiceKey, due func(since time.Time, onlyAdded bool)) (cancel func()) {
+func (s *Streams) Follow(key registry.ServiceKey, due func(since time.Time, leeway notify.Leeway)) (cancel func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	t := s.topics[key]
@@ -130,7 +130,7 @@ func (s *Streams) deliver(t *schedule.Topic, _ *registry.Service, since time.Tim
 	}
 	s.mu.Unlock()
 	for _, due := range dues {
-		(*due)(since, t.OnlyAdded())
+		(*due)(since, t.Leeway())
 	}
 	return len(dues) > 0
 }

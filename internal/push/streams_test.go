@@ -29,9 +29,9 @@ func TestStreams_SubscribersOfAServiceAreCalledUntilTheyCancel(t *testing.T) {
 	s := w.streams()
 	key, other := registry.NewServiceKey("", "", "a"), registry.NewServiceKey("", "", "b")
 	var first, second, strange atomic.Int64
-	cancelFirst := s.Follow(key, func(time.Time, bool) { first.Add(1) })
-	cancelSecond := s.Follow(key, func(time.Time, bool) { second.Add(1) })
-	defer s.Follow(other, func(time.Time, bool) { strange.Add(1) })()
+	cancelFirst := s.Follow(key, func(time.Time, notify.Leeway) { first.Add(1) })
+	cancelSecond := s.Follow(key, func(time.Time, notify.Leeway) { second.Add(1) })
+	defer s.Follow(other, func(time.Time, notify.Leeway) { strange.Add(1) })()
 	s.ServiceChanged(notify.ChangeTask{Kind: notify.TaskChange, Key: key})
 	wait.Until(t, "both are called", func() bool { return first.Load() == 1 && second.Load() == 1 })
 	cancelFirst()
@@ -57,7 +57,7 @@ func TestStreams_ManyChangesAreFewCallsAndTheOldestIsNamed(t *testing.T) {
 	key := registry.NewServiceKey("", "", "a")
 	var calls atomic.Int64
 	var since atomic.Pointer[time.Time]
-	defer s.Follow(key, func(at time.Time, _ bool) { calls.Add(1); since.Store(&at) })()
+	defer s.Follow(key, func(at time.Time, _ notify.Leeway) { calls.Add(1); since.Store(&at) })()
 	for range 1000 {
 		s.ServiceChanged(notify.ChangeTask{Kind: notify.TaskChange, Key: key})
 	}
@@ -79,7 +79,7 @@ func TestStreams_NothingIsLostWhilePushesAreOff(t *testing.T) {
 	s := w.streams()
 	key := registry.NewServiceKey("", "", "a")
 	var calls atomic.Int64
-	defer s.Follow(key, func(time.Time, bool) { calls.Add(1) })()
+	defer s.Follow(key, func(time.Time, notify.Leeway) { calls.Add(1) })()
 	s.ServiceChanged(notify.ChangeTask{Kind: notify.TaskChange, Key: key})
 	wait.Until(t, "the change waits", func() bool { return s.Depth() == 1 })
 	if calls.Load() != 0 {

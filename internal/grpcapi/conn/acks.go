@@ -6,6 +6,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/grpcapi/message"
 	"github.com/rollcall-io/rollcall/internal/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 // Ack takes an acknowledgement. One of nothing that is awaited says only that the client
@@ -73,7 +74,12 @@ func (c *Conn) tick(now time.Time) (more bool) {
 			continue
 		}
 		delete(c.later, d)
-		d.again, d.wanted = true, true
+		d.again = true
+		if d.redundant && c.table.busy() {
+			c.postpone(d, notify.LongLeeway)
+			continue
+		}
+		d.wanted = true
 		c.queue(d)
 	}
 	more = len(c.acks) > 0 || len(c.later) > 0 || c.doomed != ""

@@ -15,6 +15,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 	"github.com/rollcall-io/rollcall/internal/system/coalesce"
 )
 
@@ -71,9 +72,9 @@ type Conn struct {
 	ready     coalesce.Queue[*delivery, struct{}] // for the writer
 	subs      subscriptions
 	views     int
-	lacking   int           // the deliveries whose client lacks a change
-	postponed bool          // it waits for resume
-	kept      inflight.Hold // subscriptions and fuzzy watches
+	lacking   int                         // the deliveries whose client lacks a change
+	postponed [notify.LongLeeway + 1]bool // it waits for resume, by leeway
+	kept      inflight.Hold               // subscriptions and fuzzy watches
 	notices   map[Notice]*notice
 	succeeded map[uint64]uint64 // see RememberRegistration
 	unserved  *consumers.Link   // nil until a subscription is refused

@@ -66,6 +66,7 @@ type delivery struct {
 	late      bool // it had to wait since it became wanted
 	held      bool // see Conn.hold
 	postponed bool // see Conn.postpone
+	redundant bool // the push after the subscription is unlikely to tell the client anything
 	waiting   bool // for the budget
 	granted   bool // by the budget, for one message
 	gone      bool
@@ -214,7 +215,7 @@ func (c *Conn) dispatch(d *delivery, m rendered, now time.Time) (id string, wait
 	}
 	d.id, d.again, d.told = c.newID(), false, max(d.told, m.version)
 	d.holding.sent, d.holding.sentEmpty, d.holding.settled = m.list.Revision, m.list.Empty, !now.Before(d.settled)
-	d.holding.early = m.early
+	d.holding.early, d.redundant = m.early, false
 	wait = &awaited{delivery: d}
 	c.await(d.id, wait)
 	delete(c.later, d)

@@ -38,15 +38,17 @@ func (d *delivery) took(l consumers.List, now, since time.Time) {
 
 // Returned records that the response to a subscription has the list of a service, which is nil if it does not exist.
 func (c *Conn) Returned(key registry.ServiceKey, clusters string, service *registry.Service) {
-	c.returned(key, clusters, service, c.SDK().KeepsReturnedList)
+	kept := c.SDK().KeepsReturnedList
+	c.returned(key, clusters, service, kept, kept || isQuiet(service, time.Now()))
 }
 
 // ReturnedEarly is Returned for a list that is dated before the connection, so that any client may ignore it.
 func (c *Conn) ReturnedEarly(key registry.ServiceKey, clusters string, service *registry.Service) {
-	c.returned(key, clusters, service, false)
+	c.returned(key, clusters, service, false, false)
 }
 
-func (c *Conn) returned(key registry.ServiceKey, clusters string, service *registry.Service, kept bool) {
+// returned takes whether the client surely keeps the list, and whether it most likely has it one way or another.
+func (c *Conn) returned(key registry.ServiceKey, clusters string, service *registry.Service, kept, has bool) {
 	now, list := time.Now(), consumers.ListOf(service)
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -54,6 +56,7 @@ func (c *Conn) returned(key registry.ServiceKey, clusters string, service *regis
 		v.took(list, now, v.since)
 		v.holding.unconfirmed = !kept
 		v.holding.settled = false
+		v.redundant = has && v.holding.sent == 0 // a push may overtake the response
 	}
 	c.forgetUnserved(key, clusters)
 	if known := c.table.opts.Consumers; known.HasDenials() {

@@ -71,7 +71,7 @@ func newMetrics(reg prometheus.Registerer, t *Table) *metrics {
 	}, func() float64 { return float64(t.budget.Waiting()) })
 	f.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "rollcall_grpc_connections_postponed", Help: "Connections whose pushes of new instances wait because this node is busy.",
-	}, func() float64 { return float64(t.postponed.len()) })
+	}, func() float64 { return float64(max(t.briefly.len(), t.postponed.len())) })
 	bytes := f.NewCounterVec(prometheus.CounterOpts{
 		Name: "rollcall_grpc_pushed_bytes_total", Help: "Bytes of the lists pushed over gRPC, as sent, by encoding: identity or gzip.",
 	}, []string{"encoding"})

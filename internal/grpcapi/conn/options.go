@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/registry"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 	"github.com/rollcall-io/rollcall/internal/registry/roster"
 )
 
@@ -31,9 +32,9 @@ type State interface {
 // Pushes says when the subscribers of a service are due.
 type Pushes interface {
 	// Follow has due called whenever the service's subscribers are to be told of it, until cancel is called. since is
-	// the time of the oldest change that they may not have seen, and onlyAdded says that all such changes added
-	// instances. due must not block. It may be called once more while cancel runs.
-	Follow(key registry.ServiceKey, due func(since time.Time, onlyAdded bool)) (cancel func())
+	// the time of the oldest change that they may not have seen, and leeway is the least of all such
+	// changes. due must not block. It may be called once more while cancel runs.
+	Follow(key registry.ServiceKey, due func(since time.Time, leeway notify.Leeway)) (cancel func())
 	// Current reports whether this node may push changes now. A push that had to wait goes on waiting while it is false.
 	Current() bool
 }
@@ -57,7 +58,7 @@ type Options struct {
 	// says that its client may still use their lists. Stays is called once, before Ended, and must not block or close.
 	Consumers *consumers.Memory
 	Stays     func(c *Conn, why Reason) bool
-	// Load, unless nil, lets pushes that only add instances wait while the node is busy, for 10 s at most.
+	// Load, unless nil, lets pushes that only add instances, or add nothing, wait while the node is busy, for 10 s at most.
 	Load Load
 	// Memory bounds messages and subscriptions; the zero value does not.
 	Memory inflight.Allowance

@@ -6,6 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 	"github.com/rollcall-io/rollcall/internal/system/coalesce"
 )
 
@@ -13,6 +15,10 @@ const (
 	// A busy node keeps new instances from a subscriber for postponeEach times the connections that wait,
 	// within these bounds. Otherwise the pushes of a very large fleet would again take most of its CPU.
 	postponeEach, minPostpone, maxPostpone = 5 * time.Millisecond, 5 * time.Second, 10 * time.Second
+	// shortPostpone is that time for an instance without a twin. It is enough for a connection's lists to share a write.
+	shortPostpone = time.Second
+	// quietFor is longer than any client may take to reconnect, so one that comes back has every change that is older.
+	quietFor = 15 * time.Minute
 	// calmPoll is how soon postponed pushes leave once the node has time for them.
 	calmPoll = 10 * time.Millisecond
 	// overdueBatch is how many connections a busy node resumes in one turn on a core. A turn for each
@@ -27,6 +33,7 @@ type Load interface{ Busy() bool }
 // each waits. All of a connection's leave together, so that they share a write.
 type postponed struct {
 	load   Load
+	leeway notify.Leeway
 	wakeCh chan struct{} // holds one
 
 	// mu guards conns. Connections' locks may be held.
@@ -34,26 +41,39 @@ type postponed struct {
 	conns coalesce.Queue[*Conn, time.Time]
 }
 
-func newPostponed(l Load) *postponed { return &postponed{load: l, wakeCh: make(chan struct{}, 1)} }
+func newPostponed(l Load, leeway notify.Leeway) *postponed {
+	return &postponed{load: l, leeway: leeway, wakeCh: make(chan struct{}, 1)}
+}
 
 func (p *postponed) busy() bool { return p.load != nil && p.load.Busy() }
 
-// postpone marks a delivery as out of date, like Conn.changed, but leaves the push to resume, so that a busy
-// node sends several changes in one list. An earlier push of the delivery carries the change too. It needs mu.
-func (c *Conn) postpone(d *delivery, since time.Time) {
-	d.noteChange(since)
+func (t *Table) busy() bool { return t.postponed.busy() }
+
+// isQuiet reports whether a service has not changed for so long that even a client which ignores a response has its list.
+func isQuiet(s *registry.Service, now time.Time) bool {
+	return s != nil && now.Sub(time.UnixMilli(s.Stamp)) > quietFor
+}
+
+// postpone leaves a delivery's next push to resume, so that a busy node sends several changes in one list.
+// An earlier push of the delivery carries them too. It needs mu.
+func (c *Conn) postpone(d *delivery, leeway notify.Leeway) {
 	d.postponed = true
-	if !c.postponed {
-		c.postponed = true
+	if c.postponed[leeway] {
+		return
+	}
+	c.postponed[leeway] = true
+	if leeway == notify.ShortLeeway {
+		c.table.briefly.add(c)
+	} else {
 		c.table.postponed.add(c)
 	}
 }
 
-// resume queues all that was postponed.
-func (c *Conn) resume() {
+// resume queues all that was postponed, when the wait for one leeway ends.
+func (c *Conn) resume(leeway notify.Leeway) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.postponed = false
+	c.postponed[leeway] = false
 	for _, sub := range c.subs {
 		for _, v := range sub.views {
 			if v.postponed {
@@ -91,7 +111,7 @@ func (p *postponed) run(ctx context.Context) {
 		busy := p.busy()
 		c, wait := p.next(busy)
 		if c != nil {
-			c.resume()
+			c.resume(p.leeway)
 			if resumed++; !busy || resumed%overdueBatch == 0 {
 				runtime.Gosched() // calls that arrive meanwhile are served, and make the node busy again
 			}
@@ -116,6 +136,9 @@ func (p *postponed) next(busy bool) (*Conn, time.Duration) {
 		return nil, time.Hour
 	}
 	longest := min(max(time.Duration(p.conns.Len())*postponeEach, minPostpone), maxPostpone)
+	if p.leeway == notify.ShortLeeway {
+		longest = shortPostpone
+	}
 	if wait := longest - time.Since(since); busy && wait > 0 {
 		return nil, min(wait, calmPoll)
 	}

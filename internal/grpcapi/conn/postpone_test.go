@@ -7,12 +7,14 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 func TestPostponed_TheWaitGrowsWithTheFleet(t *testing.T) {
 	for conns, want := range map[int]time.Duration{1: 5 * time.Second, 1000: 5 * time.Second, 1500: 7500 * time.Millisecond, 5000: 10 * time.Second} {
 		synctest.Test(t, func(t *testing.T) {
-			p, first, began := newPostponed(nil), new(Conn), time.Now()
+			p, first, began := newPostponed(nil, notify.LongLeeway), new(Conn), time.Now()
 			p.add(first)
 			for range conns - 1 {
 				p.add(new(Conn))
@@ -35,7 +37,7 @@ func (alwaysBusy) Busy() bool { return true }
 func TestPostponed_OverdueConnectionsDoNotEachWaitForACore(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	const conns = 6400
-	p := newPostponed(alwaysBusy{})
+	p := newPostponed(alwaysBusy{}, notify.LongLeeway)
 	for range conns {
 		since, _ := p.conns.Put(new(Conn))
 		*since = time.Now().Add(-maxPostpone)

@@ -12,6 +12,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/grpcapi/payload"
 	"github.com/rollcall-io/rollcall/internal/observe/consumers"
 	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 )
 
 // settle is the delay of the push that follows every subscription. The Java SDK needs that push:
@@ -85,6 +86,7 @@ func (c *Conn) Subscribe(key registry.ServiceKey, clusters string, told *registr
 		sub, v = c.add(sub, key, clusters, told)
 	}
 	v.told = max(v.told, stamp)
+	v.redundant = false
 	c.hold(&v.delivery)
 	c.repeatFrom(&v.delivery, time.Now().Add(settle))
 	fresh := sub.cancel == nil
@@ -95,7 +97,7 @@ func (c *Conn) Subscribe(key registry.ServiceKey, clusters string, told *registr
 	// A change between the caller's look at the service and the moment at which it was
 	// listened for was told to nobody.
 	if c.table.opts.State.Service(key).Served() != told {
-		c.due(sub, time.Now(), false)
+		c.due(sub, time.Now(), notify.NoLeeway)
 	}
 	return nil
 }
@@ -153,7 +155,7 @@ func (c *Conn) endView(v *view) {
 
 // listen has the subscription hear of changes. Two calls may do it at a time: one is undone.
 func (c *Conn) listen(sub *subscription) {
-	cancel := c.table.opts.Pushes.Follow(sub.key, func(since time.Time, onlyAdded bool) { c.due(sub, since, onlyAdded) })
+	cancel := c.table.opts.Pushes.Follow(sub.key, func(since time.Time, leeway notify.Leeway) { c.due(sub, since, leeway) })
 	c.mu.Lock()
 	keep := !c.ended && sub.cancel == nil && len(sub.views) > 0
 	if keep {
@@ -199,13 +201,14 @@ func (c *Conn) Unsubscribe(key registry.ServiceKey, clusters string) {
 }
 
 // due queues all lists of a subscription. On a busy node new instances wait.
-func (c *Conn) due(sub *subscription, since time.Time, onlyAdded bool) {
-	waits := onlyAdded && c.table.postponed.busy()
+func (c *Conn) due(sub *subscription, since time.Time, leeway notify.Leeway) {
+	waits := leeway != notify.NoLeeway && c.table.busy()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, v := range sub.views {
 		if waits {
-			c.postpone(&v.delivery, since)
+			v.noteChange(since)
+			c.postpone(&v.delivery, leeway)
 		} else {
 			c.changed(&v.delivery, since)
 		}

@@ -23,6 +23,7 @@ func (t *Table) Run(ctx context.Context) error {
 	var helpers sync.WaitGroup
 	defer helpers.Wait()
 	helpers.Go(func() { t.holds.run(ctx) })
+	helpers.Go(func() { t.briefly.run(ctx) })
 	helpers.Go(func() { t.postponed.run(ctx) })
 	helpers.Go(func() { t.budget.Run(ctx) })
 	ticker := time.NewTicker(t.opts.SweepInterval)

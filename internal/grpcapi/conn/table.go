@@ -16,6 +16,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/grpcapi/transport"
 	"github.com/rollcall-io/rollcall/internal/limits/inflight"
 	"github.com/rollcall-io/rollcall/internal/registry"
+	"github.com/rollcall-io/rollcall/internal/registry/notify"
 	"github.com/rollcall-io/rollcall/internal/system/pause"
 )
 
@@ -29,9 +30,10 @@ type Table struct {
 	pauses        pause.Detector
 	budget        *fairshare.Budget
 	holds         *holds
-	postponed     *postponed
-	memory        *inflight.Port
-	accounts      accountWatch
+	// briefly and postponed hold the pushes with a short and a long leeway.
+	briefly, postponed *postponed
+	memory             *inflight.Port
+	accounts           accountWatch
 
 	// mu guards the connections. No other lock is taken under it.
 	mu        sync.RWMutex
@@ -52,7 +54,8 @@ func New(o Options) *Table {
 	t.anonymous = make(map[*Conn]struct{})
 	t.pauses.Shortest = longPause
 	t.holds, t.memory = newHolds(), inflight.NewPort(o.Memory.Requests)
-	t.postponed = newPostponed(o.Load)
+	t.briefly = newPostponed(o.Load, notify.ShortLeeway)
+	t.postponed = newPostponed(o.Load, notify.LongLeeway)
 	t.budget = fairshare.New(cmp.Or(o.PushBudget, DefaultPushBudget()))
 	t.metrics = newMetrics(o.Metrics, t)
 	return t

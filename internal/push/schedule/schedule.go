@@ -56,18 +56,18 @@ type Topic struct {
 	dirty   bool      // changed since it was last read for delivering
 	changes int       // so many times since something was delivered
 	since   time.Time // when the oldest change that was not delivered was applied
-	urgent  bool      // one of these changes did more than add instances
-	relaxed bool      // none of those that are being delivered did; the sender's alone
-	sending bool
-	due     time.Time
-	at      int // place in the queue
+	// leeway is the least of these changes. delivering is that of those being delivered, and the sender's alone.
+	leeway, delivering notify.Leeway
+	sending            bool
+	due                time.Time
+	at                 int // place in the queue
 }
 
 // Key is the service.
 func (t *Topic) Key() registry.ServiceKey { return t.key }
 
-// OnlyAdded is notify.ChangeTask's for all changes that are being delivered. Only Deliver may call it.
-func (t *Topic) OnlyAdded() bool { return t.relaxed }
+// Leeway is the least of all changes that are being delivered. Only Deliver may call it.
+func (t *Topic) Leeway() notify.Leeway { return t.delivering }
 
 // Schedule keeps the topics of this node. Make one with New and run it with Run; all other
 // methods are safe for concurrent use and never wait.
@@ -124,11 +124,11 @@ func (s *Schedule) Changed(task notify.ChangeTask) {
 		since = time.Now()
 	}
 	if task.Kind != notify.TaskResync {
-		s.mark(s.topics[task.Key], since, !task.OnlyAdded)
+		s.mark(s.topics[task.Key], since, task.Leeway)
 		return
 	}
 	for _, t := range s.topics {
-		s.mark(t, since, true)
+		s.mark(t, since, notify.NoLeeway)
 	}
 }
 
@@ -136,7 +136,7 @@ func (s *Schedule) Changed(task notify.ChangeTask) {
 func (s *Schedule) Mark(t *Topic, since time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.mark(t, since, true)
+	s.mark(t, since, notify.NoLeeway)
 }
 
 // Resume has the topic of a service delivered to the users that a delivery left out. Unlike Mark it
@@ -145,21 +145,21 @@ func (s *Schedule) Resume(k registry.ServiceKey) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if t := s.topics[k]; t != nil {
-		s.mark(t, time.Now(), true)
+		s.mark(t, time.Now(), notify.NoLeeway)
 		t.changes--
 	}
 }
 
 // mark notes that a service changed. It needs mu; t may be nil.
-func (s *Schedule) mark(t *Topic, since time.Time, urgent bool) {
+func (s *Schedule) mark(t *Topic, since time.Time, leeway notify.Leeway) {
 	if t == nil {
 		return
 	}
 	t.changes++
-	t.urgent = t.urgent || urgent
 	if !t.dirty {
-		t.dirty, t.since = true, since
+		t.dirty, t.since, t.leeway = true, since, leeway
 	}
+	t.leeway = min(t.leeway, leeway)
 	if t.at == notQueued && !t.sending {
 		s.enqueue(t, t.pace.Due(time.Now()))
 	}
@@ -224,7 +224,7 @@ func (s *Schedule) deliver(t *Topic) {
 	started := time.Now()
 	s.mu.Lock()
 	since, changes := t.since, t.changes
-	t.dirty, t.changes, t.relaxed, t.urgent = false, 0, !t.urgent, false
+	t.dirty, t.changes, t.delivering = false, 0, t.leeway
 	s.mu.Unlock()
 	service := s.opts.Service(t.key).Served()
 	if !s.opts.Deliver(t, service, since) {
@@ -253,7 +253,7 @@ func (s *Schedule) delivered(t *Topic, was *registry.Service, started time.Time,
 	case t.dirty:
 		s.enqueue(t, t.pace.Due(now))
 	case moved:
-		s.mark(t, now, true)
+		s.mark(t, now, notify.NoLeeway)
 	default:
 		s.forget(t)
 	}

@@ -33,7 +33,19 @@ type ChangeTask struct {
 	// Since is when this node applied the oldest change that the task stands for: for
 	// metrics, by this node's own clock.
 	Since time.Time
-	// OnlyAdded says that each change added a usable instance to a cluster that already had one with
-	// like metadata, and left the others as they were. A consumer that hears of it late has that one to call.
-	OnlyAdded bool
+	// Leeway is the least of those changes.
+	Leeway Leeway
 }
+
+// Leeway says how long a busy node may keep a change from consumers.
+type Leeway uint8
+
+const (
+	// NoLeeway is that of removals, edits and a cluster's first usable instance.
+	NoLeeway Leeway = iota
+	// ShortLeeway is that of a further usable instance with new metadata, such as the first of a version.
+	// Only a consumer that selects by this metadata has nothing to call meanwhile.
+	ShortLeeway
+	// LongLeeway is that of a new instance with a twin, which every consumer can call instead.
+	LongLeeway
+)

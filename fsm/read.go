@@ -218,13 +218,13 @@ func (r *Reader) Session(id string) (s *registry.Session, found bool) {
 	return s, s != nil
 }
 
-// Replaced tells whether a session is there, but none of its instances is listed by its own registration.
+// Replaced tells whether a session has instances, but none of them is listed by its own registration.
 // That is so once its client has registered them all through another connection.
 func (r *Reader) Replaced(id string) bool {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	s := r.state.Sessions.Peek(id)
-	if s == nil {
+	if s == nil || len(s.Services) == 0 {
 		return false
 	}
 	for _, p := range s.Services {

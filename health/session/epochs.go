@@ -24,7 +24,7 @@ const (
 // is no log entry. The leader mostly comes first; this is for starts whose time begins anew
 // because leaders lose their notes.
 func (m *Manager) closeOtherEpochs(ctx context.Context) {
-	served := stopwatch{last: m.opts.Now()}
+	served := service{stopwatch: stopwatch{last: m.opts.Now()}}
 	if !m.serveFor(ctx, &served, m.opts.TTL) {
 		return
 	}
@@ -48,11 +48,11 @@ func (m *Manager) closeOtherEpochs(ctx context.Context) {
 }
 
 // serveFor waits until this node is ready, has been so for d in all, and no postponement is left. It is false if ctx ends first.
-func (m *Manager) serveFor(ctx context.Context, served *stopwatch, d time.Duration) bool {
+func (m *Manager) serveFor(ctx context.Context, served *service, d time.Duration) bool {
 	for {
 		if m.opts.Ready() {
-			*served = served.at(m.opts.Now(), readyPoll, m.opts.fenceAfter())
-			if served.total >= max(d, m.opts.TTL+m.postponement()) {
+			served.stopwatch = served.at(m.opts.Now(), readyPoll, m.opts.fenceAfter())
+			if served.total >= d && !m.postpones(served) {
 				return true
 			}
 		}
@@ -62,15 +62,20 @@ func (m *Manager) serveFor(ctx context.Context, served *stopwatch, d time.Durati
 	}
 }
 
-// postponement is the most that the leader may add to the TTL now, by its last answer.
-func (m *Manager) postponement() time.Duration {
+// service is for how long this node has served.
+type service struct {
+	stopwatch
+	// keepUntil is the total up to which leaders have said to keep sessions. It outlasts a new leader that starts all ages afresh.
+	keepUntil time.Duration
+}
+
+// postpones tells whether the leader keeps sessions beyond the time that this node has served.
+func (m *Manager) postpones(served *service) bool {
 	if n := m.notes.get(m.opts.Now()); n.Returning > n.Age {
-		return maxReturn
+		served.keepUntil = min(served.total+n.Returning-n.Age, m.opts.TTL+maxReturn)
 	}
-	if m.postponed.Load() {
-		return maxPostponement
-	}
-	return 0
+	holdsBack := m.postponed.Load() && served.total < m.opts.TTL+maxPostponement
+	return holdsBack || served.total < served.keepUntil
 }
 
 func (m *Manager) hasOtherEpochs() bool { return len(m.otherEpochs()) > 0 }

@@ -28,8 +28,8 @@ type term struct {
 	judge    *judge // the close loop's own
 	due      chan due
 
-	// These are the scan loop's own: due.back of the last scan, and whether it had awaited sessions.
-	back     map[string]bool
+	// These are the scan loop's own: due.seen of the last scan, and whether it kept overdue sessions.
+	seen     map[string]sighting
 	awaiting bool
 }
 
@@ -137,7 +137,7 @@ func (t *term) closeLost(ctx context.Context, key start, d due) error {
 		return d.awaited[r.ID] || extraGrace(t.opts.State, r.ID) > late
 	})
 	// While a fleet returns, each scan closes the sessions that have just been replaced.
-	routine := len(d.awaited) > 0 && !slices.ContainsFunc(expired, func(r registry.SessionRef) bool { return !d.back[r.ID] })
+	routine := len(d.awaited) > 0 && !slices.ContainsFunc(expired, func(r registry.SessionRef) bool { return !d.seen[r.ID].replaced })
 	closed := 0
 	defer func() {
 		if closed > 0 && !routine {

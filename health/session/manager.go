@@ -26,6 +26,8 @@ type Manager struct {
 	fenced atomic.Bool
 	// postponed is what the leader said last.
 	postponed atomic.Bool
+	// slowUntil is the time on the clock at which Returning ends.
+	slowUntil atomic.Int64
 }
 
 // New makes a Manager. Options that cannot work are returned as one joined error.

@@ -53,11 +53,14 @@ func (t *table) inherit(n liveness.SessionNotes) {
 	if n.Age < 0 || n.Age > t.outage {
 		return // of a leader that was already replaced, or from before an outage
 	}
-	if had := t.inherited; n.Term == 0 || n.Term >= t.term || n.Term < had.Term || n.Term == had.Term && n.Age >= had.Age {
+	if n.Term == 0 || n.Term >= t.term {
+		return
+	}
+	t.returning = max(t.returning, t.began+n.Returning)
+	if had := t.inherited; n.Term < had.Term || n.Term == had.Term && n.Age >= had.Age {
 		return
 	}
 	t.inherited = n
-	t.returning = max(t.returning, t.began+n.Returning)
 	known := make(map[start]silence, len(n.Silent))
 	for _, s := range n.Silent {
 		known[start{s.Node, s.Epoch}] = silence{age: s.Age + min(n.Age, listGrowth), graceUsed: min(s.GraceUsed, s.Age)}

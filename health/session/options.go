@@ -23,7 +23,7 @@ type State interface {
 	SessionsOf(node string, epoch uint64, limit int) []registry.SessionRef
 	// Session is a session by its connection id, and whether it is there.
 	Session(id string) (s *registry.Session, found bool)
-	// Replaced tells whether a session is there, but none of its instances is listed by its own registration.
+	// Replaced tells whether a session has instances, but none of them is listed by its own registration.
 	Replaced(id string) bool
 	// Challenges are the claims that wait for the leader's verdict.
 	Challenges() []registry.Challenge

@@ -50,6 +50,7 @@ func (m *Manager) renew(ctx context.Context, f *failure) bool {
 	if err == nil {
 		m.notes.set(answer, m.opts.Now())
 		m.postponed.Store(answer.Postpones)
+		m.noteSlowFleet(r, answer, m.opts.Now())
 		if m.opts.Ready() { // a leader whose disk hangs still takes its own renewals
 			m.excepted = excepted
 		}

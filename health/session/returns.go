@@ -55,34 +55,49 @@ func (t *table) keptFor(returning, extra, age time.Duration) time.Duration {
 	return min(returning-SlowReconnectGrace+extra, t.ttl+maxReturn-age)
 }
 
-// watchReturns notes which absent sessions have been replaced since the last scan, and finds the overdue ones that stay for now.
-// A session counts as back once and for all, or one process in a crash loop would keep all the dead listed.
+// sighting is what a scan found of an absent session.
+type sighting struct {
+	// replaced says that others list its instances. That may have been so before, as with workers that share an address.
+	replaced bool
+	// back says that its client was seen to return. That is final, or one process in a crash loop would keep all the dead listed.
+	back bool
+}
+
+// watchReturns notes which absent sessions have been replaced since the last scan, and finds those that stay for now.
 func (t *term) watchReturns(d *due) {
 	absent := t.eachSession(d.absent)
-	d.back = make(map[string]bool, len(absent))
+	d.seen = make(map[string]sighting, len(absent))
 	for _, a := range absent {
-		wasBack, known := t.back[a.id]
-		d.back[a.id] = wasBack || t.opts.State.Replaced(a.id)
-		if known && !wasBack && d.back[a.id] {
+		last, known := t.seen[a.id]
+		now := sighting{replaced: last.back || t.opts.State.Replaced(a.id), back: last.back}
+		if known && now.replaced && !last.replaced {
+			now.back = true
 			t.table.returned(d.at, a.age-extraGrace(t.opts.State, a.id))
 		}
+		d.seen[a.id] = now
 	}
-	t.back = d.back
+	t.seen = d.seen
 
-	returning := t.table.returningFor(d.at)
+	returning, overdue := t.table.returningFor(d.at), 0
 	d.awaited = map[string]bool{}
 	for _, a := range absent {
-		if returning == 0 || d.back[a.id] || a.age <= t.opts.TTL {
+		if returning == 0 || d.seen[a.id].replaced || !t.keeps(a, returning) {
 			continue
 		}
-		if t.table.keptFor(returning, extraGrace(t.opts.State, a.id), a.age) > 0 {
-			d.awaited[a.id] = true
+		d.awaited[a.id] = true
+		if a.age > t.opts.TTL {
+			overdue++
 		}
 	}
-	if len(d.awaited) > 0 && !t.awaiting {
-		t.log.Info("clients are still returning: the instances of the others stay listed meanwhile", "sessions", len(d.awaited))
+	if overdue > 0 && !t.awaiting {
+		t.log.Info("clients are still returning: the instances of the others stay listed meanwhile", "sessions", overdue)
 	}
-	t.awaiting = len(d.awaited) > 0
+	t.awaiting = overdue > 0
+}
+
+// keeps reads the session only if its SDK matters, which is not so during a storm.
+func (t *term) keeps(a absence, returning time.Duration) bool {
+	return t.table.keptFor(returning, 0, a.age) > 0 || t.table.keptFor(returning, extraGrace(t.opts.State, a.id), a.age) > 0
 }
 
 // eachSession replaces the absence of a start by those of its sessions.
@@ -92,21 +107,33 @@ func (t *term) eachSession(absent []absence) (sessions []absence) {
 			sessions = append(sessions, a)
 			continue
 		}
-		for _, ref := range t.opts.State.SessionsOf(a.node, a.epoch, math.MaxInt) {
+		refs := t.opts.State.SessionsOf(a.node, a.epoch, math.MaxInt)
+		sessions = slices.Grow(sessions, len(refs))
+		for _, ref := range refs {
 			sessions = append(sessions, absence{a.start, ref.ID, a.age})
 		}
 	}
 	return sessions
 }
 
-// Returning reports whether the clients of a lost or restarted node are still coming back although the TTL has passed,
-// as far as the leader has told this node. It does not block.
-func (m *Manager) Returning() bool {
-	n := m.notes.get(m.opts.Now())
-	if n.Returning <= n.Age {
-		return false
+// noteSlowFleet takes the answer to a renewal of this node at time now.
+func (m *Manager) noteSlowFleet(r liveness.SessionRenewal, a liveness.SessionRenewalAnswer, now time.Duration) {
+	left := a.Returning - SlowReconnectGrace
+	if left <= 0 {
+		return
 	}
-	return slices.ContainsFunc(n.Silent, func(s liveness.SilentNode) bool {
-		return s.Age > m.opts.TTL && len(m.opts.State.SessionsOf(s.Node, s.Epoch, 1)) > 0
-	})
+	var oldest time.Duration
+	for _, s := range a.Silent {
+		oldest = max(oldest, s.Age)
+	}
+	for _, age := range r.ExceptionAges {
+		oldest = max(oldest, age)
+	}
+	if oldest+left > m.opts.TTL+SlowReconnectGrace || m.Returning() {
+		m.slowUntil.Store(int64(now + left))
+	}
 }
+
+// Returning reports whether a fleet is coming back more slowly than any SDK would by itself. That lasts for the TTL after
+// the last return, since clients subscribe after they have registered. It does not block.
+func (m *Manager) Returning() bool { return m.opts.Now() < time.Duration(m.slowUntil.Load()) }

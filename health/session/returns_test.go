@@ -139,12 +139,47 @@ func TestReturning_IsKnownToEveryNode(t *testing.T) {
 		ids := w.publish(n2, 7)
 		time.Sleep(5 * time.Second)
 		w.die(n2)
-		w.trickle(ids[:1], 20*time.Second, nil)
-		expect("within the TTL", false)
-		w.trickle(ids[1:6], 20*time.Second, nil)
-		expect("after two minutes", true)
-		w.goneAfter(n2, time.Hour)
+		w.publish(n3, 1)
+		w.trickle(ids[:2], 20*time.Second, nil)
 		time.Sleep(2 * time.Second)
-		expect("after the dead have left", false)
+		expect("in the time that any SDK may take", false)
+		w.trickle(ids[2:], 20*time.Second, nil)
+		time.Sleep(DefaultTTL - time.Second)
+		expect("after the last return", true)
+		time.Sleep(3 * time.Second)
+		expect("a TTL later", false)
+	})
+}
+
+func TestReturns_OutlastTheNodeThatSentItsClientsAway(t *testing.T) {
+	inWorld(t, func(w *world, _, n2, _ *node) {
+		ids := w.publish(n2, 8)
+		w.with(func() { n2.exceptions = ids })
+		w.trickle(ids[:4], 20*time.Second, nil)
+		w.die(n2)
+		w.trickle(ids[4:], 20*time.Second, nil)
+	})
+}
+
+func TestReturns_KeepAWorkerThatTakesOverASharedAddress(t *testing.T) {
+	inWorld(t, func(w *world, _, n2, _ *node) {
+		ids := w.publish(n2, 4)
+		w.comeBack(ids[3])
+		w.die(n2)
+		w.trickle(ids[:1], 20*time.Second, nil)
+		w.with(func() { w.replaced[ids[3]] = false })
+		w.trickle(ids[1:], 20*time.Second, nil)
+	})
+}
+
+func TestReturns_OutlastALeaderThatKnowsNothingOfThem(t *testing.T) {
+	inWorld(t, func(w *world, _, n2, _ *node) {
+		ids := w.publish(n2, 8)
+		losses["node restarted"](w, n2, ids)
+		w.trickle(ids[:6], 20*time.Second, nil)
+		w.depose()
+		time.Sleep(9 * time.Second) // which makes the notes too old
+		w.elect("n3")
+		w.trickle(ids[6:], 20*time.Second, nil)
 	})
 }

@@ -148,8 +148,9 @@ type due struct {
 	challenges []registry.Challenge
 
 	absent []absence
-	// By session: back says whether an absent one has been replaced. The awaited ones are overdue, but stay since their fleet is returning.
-	back, awaited map[string]bool
+	// By session: seen has all absent ones, and awaited those that stay since their fleet is returning.
+	seen    map[string]sighting
+	awaited map[string]bool
 }
 
 // scan takes up what the state shows and returns what is due.

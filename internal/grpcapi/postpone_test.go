@@ -160,6 +160,8 @@ func TestPostpone_ThePushAfterASubscriptionWaitsOnlyIfTheClientHasTheList(t *tes
 				w.set(func() { w.clock = time.Now().Add(-c.unchanged).UnixMilli() })
 				w.changed(key("orders"), put("10.0.0.1", 1))
 				client := w.dialAs(c.setup)
+				time.Sleep(time.Second)
+				drain(client)
 				client.Subscribe("orders", "")
 				if c.overtaken {
 					w.changed(key("orders"), put("10.0.0.1", 2))

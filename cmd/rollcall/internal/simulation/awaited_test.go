@@ -117,6 +117,9 @@ func (w *world) delaysOf(o *offer, wait wait) (delays, feared []judge.Span) {
 		}
 		delays = append(delays, delay...)
 	}
+	for _, r := range w.lateReturns() { // the fleet may count as slow
+		feared = append(feared, longer(r, w.setup.sessionTTL+settle))
+	}
 	for _, a := range w.consumersOf(o) {
 		life := w.lifetime(a)
 		away := judge.Without([]judge.Span{life}, w.served(a, o.service.name)...)

@@ -129,7 +129,7 @@ func (w *world) sessionEnd(a *app, at seat) (due time.Time, exact bool) {
 		for _, t := range troubles {
 			gaps = append(gaps, longer(t.Span, settle))
 		}
-		due = runsOut(noticed, ttl+scans, sound, w.restarting(gaps))
+		due = w.afterReturns(runsOut(noticed, ttl+scans, sound, w.restarting(gaps)), ttl)
 	case within(sound, after(noticed, time.Second)):
 		due = noticed.Add(time.Second)
 	default:
@@ -140,6 +140,7 @@ func (w *world) sessionEnd(a *app, at seat) (due time.Time, exact bool) {
 			continue
 		}
 		if lost := w.leadersTimeout(t.From, ttl); t.down || t.To.After(lost) {
+			lost = w.afterReturns(lost, ttl)
 			if t.down && !t.held && at.From.After(t.From) && due != judge.Never { // it may have connected after the node's restart
 				return latest(lost, due), false
 			}

@@ -71,6 +71,15 @@ func (p *Params) reread(charset string) {
 // parseJSON adds the members of a JSON object: texts, numbers and booleans as they are,
 // objects and arrays (metadata, a selector) as their source text, nulls as missing.
 func (p *Params) parseJSON(text string) error {
+	err := p.parseSecretJSON(text)
+	if err == errNoJSONObject {
+		return NotJSON("body", text, "object")
+	}
+	return err
+}
+
+// parseSecretJSON is parseJSON with an error that quotes nothing.
+func (p *Params) parseSecretJSON(text string) error {
 	tooMany := false
 	rest, ok := jsonscan.ReadObject(text, func(key string, v jsonscan.Value) bool {
 		if tooMany = len(p.list) == maxParams; tooMany {
@@ -89,7 +98,7 @@ func (p *Params) parseJSON(text string) error {
 	case tooMany:
 		return errTooManyParams
 	case !ok || jsonscan.SkipSpace(rest) != "":
-		return NotJSON("body", text, "object")
+		return errNoJSONObject
 	}
 	return nil
 }

@@ -53,14 +53,6 @@ func (r *Context) parseBody(limit int64, parse func(string) error) error {
 	return parse(text)
 }
 
-func (p *Params) parseSecretJSON(text string) error {
-	err := p.parseJSON(text)
-	if err != nil && err != errTooManyParams {
-		return errNoJSONObject
-	}
-	return err
-}
-
 func (p *Params) parseMultipart(text, contentType string) error {
 	_, options, err := mime.ParseMediaType(contentType)
 	if err != nil {

@@ -56,7 +56,11 @@ func (h handlers) verdicts(c *call, in *verdictsInput) (out apiv1.ConfigRollouts
 		if err != nil {
 			return out, err
 		}
-		if err := c.Request.HoldMore(int64(stepBytes + warningBytes*(len(r.Listeners)+len(r.Refused)))); err != nil {
+		err = c.Request.HoldMore(int64(stepBytes + warningBytes*(len(r.Listeners)+len(r.Refused))))
+		if err != nil && len(out.Items) > 0 { // the caller asks again for the rest
+			break
+		}
+		if err != nil {
 			return out, err
 		}
 		r.Listeners = slices.Clone(r.Listeners) // frees those beyond the limit

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strconv"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/api"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/backups/outline"
@@ -18,7 +19,9 @@ import (
 // save writes a verified backup of the present state. A pipe cannot take bytes back, and what is encrypted cannot be
 // verified without the identity, so those go through memory.
 func save(ctx context.Context, s *cli.Session, path string, recipients agefile.Recipients) (saved described, err error) {
-	defer s.Progress("saving").End()
+	if !isStream(path) { // a pipe's reader may be asking for a passphrase
+		defer s.Progress("saving").End()
+	}
 	saved = described{File: path, Encrypted: len(recipients) > 0}
 	if isStream(path) || saved.Encrypted {
 		err = create(s, path, func(to io.Writer) error {
@@ -77,6 +80,16 @@ func fetchOutline(ctx context.Context, s *cli.Session) (present, *outline.Outlin
 	return present{file.Manifest, plain.Bytes()}, outlined, nil
 }
 
+// isCurrent reports whether the cluster has surely applied nothing since the backup.
+func (p present) isCurrent(ctx context.Context, s *cli.Session) bool {
+	resp, err := s.API.Open(ctx, api.Request{Path: api.Path("namespaces")})
+	if err != nil {
+		return false
+	}
+	defer resp.Body.Close()
+	return resp.Header.Get("X-Rollcall-Index") == strconv.FormatUint(p.Index, 10)
+}
+
 func (p present) write(to io.Writer, recipients agefile.Recipients) error {
 	err := recipients.Encrypt(to, func(w io.Writer) error {
 		_, err := w.Write(p.plain)
@@ -101,6 +114,9 @@ func download(ctx context.Context, s *cli.Session, label string, to io.Writer) (
 	defer resp.Body.Close()
 	if resp.Header.Get(apiv1.SalvageHeader) != "" {
 		s.Note("Warning: this node is of a cluster that a recovery replaced. The backup holds its old data, not that of the running cluster.")
+	}
+	if buffer, inMemory := to.(*bytes.Buffer); inMemory {
+		buffer.Grow(int(min(max(resp.ContentLength, 0), archive.MaxSize)))
 	}
 	size, err = io.Copy(io.MultiWriter(to, progress.OfBytes(resp.ContentLength)), io.LimitReader(resp.Body, archive.MaxSize))
 	if err != nil {

@@ -109,9 +109,9 @@ func (r *restorer) saveUndo(ctx context.Context, s *cli.Session, b loaded) (stri
 	if err := r.confirm(ctx, s, b, live.Manifest, outlined); err != nil {
 		return "", err
 	}
-	if yes, _ := s.Cmd.Flags().GetBool("yes"); yes {
+	if live.isCurrent(ctx, s) {
 		err = create(s, undo, func(to io.Writer) error { return live.write(to, recipients) })
-	} else { // the undo must not lose what was written while the question was open
+	} else { // the undo must not lose what was written during the comparison or the question
 		_, err = save(ctx, s, undo, recipients)
 	}
 	if err != nil {

@@ -81,9 +81,9 @@ func (s session) readSource(ctx context.Context, path string, wanted func(config
 	} else if cli.IsTerminal(in) {
 		return nil, cli.Usagef("the standard input is a terminal: pipe a file in, or name one")
 	}
-	defer s.Progress("reading").End()
 	buffered := bufio.NewReader(in)
 	head, err := cli.Interruptible(ctx, func() ([]byte, error) { return buffered.Peek(backups.HeadSize) })
+	defer s.Progress("reading").End() // only now, since a pipe's writer may have asked for a password
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()

@@ -76,8 +76,8 @@ func (m *migration) readDump(ctx context.Context, nacosVersion string) (*account
 		}
 		defer file.Close()
 		in = file
+		defer m.Progress("reading").End() // not for a pipe, whose writer may be asking for a password
 	}
-	defer m.Progress("reading").End()
 	var found *nacosdump.Accounts
 	_, err := cli.Interruptible(ctx, func() (_ []byte, err error) {
 		found, err = nacosdump.ReadAccounts(in, nacosdump.DefaultLimits)

@@ -122,11 +122,13 @@ func (o *Outline) add(r *codec.Record, text string) {
 	case codec.RecordOverride:
 		o.overrides[o.texts.InstanceKey(r.Override.Key)] = overlayOf(text, r.Override.Until, r.Override.Enabled)
 	case codec.RecordStandingDrain:
-		rule, _ := standing.NewRule(*r.Standing) // a node refuses a backup with an invalid one
-		o.standing = append(o.standing, rule)
+		if rule, err := standing.NewRule(*r.Standing); err == nil { // loading the backup reports an invalid one
+			o.standing = append(o.standing, rule)
+		}
 	case codec.RecordFallback:
-		rule, _ := fallback.NewRule(*r.Fallback) // a node refuses a backup with an invalid one
-		o.fallbacks[rule.Scope] = rule
+		if rule, err := fallback.NewRule(*r.Fallback); err == nil {
+			o.fallbacks[rule.Scope] = rule
+		}
 	case codec.RecordMirror:
 		o.mirrors[o.texts.Get(r.Mirror.Namespace)] = o.texts.Get(r.Mirror.Link)
 		o.stale[o.texts.Get(r.Mirror.Namespace)] = r.Mirror.Stale

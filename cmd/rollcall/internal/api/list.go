@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"maps"
+	"net/http"
 	"net/url"
 	"strconv"
 
@@ -21,14 +22,20 @@ func List[T any](ctx context.Context, c *Client, path string, filter url.Values)
 func First[T any](ctx context.Context, c *Client, path string, filter url.Values, limit int) ([]T, error) {
 	query, items := url.Values{}, []T{}
 	maps.Copy(query, filter)
+	largest := maxPage
 	for {
-		size := min(max(pageSize, 4*len(items)), maxPage) // for most lists, a node makes all rows to cut out one page
+		size := min(max(pageSize, 4*len(items)), largest) // for most lists, a node makes all rows to cut out one page
 		if limit > 0 {
 			size = min(size, limit-len(items))
 		}
 		query.Set("limit", strconv.Itoa(size))
 		var page apiv1.Feed[T]
-		if err := c.Get(ctx, path, query, &page); err != nil {
+		err := c.Get(ctx, path, query, &page)
+		if Status(err) == http.StatusRequestEntityTooLarge && size > pageSize { // the node has too little memory for requests
+			largest = pageSize
+			continue
+		}
+		if err != nil {
 			return nil, err
 		}
 		items = append(items, page.Items...)

@@ -17,6 +17,9 @@ const maxBatchBytes = 128 << 10
 // ErrSendAlone says that a batch has certainly not made a write, which Do may still make.
 var ErrSendAlone = errors.New("the write must be sent alone")
 
+// ErrNoBatches is the ErrSendAlone of a whole batch. The next one would fare no better, and may take the whole timeout to fail.
+var ErrNoBatches = fmt.Errorf("%w: no node has taken the batch", ErrSendAlone)
+
 // Batch sends the first of some independent writes together, as many as fit, and at least one. It returns an error
 // for each of those, which is nil, ErrSendAlone or one that Do would return. apiv1.BatchWrite names the routes.
 func (c *Client) Batch(ctx context.Context, writes []Request, reason string) []error {
@@ -29,7 +32,7 @@ func (c *Client) Batch(ctx context.Context, writes []Request, reason string) []e
 	refused := Status(err) >= http.StatusBadRequest && Status(err) < http.StatusInternalServerError
 	switch {
 	case refused, errors.Is(err, ErrUnavailable): // the node may be too old, or lack the memory
-		err = ErrSendAlone
+		err = ErrNoBatches
 	case err == nil && len(result.Items) != len(batch.Writes):
 		err = fmt.Errorf("%w: %d writes have got %d outcomes", ErrOutcomeUnknown, len(batch.Writes), len(result.Items))
 	}

@@ -38,13 +38,18 @@ func apply(ctx context.Context, s *cli.Session, changes []change) (result, error
 }
 
 func (a applier) run(ctx context.Context) error {
+	alone := false
 	for _, round := range rounds(a.changes) {
 		requests := make([]api.Request, len(round))
 		for n, i := range round {
 			requests[n] = a.changes[i].request
 		}
 		for done := 0; done < len(round); {
-			errs := a.API.Batch(ctx, requests[done:], a.Reason())
+			errs := []error{api.ErrSendAlone}
+			if !alone {
+				errs = a.API.Batch(ctx, requests[done:], a.Reason())
+				alone = errors.Is(errs[0], api.ErrNoBatches)
+			}
 			if err := a.finish(ctx, round[done:], errs); err != nil {
 				return err
 			}

@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -151,6 +152,28 @@ func TestApply_SendsAloneWhatNoBatchHasMade(t *testing.T) {
 		if r.Code != c.code || len(singles) != c.singles {
 			t.Errorf("%s: exit code %d after %d single writes: %s", name, r.Code, len(singles), r.Stderr)
 		}
+	}
+}
+
+func TestApply_SendsNoFurtherBatchAfterARefusedOne(t *testing.T) {
+	var batches, singles atomic.Int32
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == api.Path("batch") {
+			batches.Add(1)
+			w.WriteHeader(http.StatusNotFound)
+			return
+		}
+		if r.Method == http.MethodPut {
+			singles.Add(1)
+		}
+		fmt.Fprint(w, "{}")
+	}))
+	defer node.Close()
+	s := clitest.New(t, Commands)
+	s.Stdin = fleet(40, inPublic)
+	r := s.Exec("apply -f - --addr " + node.URL)
+	if r.Code != cli.ExitOK || batches.Load() != 1 || singles.Load() != 280 {
+		t.Errorf("exit code %d after %d batches and %d single writes: %s", r.Code, batches.Load(), singles.Load(), r.Stderr)
 	}
 }
 

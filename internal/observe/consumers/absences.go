@@ -18,11 +18,15 @@ const (
 // Absences explains consumers that have stopped responding. It is not safe for concurrent use.
 type Absences struct {
 	now             time.Time
-	connections     map[Process][]Sign // the oldest first
+	reports         []Consumer
+	evidence        Evidence
 	deregistrations map[Process][]Sign
-	open            map[string]bool
-	subscribed      map[use]bool // false while it is unconfirmed
-	successors      map[seeker]*successors
+
+	// The rest is nil until a gRPC consumer is absent, which is rare.
+	connections map[Process][]Sign // the oldest first
+	open        map[string]bool
+	subscribed  map[use]bool // false while it is unconfirmed
+	successors  map[seeker]*successors
 }
 
 // use is a connection's subscription, which it may not have made yet.
@@ -31,16 +35,24 @@ type use struct {
 	Subject
 }
 
-// NewAbsences indexes the evidence. reports must have all subscriptions that its connections have of the services in question.
+// NewAbsences keeps its arguments, which must not change. reports must have all subscriptions that its connections have of the services in question.
 func NewAbsences(reports []Consumer, e Evidence, now time.Time) *Absences {
-	a := &Absences{now, map[Process][]Sign{}, map[Process][]Sign{}, map[string]bool{}, map[use]bool{}, map[seeker]*successors{}}
+	a := &Absences{now: now, reports: reports, evidence: e, deregistrations: map[Process][]Sign{}}
 	for _, s := range e.Deregistrations {
 		a.deregistrations[s.Process] = append(a.deregistrations[s.Process], s)
 	}
-	for _, s := range e.Connections {
+	return a
+}
+
+func (a *Absences) indexConnections() {
+	a.connections = map[Process][]Sign{}
+	a.open = map[string]bool{}
+	a.subscribed = map[use]bool{}
+	a.successors = map[seeker]*successors{}
+	for _, s := range a.evidence.Connections {
 		a.connections[s.Process], a.open[s.Connection] = append(a.connections[s.Process], s), true
 	}
-	for _, c := range e.Closed {
+	for _, c := range a.evidence.Closed {
 		if c.Protocol != GRPC {
 			continue
 		}
@@ -53,12 +65,11 @@ func NewAbsences(reports []Consumer, e Evidence, now time.Time) *Absences {
 	for _, signs := range a.connections {
 		slices.SortFunc(signs, func(a, b Sign) int { return cmp.Compare(a.At, b.At) })
 	}
-	for _, c := range reports {
+	for _, c := range a.reports {
 		if a.open[c.Connection] {
 			a.subscribed[use{c.Connection, Subject{c.Service, c.Clusters}}] = !c.Unconfirmed
 		}
 	}
-	return a
 }
 
 // Deregistered reports whether a poller's client has deregistered, and it has missed two polls since.
@@ -131,6 +142,9 @@ func (o *openings) take(from, to int64) bool {
 }
 
 func (a *Absences) successorsOf(c *Consumer) *successors {
+	if a.successors == nil {
+		a.indexConnections()
+	}
 	key := seeker{c.Process(), c.App, Subject{c.Service, c.Clusters}}
 	if known := a.successors[key]; known != nil {
 		return known

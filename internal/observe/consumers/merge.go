@@ -10,7 +10,9 @@ import (
 // Merge makes one consumer of what several nodes report about it, in no order. It relies on the nodes' clocks
 // to say which of two events came last.
 func Merge(reports []Consumer, e Evidence) (merged []Consumer) {
-	reports = slices.Concat(reports, e.Closed)
+	if len(e.Closed) > 0 {
+		reports = slices.Concat(reports, e.Closed)
+	}
 	merged = slices.Grow(merged, len(reports))
 	pollers, clients := map[Identity][]Consumer{}, map[Identity][]Consumer{}
 	anyLeft := slices.ContainsFunc(reports, func(c Consumer) bool { return c.Left != 0 })

@@ -29,6 +29,7 @@ type View struct {
 	readable map[registry.ServiceKey]bool
 	sessions map[sessionIn]Name
 	hosts    map[string]map[process]Name // by namespace
+	scans    int                         // for one host each
 }
 
 type sessionIn struct{ id, namespace string }
@@ -48,7 +49,7 @@ const (
 
 // NewView filters a state. mayRead is nil for a caller who may read everything.
 func NewView(state State, mayRead func(registry.ServiceKey) bool) *View {
-	return &View{state, mayRead, map[registry.ServiceKey]bool{}, map[sessionIn]Name{}, map[string]map[process]Name{}}
+	return &View{state, mayRead, map[registry.ServiceKey]bool{}, map[sessionIn]Name{}, map[string]map[process]Name{}, 0}
 }
 
 // MayRead reports whether the caller may read a service.
@@ -173,7 +174,7 @@ func (v *View) Consumer(p *Peer, namespace string) Name {
 	if p.Protocol == consumers.GRPC { // a guess by its host could take it for the service that it depends on
 		return Name{p.Host(), byAddress}
 	}
-	return cmp.Or(v.processes(namespace)[process{p.Host(), p.Agent}], Name{p.Host(), byAddress})
+	return cmp.Or(v.processesAt(namespace, p.Host())[process{p.Host(), p.Agent}], Name{p.Host(), byAddress})
 }
 
 // MayName reports whether Consumer can give a client that name, in this view or in one that may read less.
@@ -190,7 +191,7 @@ func (v *View) MayName(p *Peer, namespace, name string) bool {
 	case reported != "":
 		return false
 	}
-	only, runs := v.processes(namespace)[process{p.Host(), p.Agent}]
+	only, runs := v.processesAt(namespace, p.Host())[process{p.Host(), p.Agent}]
 	return runs && (only.Text == "" || only.Text == name)
 }
 
@@ -208,28 +209,44 @@ func (v *View) registersAs(id, name string) bool {
 	return session.App == name
 }
 
-// processes has the application of each host and SDK, or a zero Name if there are several.
-func (v *View) processes(namespace string) map[process]Name {
-	if v.hosts[namespace] != nil {
-		return v.hosts[namespace]
+// maxScans is about how many searches for one host cost as much as naming all hosts of a namespace.
+const maxScans = 8
+
+// processesAt is processes for at least one host.
+func (v *View) processesAt(namespace, host string) map[process]Name {
+	switch {
+	case v.hosts[namespace] != nil:
+	case v.scans < maxScans:
+		v.scans++
+		return v.processes(namespace, func(other string) bool { return other == host })
+	default:
+		v.hosts[namespace] = v.processes(namespace, func(string) bool { return true })
 	}
+	return v.hosts[namespace]
+}
+
+// processes has the application of each wanted host and SDK, or a zero Name if there are several.
+func (v *View) processes(namespace string, wants func(host string) bool) map[process]Name {
 	names := map[process]Name{}
 	for _, s := range v.Services(namespace) {
 		for _, in := range s.Instances() {
-			at, name := process{registry.BareIP(in.IP), agentOf(in)}, v.Provider(s.Key, in)
+			host := registry.BareIP(in.IP)
+			if !wants(host) {
+				continue
+			}
+			at, name := process{host, agentOf(in)}, v.Provider(s.Key, in)
 			if other, taken := names[at]; taken && other.Text != name.Text {
 				name = Name{}
 			}
 			names[at] = name
 		}
 	}
-	v.hosts[namespace] = names
 	return names
 }
 
 // RunsOther reports whether a host has an instance of another application than app.
 func (v *View) RunsOther(namespace, host, app string) bool {
-	for at, name := range v.processes(namespace) {
+	for at, name := range v.processesAt(namespace, host) {
 		if at.host == host && name.Text != app {
 			return true
 		}

@@ -49,6 +49,8 @@ type question struct {
 	Applied uint64           `json:",omitempty"`
 	// Glance says that the response needs no Idle, which takes a walk of all connections.
 	Glance bool `json:",omitempty"`
+	// NoConnections spares a glance another such walk. They explain only the absence of a gRPC consumer.
+	NoConnections bool `json:",omitempty"`
 	// Stopping is set by AnnounceStop.
 	Stopping bool `json:",omitempty"`
 }
@@ -110,7 +112,9 @@ func (q *question) passesOver(c *consumers.Consumer) bool {
 
 func (q *question) filters() bool { return q.Filter != consumers.Filter{} }
 
-func (q *question) wantsConnections() bool { return q.FollowsUp || len(q.Hosts) == 0 && !q.filters() }
+func (q *question) wantsConnections() bool {
+	return q.FollowsUp || len(q.Hosts) == 0 && !q.filters() && !q.NoConnections
+}
 
 // mayReplace reports whether a consumer's connection is new enough to stand for one that has left.
 func (q *question) mayReplace(c *consumers.Consumer) bool {
@@ -162,6 +166,9 @@ func (r *Reach) local(q question) response {
 		case len(out.Consumers) == maxListed || bytes > maxBytes:
 			out.Cut = true
 		default:
+			if n := len(out.Consumers); n == cap(out.Consumers) { // append would grow a long list in many small steps
+				out.Consumers = slices.Grow(out.Consumers, n)
+			}
 			out.Consumers = append(out.Consumers, c)
 			bytes += textBytes(&c)
 		}
@@ -296,9 +303,15 @@ func (r *Reach) doubts(responses map[string]response) consumers.Census {
 }
 
 func (r *Reach) join(responses map[string]response) (reports []consumers.Consumer, evidence consumers.Evidence) {
+	var lists [][]consumers.Consumer
 	for node, response := range responses {
-		reports = append(reports, consumers.At(node, response.Consumers)...)
+		lists = append(lists, consumers.At(node, response.Consumers))
 		evidence.Add(node, response.Evidence)
+	}
+	if len(lists) == 1 {
+		reports = lists[0]
+	} else {
+		reports = slices.Concat(lists...)
 	}
 	for _, list := range [][]consumers.Consumer{reports, evidence.Closed, evidence.Vanished} {
 		for i := range list {

@@ -48,13 +48,16 @@ func (w *wait) barsMoved() bool {
 func (w *wait) glance(ctx context.Context) bool {
 	request := *w.judge.Request
 	key := request.Services[0]
+	poller := false
 	if len(w.last.Consumers) > 0 {
 		key = w.last.Consumers[0].Service
+		poller = w.last.Consumers[0].Protocol != consumers.GRPC
 	}
 	request.Services = []registry.ServiceKey{key}
 	narrow := *w
 	narrow.judge.Request = &request
 	q := question{Query: consumers.Query{Services: request.Services}, Bars: []waits.Bar{w.judge.Goals[key].Bar}, Since: w.since, Glance: true}
+	q.NoConnections = poller
 	ctx, cancel := context.WithTimeout(ctx, glanceTimeout)
 	defer cancel()
 	asked := time.Now()

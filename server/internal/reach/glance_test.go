@@ -25,6 +25,7 @@ type lone struct {
 	behindFrom, behindUntil map[registry.ServiceKey]time.Time
 	// visits counts the services whose subscribers were asked for, and walks the walks of all connections.
 	visits, walks int
+	reach         *Reach
 }
 
 type loneNode struct{ Node }
@@ -65,11 +66,18 @@ func (p *lone) FromDisk(func(connection, namespace string)) {
 }
 
 func (p *lone) await(t *testing.T, services []registry.ServiceKey, timeout time.Duration) waits.Result {
-	r := New(Options{
-		Node: loneNode{}, State: emptyState{}, Changes: emptyState{}, Port: p,
-		Memory: consumers.NewMemory(time.Minute, consumers.DefaultBytes), WallClock: time.Now, ComeBack: time.Minute,
-	})
-	result, err := r.Await(t.Context(), waits.Request{Services: services, Switched: true, Timeout: timeout})
+	return p.hold(t, services, timeout, timeout)
+}
+
+// hold makes one request of a wait.
+func (p *lone) hold(t *testing.T, services []registry.ServiceKey, hold, timeout time.Duration) waits.Result {
+	if p.reach == nil {
+		p.reach = New(Options{
+			Node: loneNode{}, State: emptyState{}, Changes: emptyState{}, Port: p,
+			Memory: consumers.NewMemory(time.Minute, consumers.DefaultBytes), WallClock: time.Now, ComeBack: time.Minute,
+		})
+	}
+	result, err := p.reach.Await(t.Context(), waits.Request{Services: services, Switched: true, Timeout: timeout, Spent: timeout - hold})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -111,4 +119,49 @@ func TestAwait_SeesAConsumerThatFallsBehindInAnotherService(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAwait_LooksOnceInEachFurtherRequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		services := manyServices()
+		p := &lone{behindUntil: map[registry.ServiceKey]time.Time{services[70]: time.Now().Add(time.Hour)}}
+		for _, step := range []struct {
+			name     string
+			pause    time.Duration
+			services []registry.ServiceKey
+			looks    int
+		}{
+			{"the first request", 0, services, 2},
+			{"the second", 0, services, 1},
+			{"the third", 0, services, 1},
+			{"another wait", 0, services[1:], 2},
+			{"a late request", 2 * resumeWithin, services[1:], 2},
+		} {
+			time.Sleep(step.pause)
+			p.walks = 0
+			result := p.hold(t, step.services, 5*time.Second, time.Minute)
+			if p.walks != step.looks || len(result.Consumers) != 1 {
+				t.Errorf("%s: %d looks, want %d: %+v", step.name, p.walks, step.looks, result)
+			}
+		}
+	})
+}
+
+func TestAwait_TakesNoSuccessFromAnEarlierRequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		services, began := manyServices(), time.Now()
+		for i := range partServices {
+			services = append(services, registry.NewServiceKey("public", "G", fmt.Sprintf("t%03d", i)))
+		}
+		first, late := services[0], services[len(services)-1]
+		p := &lone{
+			behindFrom:  map[registry.ServiceKey]time.Time{late: began.Add(time.Second)},
+			behindUntil: map[registry.ServiceKey]time.Time{first: began.Add(3 * time.Second), late: began.Add(time.Hour)},
+		}
+		p.hold(t, services, 2*time.Second, time.Minute)
+		result := p.hold(t, services, 5*time.Second, time.Minute)
+		if len(result.Consumers) != 1 || result.Consumers[0].Service != late {
+			t.Errorf("%+v", result)
+		}
+	})
 }

@@ -21,12 +21,13 @@ const partServices, maxParts = 256, 16
 
 // parts are one call of Await. A part that has succeeded does not look again.
 type parts struct {
+	terms  waits.Request
 	waits  []*wait
 	looked time.Time
 }
 
 // newParts fixes the services and the revision that a request waits for. The node must have caught up.
-func (r *Reach) newParts(request waits.Request) (p parts) {
+func (r *Reach) newParts(request waits.Request) *parts {
 	if !request.Switched {
 		r.addBorrowers(&request)
 	}
@@ -35,6 +36,7 @@ func (r *Reach) newParts(request waits.Request) (p parts) {
 		newest = max(newest, consumers.ListOf(r.opts.State.Service(key)).Revision)
 	}
 	request.Revision = min(cmp.Or(request.Revision, newest), newest)
+	p := &parts{terms: termsOf(request)}
 	for services := range slices.Chunk(request.Services, max(partServices, len(request.Services)/maxParts+1)) {
 		request.Services = services
 		p.waits = append(p.waits, r.newWait(request))

@@ -107,6 +107,7 @@ type Reach struct {
 	opts      Options
 	absences  *absences
 	waiters   waiters
+	suspended suspended
 	providers providers
 	bridges   bridges
 	lost      lostMembers

@@ -65,6 +65,7 @@ func (r *Reach) Await(ctx context.Context, request waits.Request) (waits.Result,
 		return waits.Result{}, err
 	}
 	w := r.newParts(request)
+	r.suspended.resume(w)
 	var result waits.Result
 	var err error
 	for pause := firstPause; ; pause = min(pause*5/4, lastPause) {
@@ -75,8 +76,13 @@ func (r *Reach) Await(ctx context.Context, request waits.Request) (waits.Result,
 			last = !time.Now().Before(deadline)
 		}
 		switch left := time.Until(deadline); {
-		case err != nil, result.Reached(), result.Failed(), last:
+		case err != nil, result.Reached(), result.Failed():
 			return result, err
+		case last:
+			if request.Spent > 0 {
+				r.suspended.keep(w)
+			}
+			return result, nil
 		case errors.Is(r.opts.Node.Ready(), registry.ErrShuttingDown):
 			return result, registry.ErrShuttingDown
 		case !clock.Sleep(ctx, min(max(pause, 2*time.Since(began)), longestPause, left)):

@@ -52,7 +52,8 @@ func (m *Manager) serveFor(ctx context.Context, served *service, d time.Duration
 	for {
 		if m.opts.Ready() {
 			served.stopwatch = served.at(m.opts.Now(), readyPoll, m.opts.fenceAfter())
-			if served.total >= d && !m.postpones(served) {
+			postponed := m.postpones(served)
+			if served.total >= d && !postponed {
 				return true
 			}
 		}

@@ -19,8 +19,9 @@ type Manager struct {
 	log     hclog.Logger
 	metrics *metrics
 	notes   notes
-	// excepted is the renew loop's own.
+	// These are the renew loop's own. slow says that Returning was true at the last answer.
 	excepted exceptions
+	slow     bool
 	// term is the present term's work while this node leads.
 	term   atomic.Pointer[term]
 	fenced atomic.Bool

@@ -119,9 +119,6 @@ func (t *term) eachSession(absent []absence) (sessions []absence) {
 // noteSlowFleet takes the answer to a renewal of this node at time now.
 func (m *Manager) noteSlowFleet(r liveness.SessionRenewal, a liveness.SessionRenewalAnswer, now time.Duration) {
 	left := a.Returning - SlowReconnectGrace
-	if left <= 0 {
-		return
-	}
 	var oldest time.Duration
 	for _, s := range a.Silent {
 		oldest = max(oldest, s.Age)
@@ -129,7 +126,13 @@ func (m *Manager) noteSlowFleet(r liveness.SessionRenewal, a liveness.SessionRen
 	for _, age := range r.ExceptionAges {
 		oldest = max(oldest, age)
 	}
-	if oldest+left > m.opts.TTL+SlowReconnectGrace || m.Returning() {
+	beyondAnySDK := left > 0 && oldest+left > m.opts.TTL+SlowReconnectGrace
+	stillAbsent := m.slow && len(a.Silent) > 0 // an outage starts the ages afresh, but the fleet is no faster
+	m.slow = beyondAnySDK || stillAbsent || m.Returning()
+	if stillAbsent {
+		left = max(left, silentAfter)
+	}
+	if m.slow && left > 0 {
 		m.slowUntil.Store(int64(now + left))
 	}
 }

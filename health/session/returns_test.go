@@ -180,6 +180,11 @@ func TestReturns_OutlastALeaderThatKnowsNothingOfThem(t *testing.T) {
 		w.depose()
 		time.Sleep(9 * time.Second) // which makes the notes too old
 		w.elect("n3")
-		w.trickle(ids[6:], 20*time.Second, nil)
+		w.trickle(ids[6:], 24*time.Second, func() {
+			time.Sleep(2 * time.Second)
+			if !w.nodes["n1"].manager.Returning() {
+				t.Error("the fleet no longer counts as returning")
+			}
+		})
 	})
 }

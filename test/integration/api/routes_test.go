@@ -146,8 +146,12 @@ func TestEveryRoute_ChecksPermissions(t *testing.T) {
 						t.Log("check his permission; only a route that filters what it returns belongs in openToUsers")
 					}
 				}
+				named := r.target
+				if op.path == "/batch" { // its targets are in the body
+					named = r.body
+				}
 				for _, hidden := range []string{"orders", "10.0.0.1"} {
-					if strings.Contains(a.Body, hidden) && !strings.Contains(r.target, hidden) {
+					if strings.Contains(a.Body, hidden) && !strings.Contains(named, hidden) {
 						t.Errorf("%s shows %s to %q: %s", op, hidden, user, a.Body)
 					}
 				}

@@ -13,46 +13,66 @@ import (
 // No other lock is taken under its own.
 type demand struct {
 	mu sync.Mutex
-	// services counts the views of each connection, and filtered those that ask for clusters.
-	services map[registry.ServiceKey]map[*Conn]int
+	// services has the first of each service's views. They are linked, since a map for each service would take more memory.
+	services map[registry.ServiceKey]*view
+	// filtered counts the views that ask for clusters.
 	filtered map[consumers.Subject]int
 }
 
-// add needs the lock of the view's connection.
-func (d *demand) add(v *view, n int) {
-	key := v.sub.key
+func (d *demand) add(v *view) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.services == nil {
-		d.services = map[registry.ServiceKey]map[*Conn]int{}
+		d.services = map[registry.ServiceKey]*view{}
 		d.filtered = map[consumers.Subject]int{}
 	}
-	conns := d.services[key]
-	if conns == nil {
-		conns = map[*Conn]int{}
-		d.services[key] = conns
+	v.next = d.services[v.sub.key]
+	if v.next != nil {
+		v.next.previous = v
 	}
-	addCount(conns, v.conn, n)
-	if len(conns) == 0 {
-		delete(d.services, key)
-	}
-	if v.clusters != "" {
-		addCount(d.filtered, consumers.Subject{Service: key, Clusters: v.clusters}, n)
-	}
+	d.services[v.sub.key] = v
+	d.countFilter(v, 1)
 }
 
-func addCount[K comparable](counts map[K]int, key K, n int) {
-	counts[key] += n
-	if counts[key] == 0 {
-		delete(counts, key)
-	}
-}
-
-// appendSubscribers adds the connections that subscribe to a service, in no order.
-func (d *demand) appendSubscribers(conns []*Conn, key registry.ServiceKey) []*Conn {
+// remove takes a view that was added, once.
+func (d *demand) remove(v *view) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return slices.AppendSeq(conns, maps.Keys(d.services[key]))
+	if v.next != nil {
+		v.next.previous = v.previous
+	}
+	switch {
+	case v.previous != nil:
+		v.previous.next = v.next
+	case v.next != nil:
+		d.services[v.sub.key] = v.next
+	default:
+		delete(d.services, v.sub.key)
+	}
+	v.previous, v.next = nil, nil
+	d.countFilter(v, -1)
+}
+
+// countFilter needs mu.
+func (d *demand) countFilter(v *view, n int) {
+	if v.clusters == "" {
+		return
+	}
+	subject := consumers.Subject{Service: v.sub.key, Clusters: v.clusters}
+	d.filtered[subject] += n
+	if d.filtered[subject] == 0 {
+		delete(d.filtered, subject)
+	}
+}
+
+// appendViews adds those of a service, in no order.
+func (d *demand) appendViews(views []*view, key registry.ServiceKey) []*view {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for v := d.services[key]; v != nil; v = v.next {
+		views = append(views, v)
+	}
+	return views
 }
 
 // Subjects lists what at least one connection subscribes to, in no order. Each of those services is there without clusters too.

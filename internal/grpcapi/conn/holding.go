@@ -173,13 +173,13 @@ func (r Roster) Consumers(q *consumers.Query, visit func(consumers.Consumer)) {
 		}
 		return
 	}
-	var conns []*Conn
+	var views []*view
 	for _, key := range q.Services {
-		conns = r.Table.demand.appendSubscribers(conns[:0], key)
-		for _, c := range conns {
-			c.mu.Lock()
-			c.eachView(c.subs[key], q, visit)
-			c.mu.Unlock()
+		views = r.Table.demand.appendViews(views[:0], key)
+		for _, v := range views {
+			v.conn.mu.Lock()
+			v.visit(q, visit)
+			v.conn.mu.Unlock()
 		}
 	}
 }
@@ -243,23 +243,22 @@ func (c *Conn) eachConsumer(q *consumers.Query, visit func(consumers.Consumer)) 
 		return
 	}
 	for key, sub := range c.subs {
-		if q.Wants(key) {
-			c.eachView(sub, q, visit)
+		if !q.Wants(key) {
+			continue
+		}
+		for _, v := range sub.views {
+			v.visit(q, visit)
 		}
 	}
 }
 
-// eachView needs mu. The subscription is nil if it has ended.
-func (c *Conn) eachView(sub *subscription, q *consumers.Query, visit func(consumers.Consumer)) {
-	if sub == nil {
+// visit passes over a view that has ended. It needs mu.
+func (v *view) visit(q *consumers.Query, visit func(consumers.Consumer)) {
+	if v.gone || q.Recent(v.holding.lacks) {
 		return
 	}
-	info, _ := c.Info()
-	for _, v := range sub.views {
-		if !q.Recent(v.holding.lacks) {
-			visit(c.describe(info, v))
-		}
-	}
+	info, _ := v.conn.Info()
+	visit(v.conn.describe(info, v))
 }
 
 // openedAt is when the connection was opened, in nanoseconds since 1970. If the clock has been set back past that, it counts

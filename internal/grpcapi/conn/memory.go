@@ -10,7 +10,7 @@ import (
 )
 
 // subscriptionBytes is the cost of a subscription without its names, if no other has the same service.
-const subscriptionBytes = 1536
+const subscriptionBytes = 1632
 
 // demandBytes is the further cost of one that asks for clusters.
 const demandBytes = 128

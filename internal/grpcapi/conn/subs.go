@@ -34,6 +34,8 @@ type view struct {
 	sub      *subscription
 	clusters string
 	starved  bool // the last push found no memory; only the writer uses it
+
+	previous, next *view // of the same service; the demand's lock guards them
 }
 
 // render implements source.
@@ -135,7 +137,7 @@ func (c *Conn) add(sub *subscription, key registry.ServiceKey, clusters string, 
 	sub.views = append(sub.views, v)
 	c.views++
 	c.table.subscriptions.Add(1)
-	c.table.demand.add(v, 1)
+	c.table.demand.add(v)
 	return sub, v
 }
 
@@ -150,7 +152,7 @@ func ownKey(key registry.ServiceKey, told *registry.Service) registry.ServiceKey
 // endView needs mu.
 func (c *Conn) endView(v *view) {
 	c.end(&v.delivery)
-	c.table.demand.add(v, -1)
+	c.table.demand.remove(v)
 }
 
 // listen has the subscription hear of changes. Two calls may do it at a time: one is undone.

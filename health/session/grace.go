@@ -17,7 +17,7 @@ const (
 	maxPostponement = time.Minute
 	// postponeFor is how long one renewal of such a node counts: it is busy, and the next few may fail.
 	postponeFor = 10 * time.Second
-	// maxReturn is added to the TTL while clients keep coming back. It is the time that two cores need for about 100,000.
+	// maxReturn is the most that is added to the TTL while clients keep coming back, so that dead instances leave in the end.
 	maxReturn = 10 * time.Minute
 )
 

@@ -17,7 +17,7 @@ const (
 	postponeEach, minPostpone, maxPostpone = 5 * time.Millisecond, 5 * time.Second, 10 * time.Second
 	// shortPostpone is that time for an instance without a twin. It is enough for a connection's lists to share a write.
 	shortPostpone = time.Second
-	// quietFor is longer than any client may take to reconnect, so one that comes back has every change that is older.
+	// quietFor is longer than any client may take to reconnect with the default TTL, so one that comes back has every change that is older.
 	quietFor = 15 * time.Minute
 	// calmPoll is how soon postponed pushes leave once the node has time for them.
 	calmPoll = 10 * time.Millisecond

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync/atomic"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"golang.org/x/sync/errgroup"
@@ -19,16 +20,17 @@ type Manager struct {
 	log     hclog.Logger
 	metrics *metrics
 	notes   notes
-	// These are the renew loop's own. slow says that Returning was true at the last answer.
-	excepted exceptions
-	slow     bool
+	// These are the renew loop's own. A fleet counts as slow up to slowUntil on the clock, and while one of awaited is excepted.
+	excepted  exceptions
+	slowUntil time.Duration
+	awaited   map[string]bool
 	// term is the present term's work while this node leads.
 	term   atomic.Pointer[term]
 	fenced atomic.Bool
 	// postponed is what the leader said last.
 	postponed atomic.Bool
-	// slowUntil is the time on the clock at which Returning ends.
-	slowUntil atomic.Int64
+	// slow is what Returning reports.
+	slow atomic.Bool
 }
 
 // New makes a Manager. Options that cannot work are returned as one joined error.

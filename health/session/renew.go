@@ -41,6 +41,7 @@ func (m *Manager) renewLoop(ctx context.Context) {
 // renew makes one renewal and tells whether it was taken.
 func (m *Manager) renew(ctx context.Context, f *failure) bool {
 	if !f.failing && m.idle() { // only a renewal ends a failure: the clients may have been shed
+		m.slow.Store(m.opts.Now() < m.slowUntil)
 		return true
 	}
 	began := m.opts.Now()

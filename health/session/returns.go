@@ -127,16 +127,35 @@ func (m *Manager) noteSlowFleet(r liveness.SessionRenewal, a liveness.SessionRen
 		oldest = max(oldest, age)
 	}
 	beyondAnySDK := left > 0 && oldest+left > m.opts.TTL+SlowReconnectGrace
-	stillAbsent := m.slow && len(a.Silent) > 0 // an outage starts the ages afresh, but the fleet is no faster
-	m.slow = beyondAnySDK || stillAbsent || m.Returning()
+	if beyondAnySDK {
+		m.awaited = lateExceptions(r, m.opts.TTL/2)
+	}
+	// An outage starts the ages afresh, but the fleet is no faster.
+	stillAbsent := m.slow.Load() && (len(a.Silent) > 0 || slices.ContainsFunc(r.Exceptions, func(id string) bool { return m.awaited[id] }))
 	if stillAbsent {
 		left = max(left, silentAfter)
 	}
-	if m.slow && left > 0 {
-		m.slowUntil.Store(int64(now + left))
+	slow := beyondAnySDK || stillAbsent || now < m.slowUntil
+	if slow && left > 0 {
+		m.slowUntil = now + left
 	}
+	if !slow {
+		m.awaited = nil
+	}
+	m.slow.Store(slow)
+}
+
+// lateExceptions leaves out the ordinary coming and going of clients, which would keep a wait in doubt for ever.
+func lateExceptions(r liveness.SessionRenewal, lateAfter time.Duration) map[string]bool {
+	late := map[string]bool{}
+	for i, age := range r.ExceptionAges {
+		if age >= lateAfter {
+			late[r.Exceptions[i]] = true
+		}
+	}
+	return late
 }
 
 // Returning reports whether a fleet is coming back more slowly than any SDK would by itself. That lasts for the TTL after
-// the last return, since clients subscribe after they have registered. It does not block.
-func (m *Manager) Returning() bool { return m.opts.Now() < time.Duration(m.slowUntil.Load()) }
+// the last return, since clients subscribe after they have registered, and through a time without a leader. It does not block.
+func (m *Manager) Returning() bool { return m.slow.Load() }

@@ -188,3 +188,42 @@ func TestReturns_OutlastALeaderThatKnowsNothingOfThem(t *testing.T) {
 		})
 	})
 }
+
+// returning reports whether a wait is in doubt, for which the word of one node is enough.
+func (w *world) returning() bool {
+	for _, n := range w.nodes {
+		if n.manager.Returning() {
+			return true
+		}
+	}
+	return false
+}
+
+func TestReturning_LastsThroughAnOutage(t *testing.T) {
+	for name, lose := range losses {
+		t.Run(name, func(t *testing.T) {
+			inWorld(t, func(w *world, _, n2, _ *node) {
+				ids := w.publish(n2, 8)
+				lose(w, n2, ids)
+				w.trickle(ids[:6], 20*time.Second, nil)
+				expectFor := func(when string, span time.Duration) {
+					for range span / time.Second {
+						time.Sleep(time.Second)
+						if !w.returning() {
+							t.Fatalf("%s, no node counts the fleet as returning", when)
+						}
+					}
+				}
+				w.depose()
+				expectFor("without a leader", 40*time.Second)
+				w.elect("n3")
+				expectFor("with the next leader", 25*time.Second)
+				w.goneAfter(n2, time.Hour)
+				time.Sleep(10 * time.Second)
+				if w.returning() {
+					t.Error("the fleet still counts as returning after its last session has ended")
+				}
+			})
+		})
+	}
+}

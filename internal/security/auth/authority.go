@@ -13,13 +13,16 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 )
 
+// DefaultCost is that of bcrypt for new passwords. Only tests change it.
+var DefaultCost = bcrypt.DefaultCost
+
 // Options of an Authority. Accounts is required.
 type Options struct {
 	// Accounts are the present accounts. It is called for every check and must be cheap.
 	Accounts func() *account.Accounts
 	// TokenTTL is how long a token is good; 0 means DefaultTokenTTL.
 	TokenTTL time.Duration
-	// Cost is bcrypt's; 0 means its default.
+	// Cost is bcrypt's; 0 means DefaultCost.
 	Cost int
 	// Now is the clock; nil means time.Now.
 	Now func() time.Time
@@ -67,7 +70,7 @@ func New(o Options) *Authority {
 		o.TokenTTL = DefaultTokenTTL
 	}
 	if o.Cost == 0 {
-		o.Cost = bcrypt.DefaultCost
+		o.Cost = DefaultCost
 	}
 	if o.Now == nil {
 		o.Now = time.Now

@@ -136,7 +136,7 @@ func (s *Shell) Start(line string) *Job {
 	ctx, cancel := context.WithCancel(s.T.Context())
 	j := &Job{shell: s, cancel: cancel}
 	s.latest.Store(j)
-	j.done.Go(func() { j.code = cli.Execute(ctx, root, args, &j.stdout, &j.stderr) })
+	j.done.Go(func() { j.code = Execute(ctx, root, args, &j.stdout, &j.stderr) })
 	s.T.Cleanup(j.done.Wait)
 	return j
 }

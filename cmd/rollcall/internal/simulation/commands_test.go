@@ -26,7 +26,7 @@ func rollcall(args ...string) clitest.Result {
 	root := cli.NewRoot(commands()...)
 	root.SetIn(strings.NewReader(""))
 	var stdout, stderr strings.Builder
-	code := cli.Execute(context.Background(), root, args, &stdout, &stderr)
+	code := clitest.Execute(context.Background(), root, args, &stdout, &stderr)
 	return clitest.Result{Code: code, Stdout: stdout.String(), Stderr: strings.TrimSpace(stderr.String())}
 }
 

@@ -9,8 +9,8 @@ import (
 	"github.com/rollcall-io/rollcall/httpapi/fastpath"
 	"github.com/rollcall-io/rollcall/internal/console"
 	"github.com/rollcall-io/rollcall/internal/limits/connlimit"
+	"github.com/rollcall-io/rollcall/internal/system/quickio"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
-	"github.com/rollcall-io/rollcall/server/internal/quickio"
 )
 
 // probePaths are answered also when all connections are taken, and without TLS.

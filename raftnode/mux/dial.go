@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rollcall-io/rollcall/internal/system/quickio"
 	"github.com/rollcall-io/rollcall/raftnode/internal/hints"
 )
 
@@ -61,7 +62,7 @@ func (m *Mux) introduce(ctx context.Context, raw net.Conn, open opener, secret [
 	// A cancelled dial must not wait for a peer that never answers.
 	stop := context.AfterFunc(ctx, func() { raw.SetDeadline(time.Unix(1, 0)) })
 	defer stop()
-	ch, err := open(raw)
+	ch, err := open(quickio.Wrap(raw))
 	if err != nil {
 		return nil, err
 	}

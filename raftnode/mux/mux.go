@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/rollcall-io/rollcall/internal/system/hostdial"
+	"github.com/rollcall-io/rollcall/internal/system/quickio"
 )
 
 // Mux owns the peer port. Its methods are safe for concurrent use.
@@ -187,7 +188,7 @@ func (m *Mux) welcome(raw net.Conn, held *list.Element) {
 func (m *Mux) authenticate(raw net.Conn) (greeting, channel, error) {
 	raw.SetDeadline(time.Now().Add(proofTimeout))
 	own := m.opts.credentials()
-	limited := newBudgeted(raw, own)
+	limited := newBudgeted(quickio.Wrap(raw), own)
 	c, err := m.acceptChannel(limited, own)
 	if err != nil {
 		return greeting{}, c, err

@@ -32,7 +32,7 @@ const (
 	// and bring each command home no sooner.
 	deepenAt = 64
 	// gatherMax bounds the delay that group commit adds on each of the two hops.
-	gatherMax = 4 * time.Millisecond
+	gatherMax = 8 * time.Millisecond
 )
 
 // EnqueueTimeout bounds the wait for room in Raft's own queue. It holds more entries

@@ -30,3 +30,11 @@ func (l listener) Accept() (net.Conn, error) {
 	}
 	return wrap(c), nil
 }
+
+// Wrap gives a TCP connection the cheaper reads and writes of Listen.
+func Wrap(c net.Conn) net.Conn {
+	if raceDetector {
+		return c
+	}
+	return wrap(c)
+}

@@ -23,7 +23,8 @@ func (s session) appNames(ctx context.Context, host string) *appNames {
 		if s.Format != output.Table {
 			return nil
 		}
-		all, _ := api.List[apiv1.Application](ctx, s.API, api.Path("applications"), api.Query("ip", host)) // without it they stay unnamed
+		var list apiv1.Applications
+		all, _ := api.Pages(ctx, s.API, api.Path("applications"), api.Query("ip", host), &list, &list.Page) // without it they stay unnamed
 		return all
 	}}
 }

@@ -103,7 +103,8 @@ func withContent(c call, e entry) any {
 			EncryptedDataKey string `json:"encryptedDataKey"`
 			GrayName         string `json:"grayName"`
 			ExtInfo          string `json:"extInfo"`
-		}{e.basic(), v.Content, v.EncryptedDataKey, v.Gray.Name, extInfo(v)}
+			ChangeMessage    string `json:"changeMessage,omitempty"`
+		}{e.basic(), v.Content, v.EncryptedDataKey, v.Gray.Name, extInfo(v), e.After.Reason}
 	}
 	row := e.row()
 	row.MD5, row.Content, row.EncryptedDataKey = &v.MD5, &v.Content, &v.EncryptedDataKey

@@ -136,7 +136,7 @@ func (c call) remove(gray config.Gray) error {
 }
 
 func (c call) write(op config.Op) error {
-	write := config.Write{Author: c.author(), Ops: []config.Op{op}}
+	write := config.Write{Author: c.author(), Reason: c.param("changeMessage"), Ops: []config.Op{op}}
 	if err := c.HoldMore(int64(configservice.WritingCost(write))); err != nil {
 		return err
 	}

@@ -121,10 +121,11 @@ func TestPublish_Attributes(t *testing.T) {
 		m := start(t, 1, nil).Leader()
 		c := dial(t, m, nil)
 		c.PublishConfig(shop, "v1", object{"type": "yaml", "appName": "shop", "config_tags": "a,b", "desc": "d",
-			"use": "u", "effect": "e", "schema": "s", "src_user": "ann"})
+			"use": "u", "effect": "e", "schema": "s", "src_user": "ann", "changeMessage": "a larger pool"})
 		first := stored(m, shop).Formal
 		expect(t, "attributes", first.Attributes, config.Attributes{Type: "yaml", AppName: "shop", Tags: "a,b", Desc: "d", Use: "u", Effect: "e", Schema: "s"})
 		expect(t, "author", first.Author.User+" "+first.Author.Addr, "ann 127.0.0.1")
+		expect(t, "reason", first.Reason, "a larger pool")
 
 		// The C# SDK sends null for what it does not set.
 		c.PublishConfig(shop, "v2", object{"type": nil, "appName": nil, "tag": nil, "betaIps": nil})

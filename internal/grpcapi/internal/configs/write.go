@@ -74,7 +74,8 @@ func (c *call) write(op config.Op) (*payload.Payload, error) {
 	}
 	ctx, cancel := context.WithTimeout(note.With(c.ctx, command.Note{Origin: origin}), timeout)
 	defer cancel()
-	if _, err := who.Writer().Write(ctx, config.Write{Author: author, Ops: []config.Op{op}}); err != nil {
+	write := config.Write{Author: author, Reason: c.Additions["changeMessage"], Ops: []config.Op{op}}
+	if _, err := who.Writer().Write(ctx, write); err != nil {
 		return nil, err
 	}
 	return configmsg.Done(c.in.Type), nil

@@ -95,6 +95,7 @@ func TestDecide(t *testing.T) {
 		"database, own wait":      {database, Node{Empty: true, AwaitImport: new(true)}, "save", ""},
 		"database, no wait":       {database, Node{Kept: &Record{AwaitImport: true}, AwaitImport: new(false)}, "", ""},
 		"development":             {servers + database, Node{Empty: true, Dev: true}, "", ""},
+		"DNS":                     {"NACOS_NAMING_DNS_ENABLED=true", empty, "", "SERVICE.GROUP.NAMESPACE.rollcall"},
 		"no counterpart":          {"NACOS_AUTH_TOKEN=hunter2;NACOS_APPLICATION_PORT=80", empty, "", "--http-addr"},
 	} {
 		d, err := Decide(envOf(c.env), c.node)

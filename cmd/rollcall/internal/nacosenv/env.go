@@ -180,6 +180,8 @@ var withoutEffect = []struct{ name, harmless, instead string }{
 	{"NACOS_AUTH_CONSOLE_ENABLE", "false", "--auth (ROLLCALL_AUTH) guards the console together with all routes"},
 	{"NACOS_AUTH_SYSTEM_TYPE", "nacos", "--ldap-url (ROLLCALL_LDAP_URL) and --oidc-issuer (ROLLCALL_OIDC_ISSUER) turn company sign-in on"},
 	{"NACOS_CONSOLE_PORT", "", "the console is at /ui/ on the HTTP port"},
+	{"NACOS_NAMING_DNS_ENABLED", "false", "--dns-addr (ROLLCALL_DNS_ADDR) turns DNS on, and programs must ask for " +
+		"SERVICE.GROUP.NAMESPACE.rollcall instead of SERVICE.nacos or SERVICE.GROUP.nacos"},
 	{"NACOS_AUTH_TOKEN", "", "the cluster makes its own key for tokens"},
 	{"NACOS_AUTH_IDENTITY_KEY", "", "no header replaces a login, and nodes know each other by --cluster-secret-file"},
 }

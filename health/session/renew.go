@@ -74,6 +74,9 @@ func (m *Manager) renew(ctx context.Context, f *failure) bool {
 	if now-f.since >= m.opts.fenceAfter() {
 		m.fence(ctx, err)
 	}
+	if m.fenced.Load() && now-f.since > m.opts.TTL+maxReturn { // the others have a leader, and know more of the fleet
+		m.slow.Store(false)
+	}
 	return false
 }
 

@@ -135,7 +135,8 @@ func (m *Manager) noteSlowFleet(r liveness.SessionRenewal, a liveness.SessionRen
 	if stillAbsent {
 		left = max(left, silentAfter)
 	}
-	slow := beyondAnySDK || stillAbsent || now < m.slowUntil
+	goesOn := m.slow.Load() && left > 0 // slowUntil may have passed in a pause, which the leader does not count
+	slow := beyondAnySDK || stillAbsent || goesOn || now < m.slowUntil
 	if slow && left > 0 {
 		m.slowUntil = now + left
 	}

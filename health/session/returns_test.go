@@ -227,3 +227,36 @@ func TestReturning_LastsThroughAnOutage(t *testing.T) {
 		})
 	}
 }
+
+func TestReturning_LastsThroughAPauseOfTheLeader(t *testing.T) {
+	inWorld(t, func(w *world, n1, n2, _ *node) {
+		ids := w.publish(n2, 8)
+		losses["node restarted"](w, n2, ids)
+		w.trickle(ids[:6], 20*time.Second, nil)
+		time.Sleep(2 * time.Second)
+		n1.pause(time.Minute)
+		for second := range 10 {
+			time.Sleep(time.Second)
+			if !n1.manager.Returning() {
+				t.Fatalf("%d s after the pause, the fleet no longer counts as returning", second+1)
+			}
+		}
+	})
+}
+
+func TestReturning_EndsOnANodeThatIsCutOffFromTheLeader(t *testing.T) {
+	inWorld(t, func(w *world, _, n2, n3 *node) {
+		ids := w.publish(n2, 8)
+		losses["node restarted"](w, n2, ids)
+		w.trickle(ids[:6], 20*time.Second, nil)
+		w.with(func() { n3.cut = true })
+		time.Sleep(maxReturn)
+		if !n3.manager.Returning() {
+			t.Error("the doubt has ended while the fleet may still be returning")
+		}
+		time.Sleep(2 * DefaultTTL)
+		if n3.manager.Returning() {
+			t.Error("the doubt outlasts the longest return")
+		}
+	})
+}

@@ -98,6 +98,7 @@ func (w *Recorder) ProposeGRPC(ctx context.Context, c command.Command) (command.
 func (w *Recorder) commit(ctx context.Context, req Request, c command.Command) (command.Result, error) {
 	inner := command.Open(c).Command
 	if write, ok := inner.(config.Write); ok {
+		req.Reason = cmp.Or(req.Reason, config.CutReason(write.Reason))
 		if write.Draft != 0 {
 			req.Reason = write.Reason // which names the author
 		}

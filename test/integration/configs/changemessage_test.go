@@ -15,5 +15,6 @@ func TestPublish_KeepsItsChangeMessageAsTheReason(t *testing.T) {
 		c.do("POST", v3Admin+c.key("a.yaml"), "content=pool:+2&changeMessage="+url.QueryEscape(message)).shows("data", "true")
 		entry := c.history("a.yaml").at("pageItems.0.id")
 		c.get("/v3/admin/cs/history"+c.key("a.yaml")+"&nid="+entry).shows("data.changeMessage", message)
+		c.native("GET", "/audit?limit=1", "").shows("items.0.reason", message)
 	})
 }

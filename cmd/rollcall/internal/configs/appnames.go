@@ -29,11 +29,19 @@ func (s session) appNames(ctx context.Context, host string) *appNames {
 	}}
 }
 
-// of is the reported name, or the host's only application, or the one that the configuration is named after.
-func (n *appNames) of(reported, host, dataID string) (name string) {
+// of is the reported name, or else a guess that is marked as one.
+func (n *appNames) of(reported, host, dataID string) string {
 	if reported != "" {
 		return reported
 	}
+	if name := n.guess(host, dataID); name != "" {
+		return name + " (guessed)"
+	}
+	return ""
+}
+
+// guess is the host's only application, or the one that the configuration is named after.
+func (n *appNames) guess(host, dataID string) (name string) {
 	if n.onHost == nil {
 		n.load()
 	}

@@ -44,11 +44,11 @@ func (s *site) writeSettings() {
 
 // writeInstances writes a manifest with as many persistent instances as there are services, and one with none.
 func (s *site) writeInstances() {
+	fresh := fmt.Sprint("fresh-", s.turn)
 	instances := lines(s.services(), func(i int) string {
-		return fmt.Sprintf("  - {namespace: fresh, service: store-%d, ip: 127.3.0.%d, port: 5432, metadata: {zone: z%d}}", i/perService, 1+i%perService, i%3)
+		return fmt.Sprintf("  - {namespace: %s, service: store-%d, ip: 127.3.0.%d, port: 5432, metadata: {zone: z%d}}", fresh, i/perService, 1+i%perService, i%3)
 	})
-	s.write("instances.yaml", []byte(manifestHead+s.unprobed("fresh")+"instances:\n"+instances))
-	s.write("empty.yaml", []byte(manifestHead+"services: []\ninstances: []\n"))
+	s.write("instances.yaml", []byte(manifestHead+s.unprobed(fresh)+"instances:\n"+instances))
 }
 
 func (s *site) writeExport() { s.write("export.yaml", s.must("export")) }

@@ -232,7 +232,7 @@ func registryWrites() []*operation {
 	return slices.Concat(
 		[]*operation{{
 			line: "apply -f instances.yaml --yes", note: "new instances", limit: everything,
-			prepare: (*site).writeInstances, after: "apply -f empty.yaml -n fresh --prune --yes --allow outage,unknown-result",
+			prepare: (*site).writeInstances,
 		}},
 		pair(single, "register store-1 127.2.1.1:5432 -n legacy --persistent", "deregister store-1 127.2.1.1:5432 -n legacy"),
 		pair(single, "set service-1 {host}:8000 -n ns1 --weight 2", "set service-1 {host}:8000 -n ns1 --clear"),

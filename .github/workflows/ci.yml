@@ -31,24 +31,24 @@ jobs:
     env:
       DEBIAN_FRONTEND: noninteractive
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # for the commit in .ci/baseline
           persist-credentials: false
       - name: Let root use the runner's checkout
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # Debian's Java, Python and Node.js are too old.
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
-      - uses: astral-sh/setup-uv@v7 # the builds of setup-python need a newer glibc than the container has
+      - uses: astral-sh/setup-uv@v10.4.2 # the builds of setup-python need a newer glibc than the container has
       - name: Install the Python of .python-version
         run: |
           uv python install
           python=$(uv python find)
           dirname "$python" >>"$GITHUB_PATH"
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           package-manager-cache: false
@@ -59,10 +59,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: "1.27" # go.mod would select 1.27.0, without the later security fixes
           check-latest: true

@@ -14,10 +14,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: "1.27" # go.mod would select 1.27.0, without the later security fixes
           check-latest: true
@@ -36,22 +36,22 @@ jobs:
       DEBIAN_FRONTEND: noninteractive
       ROLLCALL_E2E: long # draws the seed
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Let root use the runner's checkout
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
-      - uses: astral-sh/setup-uv@v7 # the builds of setup-python need a newer glibc than the container has
+      - uses: astral-sh/setup-uv@v10.4.2 # the builds of setup-python need a newer glibc than the container has
       - name: Install the Python of .python-version
         run: |
           uv python install
           python=$(uv python find)
           dirname "$python" >>"$GITHUB_PATH"
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           package-manager-cache: false

@@ -27,7 +27,7 @@ jobs:
     env:
       DEBIAN_FRONTEND: noninteractive
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Let root use the runner's checkout
@@ -55,7 +55,7 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends buildah jq zip
       - run: test/vulncheck/run latest
       - run: ROLLCALL_RELEASE_DIR=bin/files scripts/release.sh
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: files
           path: bin/files
@@ -71,7 +71,7 @@ jobs:
       contents: write
       packages: write
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: files
           path: files

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/rollcall-io/rollcall/client"
+	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/registry/notify"
 	"github.com/rollcall-io/rollcall/internal/system/sockets"
 	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
@@ -128,6 +129,7 @@ func TestGRPC(t *testing.T) {
 		})
 	}
 	run("redo after a kick, a reset and a node's stop", grpcCluster.redo)
+	run("a program is named by its option, or else after its service", grpcCluster.naming)
 	run("a refused instance leaves the set alone", grpcCluster.refusal)
 	run("deregistration while disconnected", grpcCluster.deregisterDisconnected)
 	run("falls back to beats when the port goes away", grpcCluster.fallback)
@@ -284,5 +286,22 @@ func TestGRPC_ForcedNeverFallsBack(t *testing.T) {
 	_, err := c.Follow(t.Context(), client.ServiceName{Name: "orders"})
 	if !errors.Is(err, client.ErrUnavailable) || !strings.Contains(err.Error(), "no gRPC connection") {
 		t.Error(err)
+	}
+}
+
+func (g grpcCluster) naming(t *testing.T) {
+	for service, userAgent := range map[string]string{"orders": "", "cart": "shop/1.2"} {
+		c := g.client(t, func(o *client.Options) { o.UserAgent = userAgent })
+		must(t, c.Register(t.Context(), instances(service, 1)[0]))
+		node, id := g.connection(t, service, 1, "")
+		state := node.Node.State()
+		wait.Until(t, "the session", func() bool {
+			_, found := state.Session(id)
+			return found
+		})
+		want := map[string]string{"orders": "orders", "cart": "shop"}[service]
+		if got := topology.NewView(state, nil).Connection(id, ""); got != want {
+			t.Errorf("the provider of %s is named %q, want %q", service, got, want)
+		}
 	}
 }

@@ -54,7 +54,8 @@ type Options struct {
 	// TLS is for https servers, on both of their ports; nil takes Go's defaults. When it is set, Servers
 	// without a scheme are https servers. A Transport ignores its settings.
 	TLS *tls.Config
-	// UserAgent is put before the client's own; it names the application.
+	// UserAgent is put before the client's own; it names the application. Without it, nodes name the application
+	// after the service that it registers.
 	UserAgent string
 
 	// Timeout bounds a call over all servers and repeats, its login included; 10 s when 0.

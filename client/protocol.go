@@ -62,7 +62,10 @@ func (c *Client) openProtocol() {
 		c.servers, c.configs = c.api, c.newConfigs(c.api)
 		return
 	}
-	app, _, _ := strings.Cut(strings.Fields(o.UserAgent)[0], "/")
+	var app string                                                  // without it, nodes name the application after the service that it registers
+	if products := strings.Fields(o.UserAgent); len(products) > 1 { // the last is this package's
+		app, _, _ = strings.Cut(products[0], "/")
+	}
 	options := session.Options{
 		API: c.api, Optional: o.Protocol == Auto, Logger: o.Logger,
 		Conn: rpc.Options{

@@ -3,9 +3,8 @@
 # Settings come from the environment or a file .env beside this one:
 #   ROLLCALL_PORT_1, _2, _3   ports of the nodes on the host (8848, 8849, 8850)
 #   ROLLCALL_GRPC_PORT_1, _2, _3   those for clients of Nacos 2.x and 3.x, which look 1000 above (9848, 9849, 9850)
-#   ROLLCALL_BIND             address of the host that they are bound to (127.0.0.1). With any other, set ROLLCALL_AUTH=true,
-#                             or whoever reaches it can read and change all services and configurations.
-#   ROLLCALL_AUTH             true asks every client for an account; false asks only for administration (false)
+#   ROLLCALL_BIND             address of the host that they are bound to (127.0.0.1); any other needs ROLLCALL_AUTH
+#   ROLLCALL_AUTH             true asks every client for an account; false asks only for administration (false on loopback)
 #   ROLLCALL_IMAGE            the image (rollcall:latest)
 #   ROLLCALL_BUILDER          image that builds it (golang:1.27); ROLLCALL_VERSION: what it calls itself
 #   ROLLCALL_SECRET           where the cluster secret is kept: a volume, or a folder such as ./secret
@@ -34,8 +33,9 @@ x-node: &node
     start_period: 60s
 
 x-settings: &settings
-  # To a node, a client of a published port is another machine, and would need an account.
-  ROLLCALL_AUTH: "${ROLLCALL_AUTH:-false}"
+  ROLLCALL_AUTH: # passed on if it is set
+  # Without ROLLCALL_AUTH, a loopback address here opens the cluster, and any other stops the start.
+  ROLLCALL_COMPOSE_BIND: "${ROLLCALL_BIND:-127.0.0.1}"
   ROLLCALL_BOOTSTRAP_EXPECT: "3"
   ROLLCALL_JOIN: n1:7848,n2:7848,n3:7848
   ROLLCALL_CLUSTER_SECRET_FILE: /secret/cluster

@@ -95,6 +95,22 @@ func TestCheck_ReadsWhatPeopleType(t *testing.T) {
 	}
 }
 
+func TestCheck_ComposeOpensAClusterOnlyOnLoopback(t *testing.T) {
+	type env = map[string]string
+	for name, c := range map[string]checkCase{
+		"loopback":           {env: env{composeBind: "127.0.0.1"}, says: []string{"auth false " + composeBind}},
+		"loopback over IPv6": {env: env{composeBind: "[::1]"}, says: []string{"auth false " + composeBind}},
+		"accounts in a file": {env: env{composeBind: "127.0.0.1"}, file: "auth: true", says: []string{"auth true rc.yaml"}},
+		"accounts of Nacos":  {env: env{composeBind: "127.0.0.1", "NACOS_AUTH_ENABLE": "true"}, says: []string{"auth true NACOS_AUTH_ENABLE"}},
+		"all addresses":      {env: env{composeBind: "0.0.0.0"}, code: 2, says: []string{"ROLLCALL_BIND", "ROLLCALL_AUTH=true", ".env"}},
+		"one address":        {env: env{composeBind: "192.0.2.1"}, code: 2, says: []string{"192.0.2.1"}},
+		"open on purpose":    {env: env{composeBind: "0.0.0.0", "ROLLCALL_AUTH": "false"}, says: []string{"auth false ROLLCALL_AUTH"}},
+		"closed":             {env: env{composeBind: "0.0.0.0", "ROLLCALL_AUTH": "true"}, says: []string{"auth true ROLLCALL_AUTH"}},
+	} {
+		t.Run(name, func(t *testing.T) { c.run(t) })
+	}
+}
+
 func TestCheck_ANameThatYAMLReadsAsANumberNeedsQuotes(t *testing.T) {
 	for _, key := range []string{"data-dir", "node-id"} {
 		for _, name := range []string{"2026.10", "1.5", "010", "0x10", "0o17", "0b11", "1e3", "1_000", "+5", "-0", ".5", "5.", ".inf", "True"} {

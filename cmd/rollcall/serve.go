@@ -30,7 +30,7 @@ func newServe() *cobra.Command {
 		GroupID: cli.GroupCluster,
 		Short:   "Run a node of the registry",
 		Long: `Run a node of the registry. Without flags it is one node alone, with its data in
-./rollcall-data, HTTP on port 8848 and peers on port 7848.
+./rollcall-data, HTTP on port 8848 and gRPC on port 9848. Other machines need a login.
 
 Every flag can also come from the environment (--data-dir is ROLLCALL_DATA_DIR) and from
 the YAML file named by --config (data-dir: ...). A flag wins over the environment, the
@@ -90,7 +90,7 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 	f.IntVar(&o.PushBudgetMiB, "push-budget", o.PushBudgetMiB,
 		"`MiB` a second that the services share for their pushes to this node's gRPC clients (default: 24 for each core)")
 	f.VarPF(negated{&o.NoPythonNegotiation}, "python-negotiation", "",
-		"negotiate abilities with the Python SDK, which needs that for MCP servers and agents; turning it off does not keep clients registered").NoOptDefVal = "true"
+		"negotiate abilities with the Python SDK, which needs that for MCP servers and agents").NoOptDefVal = "true"
 	f.VarPF(negated{&o.NoJavaShortConnections}, "java-short-connections", "",
 		"have Java 1.x open a connection for each request, so that a dead node does not delay its heartbeats; false relieves connection tracking").NoOptDefVal = "true"
 	f.BoolVar(&o.PushAtOnce, "push-at-once", o.PushAtOnce, "push new instances to gRPC subscribers without delay, instead of 5 to 10s later while the node is busy; a large fleet then starts more slowly")
@@ -118,7 +118,7 @@ func addServeFlags(f *pflag.FlagSet, o *server.Options) {
 		"ask for the present password when users change their own through the Nacos routes")
 	f.IntVar(&o.AuthMinPasswordLength, "auth-min-password-length", o.AuthMinPasswordLength, "`characters` that a new password needs at least; present ones keep working")
 	f.DurationVar(&o.AuthTokenTTL, "auth-token-ttl", o.AuthTokenTTL, "how long a login is good")
-	f.StringSliceVar(&o.TrustedProxies, "trusted-proxies", o.TrustedProxies, "`networks` (CIDR) of proxies whose X-Forwarded-For says where a login comes from, comma separated; none unless set")
+	f.StringSliceVar(&o.TrustedProxies, "trusted-proxies", o.TrustedProxies, "`networks` (CIDR) of proxies whose callers never count as this machine, and whose X-Forwarded-For is believed, comma separated; none unless set")
 	f.StringVar(&o.Audit.Path, "audit-log", o.Audit.Path, "`file` of the audit log, or off (default DATA-DIR/audit/audit.log)")
 	f.IntVar(&o.Audit.MaxMiB, "audit-log-size", o.Audit.MaxMiB, "`MiB` at which the audit log rotates")
 	f.IntVar(&o.Audit.Keep, "audit-log-keep", o.Audit.Keep, "rotated audit `files` to keep; 0 keeps all")

@@ -31,6 +31,9 @@ func (s *start) run(cmd *cobra.Command, _ []string) error {
 		return cli.Usagef("%w", err)
 	}
 	image, refusal := followNacosImage(flags, &s.opts, s.dev)
+	if err := followCompose(flags, &s.opts); err != nil {
+		refusal = errors.Join(refusal, cli.Usagef("%w", err))
+	}
 	warnings := slices.Concat(image.Warnings, settingWarnings(flags), signInWarnings(s.opts))
 	for _, name := range strayEnv(flags, os.Environ()) {
 		cmd.PrintErrf("rollcall: environment variable %s is no setting and does nothing (rollcall serve --help lists the flags)\n", name)

@@ -13,15 +13,15 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 )
 
-// foreignEnv are variables with the prefix that something else than serve reads.
-var foreignEnv = append(cli.Environment(), "ROLLCALL_CLUSTER_DIR")
+// foreignEnv are variables with the prefix that are in use, but are no settings of serve.
+var foreignEnv = append(cli.Environment(), "ROLLCALL_CLUSTER_DIR", composeBind)
 
 var (
 	// linkedEnv matches the NAME=VALUE that Kubernetes and old Docker links give every container when the name of a service
 	// begins with rollcall.
 	linkedEnv = regexp.MustCompile(`^[^=]*(_PORT=\w+://|_PORT_\d|_SERVICE_(HOST|PORT)|_ENV_|_NAME=/)`)
-	// protectiveEnv matches the names that speak of accounts or of TLS. TTLS is the plural of TTL.
-	protectiveEnv = regexp.MustCompile(`(?i)^` + envPrefix + `AUTH|[^T]TLS|STARTTLS|_SSL|_HTTPS(_|$)`)
+	// protectiveEnv matches the names that speak of accounts, TLS, encrypted backups, trusted proxies or the data directory. TTLS is the plural of TTL.
+	protectiveEnv = regexp.MustCompile(`(?i)^` + envPrefix + `(AUTH|TRUSTED|DATA_?DIR)|RECIPIENT|[^T]TLS|STARTTLS|_SSL|_HTTPS(_|$)`)
 )
 
 // strayEnv returns the variables of environ with rollcall's prefix that are settings of
@@ -49,7 +49,7 @@ func strayEnv(flags *pflag.FlagSet, environ []string) []string {
 	return stray
 }
 
-// refuseStrayProtection fails for each stray variable that speaks of accounts or of TLS. Without it, the node would run
+// refuseStrayProtection fails for each stray variable that protectiveEnv matches. Without it, the node would run
 // with less protection than its operator believes.
 func refuseStrayProtection(flags *pflag.FlagSet, environ []string) (err error) {
 	for _, name := range strayEnv(flags, environ) {
@@ -61,7 +61,7 @@ func refuseStrayProtection(flags *pflag.FlagSet, environ []string) (err error) {
 	return err
 }
 
-// nearestProtection is the variable of accounts or of TLS that is most like name.
+// nearestProtection is the protective variable that is most like name.
 func nearestProtection(flags *pflag.FlagSet, name string) (nearest string) {
 	synonyms := strings.NewReplacer("HTTPS", "HTTP_TLS", "SSL", "TLS")
 	typed := synonyms.Replace(strings.ToUpper(strings.TrimPrefix(name, envPrefix)))

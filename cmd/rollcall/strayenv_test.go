@@ -25,7 +25,7 @@ func wantRefusal(t *testing.T, says string, args ...string) {
 	}
 }
 
-func TestUnknownVariable_OfAccountsOrTLSStopsTheStart(t *testing.T) {
+func TestUnknownVariable_ThatMayProtectTheNodeStopsTheStart(t *testing.T) {
 	for name, meant := range map[string]string{
 		"AUTH_ENABLED":       "AUTH",
 		"AUTH_ENABLE":        "AUTH",
@@ -33,6 +33,9 @@ func TestUnknownVariable_OfAccountsOrTLSStopsTheStart(t *testing.T) {
 		"Auth_Enabled":       "AUTH",
 		"AUTH_PASSWORD_FILE": "AUTH_ADMIN_PASSWORD_FILE",
 		"AUTH_TOKEN_TL":      "AUTH_TOKEN_TTL",
+		"BACKUP_RECIPIENTS":  "BACKUP_RECIPIENT",
+		"TRUSTED_PROXY":      "TRUSTED_PROXIES",
+		"DATADIR":            "DATA_DIR",
 		"TLS_CERT":           "TLS_CERT_FILE",
 		"tls_key":            "TLS_KEY_FILE",
 		"TLSCERTFILE":        "TLS_CERT_FILE",

@@ -40,6 +40,12 @@ func (s *scene) administerFromHost(password string) {
 // askForAccounts closes the running cluster as deploy/docker/README.md says.
 func (s *scene) askForAccounts() {
 	s.t.Helper()
+	s.t.Setenv("ROLLCALL_BIND", "0.0.0.0")
+	// A container of run publishes no port.
+	if out, err := s.try(s.command("run", "--rm", "--no-deps", "-T", "n1", "serve", "--check")...); err == nil || !strings.Contains(out, "ROLLCALL_AUTH=true") {
+		s.t.Errorf("the settings for all addresses, without a choice about accounts: %v\n%s", err, out)
+	}
+	s.t.Setenv("ROLLCALL_BIND", "")
 	s.t.Setenv("ROLLCALL_AUTH", "true")
 	s.up()
 	for _, n := range names {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize"
@@ -14,6 +15,8 @@ import (
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/output"
 	"github.com/rollcall-io/rollcall/internal/backup/archive"
+	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/security/agefile"
 )
 
 // transferTimeout bounds a call that passes over the whole state.
@@ -67,8 +70,11 @@ It contains the accounts and the configurations: keep it secret, or encrypt it w
 		if err != nil {
 			return err
 		}
+		if len(recipients) == 0 && strings.HasSuffix(args[0], agefile.Extension) {
+			return cli.Usagef("%s would not be encrypted: name a key with --%s, or choose a name without %s", args[0], recipientFlag, agefile.Extension)
+		}
 		if info, err := os.Lstat(args[0]); err == nil && args[0] != standard && info.Mode().IsRegular() && info.Size() > 0 {
-			if err := s.Confirm(args[0] + " exists. Replace it?"); err != nil {
+			if err := confirmReplacing(ctx, s, args[0]); err != nil {
 				return err
 			}
 		}
@@ -84,6 +90,17 @@ It contains the accounts and the configurations: keep it secret, or encrypt it w
 	cli.AddYes(cmd)
 	addRecipientFlags(cmd, "the backup")
 	return cmd
+}
+
+// confirmReplacing refuses while the cluster has probably lost its data, since a nightly job would destroy the backup that it needs.
+func confirmReplacing(ctx context.Context, s *cli.Session, file string) error {
+	var status apiv1.Status
+	_ = s.API.Get(ctx, api.Path("status"), nil, &status) // the download reports a node that does not respond
+	if status.Protection != "" || status.AwaitsImport {
+		return cli.Exitf(cli.ExitFailure, "%s is not replaced, because this cluster waits for a restore or an import (see rollcall configs hold). "+
+			"To save its present state, name a new file", file)
+	}
+	return s.Confirm(file + " exists. Replace it?")
 }
 
 // reachable fails within --timeout where a transfer would wait long for a node or a leader. salvage is that of api.Request.

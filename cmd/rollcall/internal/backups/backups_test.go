@@ -17,6 +17,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
 	"github.com/rollcall-io/rollcall/internal/testkit/memnet"
+	"github.com/rollcall-io/rollcall/server"
 )
 
 func commands() []*cobra.Command { return []*cobra.Command{Command()} }
@@ -72,6 +73,34 @@ func TestSave_BadDownloadKeepsTheOldFile(t *testing.T) {
 	if text, _ := os.ReadFile(path); string(text) != "yesterday" || len(files) != 1 {
 		t.Errorf("the file holds %q; there are %v", text, files)
 	}
+}
+
+func TestSave_KeepsTheOldFileWhileTheClusterWaitsForItsData(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		m := cluster.Start(t, 1, func(o *server.Options) { o.AwaitConfigImport = true }).Members()[0]
+		s := clitest.New(t, commands)
+		t.Setenv("ROLLCALL_ADDR", m.HTTP)
+		path := filepath.Join(s.Dir, "nightly")
+		if err := os.WriteFile(path, []byte("yesterday"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		s.Fails("backup save $DIR/nightly --yes", cli.ExitFailure, "waits for a restore")
+		if text, _ := os.ReadFile(path); string(text) != "yesterday" {
+			t.Errorf("the file holds %.40q", text)
+		}
+		s.Must("backup save $DIR/another")
+	})
+}
+
+func TestSave_RefusesAPlainBackupUnderAnEncryptedOnesName(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		s := clitest.New(t, commands)
+		t.Setenv("ROLLCALL_ADDR", cluster.Start(t, 1, nil).Members()[0].HTTP)
+		s.Fails("backup save $DIR/monday.rcbak.age", cli.ExitUsage, "would not be encrypted")
+		if files, _ := filepath.Glob(filepath.Join(s.Dir, "monday*")); len(files) > 0 {
+			t.Errorf("there are %v", files)
+		}
+	})
 }
 
 func TestRestore_NamesWhatItRevivesOrKeepsTheAccounts(t *testing.T) {

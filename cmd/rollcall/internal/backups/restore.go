@@ -56,7 +56,7 @@ and deletes. A signing key that the cluster has replaced never comes back.
 The command verifies the file, lists what it changes, asks, and saves the present state to
 an undo file before it changes anything. The undo file of an encrypted backup is encrypted to
 the key that opened the backup, unless --recipient names others.`,
-		Example: "  rollcall backup restore monday.rcbak\n  rollcall backup restore monday.rcbak --allow-foreign --yes",
+		Example: "  rollcall backup restore monday.rcbak\n  rollcall backup restore monday.rcbak.age -i key.txt",
 	}, withFile(new(true), r.run))
 	cli.AddYes(cmd)
 	addIdentityFlag(cmd)

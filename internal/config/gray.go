@@ -61,6 +61,8 @@ type Client struct {
 	Claimed string
 	Tag     string
 	Labels  map[string]string
+	// Agent is the name and version of a gRPC client's SDK. No rule reads it.
+	Agent string `json:",omitempty"`
 }
 
 // Matches reports whether a client gets the gray content.

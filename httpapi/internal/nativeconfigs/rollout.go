@@ -131,7 +131,7 @@ func number(b bool) int {
 
 func listener(stored *config.Config, w configservice.Listening) apiv1.ConfigListener {
 	l := apiv1.ConfigListener{Node: w.Node, Address: w.Address, App: w.App, Tag: w.Client.Tag, Labels: w.Client.Labels, MD5: w.MD5,
-		Current: w.MD5 == "", Proxied: w.Proxied}
+		Agent: w.Client.Agent, Current: w.MD5 == "", Proxied: w.Proxied}
 	if p := w.Span; p != nil && p.Ended > 0 {
 		l.Returned, l.Disconnected = !p.Connection, p.Connection
 	}

@@ -53,7 +53,7 @@ func (c *Call) Administer() error {
 		return nil
 	}
 	if r.Caller.Name == "" {
-		return r.Anonymous.Advise(auth.ErrUnknownUser, true)
+		return r.Anonymous.Advise(auth.ErrNoCredentials, true)
 	}
 	return c.env.Auth.Administer(r.Caller)
 }

@@ -123,6 +123,8 @@ func Translate(err error) apiv1.Error {
 		return apiv1.Error{Code: apiv1.CodeUnavailable, Message: err.Error()}
 	case errors.Is(err, auth.ErrDenied):
 		return apiv1.Error{Code: apiv1.CodeForbidden, Cause: apiv1.CauseNotPermitted, Message: "none of your roles permits this: ask an administrator"}
+	case errors.Is(err, auth.ErrNoCredentials):
+		return apiv1.Error{Code: apiv1.CodeUnauthenticated, Cause: apiv1.CauseWrongPassword, Message: "you are not logged in"}
 	case errors.Is(err, auth.ErrUnknownUser):
 		return apiv1.Error{Code: apiv1.CodeUnauthenticated, Cause: apiv1.CauseWrongPassword, Message: "missing or wrong user name or password"}
 	case errors.Is(err, auth.ErrSignatureInvalid), errors.Is(err, auth.ErrSignatureExpired):

@@ -52,7 +52,7 @@ func (r *Report) AddAbsent(q Question, listeners Listeners) {
 		atAddress = func(c config.Client) bool { return Client{Host: c.Address, Reported: c.Claimed}.isAt(w.Address) }
 	}
 	listeners.AbsentWatches(atAddress, selects, func(from config.Client, app string, absent, served []config.Key) bool {
-		c := Client{Host: from.Address, Reported: from.Claimed, App: app}.kept()
+		c := Client{Host: from.Address, Reported: from.Claimed, App: app, Agent: from.Agent}.kept()
 		got := newStems(served)
 		for _, k := range absent {
 			switch {

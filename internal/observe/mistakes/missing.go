@@ -232,6 +232,8 @@ func (m miss) mistake() apiv1.Mistake {
 		out.Advice = "set spring.cloud.nacos.config.namespace and spring.cloud.nacos.discovery.namespace to " + ids
 		if out.Dubbo {
 			out.Advice = "set namespace=" + ids + " in " + dubboConfigs
+		} else if out.OtherSDK {
+			out.Advice = "set the namespace in its SDK's options to " + ids
 		}
 		return out
 	}
@@ -241,6 +243,9 @@ func (m miss) mistake() apiv1.Mistake {
 	}
 	for i, what := range differs {
 		differs[i] = configSettings[what]
+		if out.OtherSDK {
+			differs[i] = "the " + what + " that it asks for"
+		}
 	}
 	out.Advice = "correct " + strings.Join(differs, " and ")
 	if out.Dubbo {

@@ -11,6 +11,7 @@ import (
 	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/observe/topology"
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
+	"github.com/rollcall-io/rollcall/internal/protocol/sdk"
 	"github.com/rollcall-io/rollcall/internal/registry"
 )
 
@@ -168,10 +169,13 @@ func keep(text string, limit int) string {
 	}, text))
 }
 
+// hasOtherSDK reports whether advice about Spring Cloud's settings would mislead.
+func (c Client) hasOtherSDK() bool { return !sdk.Of(c.Agent).MayBeSpring() }
+
 // describe starts a mistake of the client.
 func (c Client) describe(kind string, s Subject) apiv1.Mistake {
 	m := apiv1.Mistake{Kind: kind, Address: cmp.Or(c.Reported, c.Host), App: topology.Reported(c.App), Agent: c.Agent,
-		Action: s.Action, Namespace: s.Namespace, Group: s.Group, Name: s.Name, Dubbo: s.isDubbos()}
+		Action: s.Action, Namespace: s.Namespace, Group: s.Group, Name: s.Name, Dubbo: s.isDubbos(), OtherSDK: c.hasOtherSDK()}
 	if m.Address != c.Host {
 		m.Via = c.Host
 	}

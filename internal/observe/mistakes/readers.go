@@ -31,11 +31,9 @@ func absentReads(readers []Reader) (all []Absent) {
 	}
 	for _, reader := range readers {
 		got := stemsOf[reader.Client]
-		c := reader.Client
-		c.Agent = "" // as in a watch, so that the two make one mistake
 		for _, r := range reader.Reads {
 			if !r.Watched && !got.whole[config.Stem(r.Key.DataID)] {
-				all = append(all, Absent{Client: c, Key: r.Key, Spare: got.resembles(r.Key), readAt: r.At.UTC()})
+				all = append(all, Absent{Client: reader.Client, Key: r.Key, Spare: got.resembles(r.Key), readAt: r.At.UTC()})
 			}
 		}
 	}
@@ -58,6 +56,9 @@ func (s *Search) unwatched(readers []Reader) (found []apiv1.Mistake) {
 			m.Summary = "has read " + asked.label() + ", but does not listen to it, so it gets no changes"
 			m.Advice = "remove refreshEnabled=false from spring.config.import, remove spring.cloud.nacos.config.refresh-enabled=false, " +
 				"or let every CommandLineRunner return; a key that is not imported needs refresh: true in shared-configs or extension-configs"
+			if m.OtherSDK {
+				m.Advice = "add a listener for it"
+			}
 			found = append(found, m)
 		}
 	}
@@ -96,7 +97,9 @@ func (s *Search) Unregistered(readers []Reader) (details []string) {
 		asked := Config(reader.Reads[i].Key, false)
 		what := ", but has not registered this service; once it has started, check that it has spring-boot-starter-web with an embedded server, " +
 			"a Spring Cloud Alibaba that matches its Spring Boot, and spring.cloud.nacos.discovery.namespace and .group"
-		if reader.Ended {
+		if reader.hasOtherSDK() {
+			what = ", but has not registered this service; check its log, and the namespace and group that it registers in"
+		} else if reader.Ended {
 			what = ", and disconnected before it listened; check its log, and spring.cloud.nacos.discovery.server-addr"
 		}
 		details = append(details, reader.describe("", asked).Client()+" has read the configuration "+asked.label()+what)

@@ -103,7 +103,7 @@ func (s *Search) describeRefusals(group []Refusal) apiv1.Mistake {
 	m.Advice = refusalAdvice(r, m.Dubbo)
 	// Dubbo's and Spring Cloud's clients in one process look alike, and either may be the one that is refused.
 	hasOthers := slices.ContainsFunc(group, func(r Refusal) bool { return !r.isDubbos() })
-	if ofSpring := refusalAdvice(r, false); hasOthers && ofSpring != m.Advice {
+	if ofSpring := refusalAdvice(r, false); hasOthers && !m.OtherSDK && ofSpring != m.Advice {
 		m.Advice += "; if it uses Spring Cloud too, " + ofSpring
 	}
 	return m
@@ -148,6 +148,8 @@ func refusalAdvice(r Refusal, ofDubbo bool) string {
 	settings := "spring.cloud.nacos.username and spring.cloud.nacos.password"
 	if ofDubbo {
 		settings = "username= and password= in " + r.dubboAddress()
+	} else if r.hasOtherSDK() {
+		settings = "the user name and password in its SDK's options"
 	}
 	switch {
 	case r.Cause == apiv1.CauseNoCredentials:
@@ -160,6 +162,8 @@ func refusalAdvice(r Refusal, ofDubbo bool) string {
 		return "restart the application so that it logs in again, with the new password if that was changed, or give it a valid token or access key"
 	case ofDubbo:
 		return "add the permission with rollcall accounts grant, or correct namespace= or group= in " + r.dubboAddress()
+	case r.hasOtherSDK():
+		return "add the permission with rollcall accounts grant, or correct the namespace or group that it asks for"
 	case r.IsConfig():
 		return "add the permission with rollcall accounts grant, or correct spring.cloud.nacos.config.namespace or " + configSettings["group"]
 	}

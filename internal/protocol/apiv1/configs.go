@@ -171,6 +171,7 @@ type ConfigListener struct {
 	Via     string            `json:"via,omitempty" doc:"The address of the connection, if it differs."`
 	Proxied bool              `json:"proxied,omitempty" doc:"The connection comes from a trusted proxy."`
 	App     string            `json:"app,omitempty" doc:"The application's name, if the client gives one."`
+	Agent   string            `json:"agent,omitempty" doc:"The name and version of a gRPC client's SDK."`
 	Tag     string            `json:"tag,omitempty"`
 	Labels  map[string]string `json:"labels,omitempty"`
 

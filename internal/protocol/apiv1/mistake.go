@@ -63,8 +63,10 @@ type Mistake struct {
 
 	Last    time.Time `json:"last,omitzero" doc:"When it last happened."`
 	Summary string    `json:"summary" doc:"What the client does, without its address."`
-	Advice  string    `json:"advice" doc:"What to change, with the settings as Spring Cloud spells them, or else Dubbo."`
+	Advice  string    `json:"advice" doc:"What to change, with the settings as Spring Cloud or Dubbo spell them if it may use those."`
 	Dubbo   bool      `json:"dubbo,omitempty" doc:"It asks for one of Dubbo's names, so the advice has Dubbo's settings."`
+	// OtherSDK is false if the client has not named its SDK.
+	OtherSDK bool `json:"otherSdk,omitempty" doc:"Its SDK is not Java's, so the advice names no framework's settings."`
 }
 
 // ConfigNearMiss is the configuration that a listener probably means.

@@ -6,9 +6,9 @@ const (
 		"(to make them, run on a node: rollcall accounts create app; rollcall accounts bind app apps; rollcall accounts grant apps 'public:*:*' rw), " +
 		"or let every machine in: set ROLLCALL_AUTH=false on all nodes and restart them. " +
 		"For another namespace, grant its id in place of public. Operators log in as admin. " + adviceFirstLogin
-	adviceAdministration = "Administration from another machine needs a login: rollcall login --user admin. " +
+	adviceAdministration = "Administration from another machine needs a login: set ROLLCALL_USER and ROLLCALL_PASSWORD, or run rollcall login --user admin. " +
 		adviceFirstLogin + " To set another password, run on a node: rollcall accounts password admin"
-	adviceFirstLogin  = "Its first password is in the file admin-password, or else in the output of one node. With TLS, each command needs --ca-file."
+	adviceFirstLogin  = "Its first password is in the output of one node, or after rollcall tls init in the file admin-password. With TLS, each command needs --ca-file."
 	adviceForeignPage = "Without a login, a browser, or a client that sends a browser's headers, may reach this cluster only by an IP address or by a name that the node knows. " +
 		"Log in, or set --external-url (ROLLCALL_EXTERNAL_URL) on the nodes to the URL that it uses."
 )

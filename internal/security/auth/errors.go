@@ -2,6 +2,7 @@ package auth
 
 import (
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/rollcall-io/rollcall/internal/security/signin/outside"
@@ -19,8 +20,10 @@ func (r refusal) EndsWithLogin() bool { return r == ErrTokenInvalid || r == ErrT
 // Refusals, with the texts of Nacos 1.4.7.
 var (
 	// ErrUnknownUser says that no account proved itself: no credentials, no such user or
-	// a wrong password, which are not told apart.
+	// a wrong password. The last two are not told apart.
 	ErrUnknownUser error = refusal("unknown user!")
+	// ErrNoCredentials is the ErrUnknownUser of a caller who has sent none. It has the same text.
+	ErrNoCredentials = fmt.Errorf("%w", ErrUnknownUser)
 	// ErrTokenInvalid says that a token was not made with the cluster's key, or is revoked.
 	ErrTokenInvalid error = refusal("token invalid!")
 	// ErrTokenExpired says that a token is too old.

@@ -96,7 +96,7 @@ func (a *Authority) withoutPassword(c Credentials) (Identity, error) {
 	case c.Signature.AccessKey != "":
 		return a.bySignature(c.Signature)
 	}
-	return Identity{}, ErrUnknownUser
+	return Identity{}, ErrNoCredentials
 }
 
 // Claimed returns whose credentials c claims to be, for the audit log. It is "" unless the cluster

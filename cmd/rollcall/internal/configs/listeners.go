@@ -70,7 +70,7 @@ func newListeners() *cobra.Command {
 				t.Line("No client listens to %s.", k)
 				return
 			}
-			t.Row("ADDRESS", "NODE", "CACHED", "SERVED", "CURRENT", "APP", "GRAY")
+			t.Row("ADDRESS", "NODE", "CACHED", "SERVED", "CURRENT", "APP", "SDK", "GRAY")
 			for _, l := range r.Listeners {
 				served, why := "nothing", ""
 				if l.Gets != 0 {
@@ -79,7 +79,7 @@ func newListeners() *cobra.Command {
 				if l.Gray != nil {
 					why = l.Gray.Name + ": " + audience(*l.Gray)
 				}
-				t.Row(address(l), l.Node, holds(l), served, currency(l.Current, r.Missing), apps.of(l.App, l.Address, k.DataID), why)
+				t.Row(address(l), l.Node, holds(l), served, currency(l.Current, r.Missing), apps.of(l.App, l.Address, k.DataID), l.Agent, why)
 				t.Name(l.Address)
 			}
 			if r.Missing {

@@ -48,7 +48,7 @@ func findingListeners(s shell) {
 	c.Call("ConfigBatchListenRequest", `{"listen":true,"configListenContexts":[{"group":"SHOP","dataId":"b","md5":"old","tenant":"`+s.namespace+`"}]}`)
 
 	s.Until("configs listeners a", clitest.Prints("cart"))
-	s.prints("configs listeners SHOP/b", 0, "APP", "billing")
+	s.prints("configs listeners SHOP/b", 0, "APP", "billing", "Nacos-Java-Client")
 	got := strings.Join(strings.Fields(s.Must("configs listeners --address ::ffff:127.0.0.1 -n "+s.namespace)), " ")
 	if want := "NAMESPACE NAME APP NODE CURRENT " + s.namespace + " a cart n2 yes " + s.namespace + " SHOP/b billing n3 no"; got != want {
 		s.T.Errorf("got %q, want %q", got, want)

@@ -43,6 +43,7 @@ type client struct {
 func (h *Handler) Join(c *conn.Conn, info conn.Info, labels map[string]message.Text) (leave func()) {
 	one := &client{conn: c, app: info.App, gray: grayClient(c.Addr().Addr().Unmap().WithZone("").String(), labels)}
 	one.gray.Claimed = info.ClientIP
+	one.gray.Agent = info.Version
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.clients[c] != nil {

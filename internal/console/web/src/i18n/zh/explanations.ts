@@ -219,7 +219,8 @@ function detailOf({ check, ok, detail }: Schemas['Fact'], answer: Answer, questi
       const rest = ended
         ? '但在监听之前就断开了连接；请检查它的日志和 spring.cloud.nacos.discovery.server-addr'
         : '但没有注册该服务；如果它已启动完毕，请检查 spring-boot-starter-web 及内嵌服务器、Spring Cloud Alibaba 与 Spring Boot 的版本是否匹配，以及 spring.cloud.nacos.discovery.namespace 和 .group';
-      return client && `${client} 读取过配置 ${name}，${rest}`;
+      const ofOtherSdk = '但没有注册该服务；请检查它的日志，以及它注册时使用的命名空间和分组';
+      return client && `${client} 读取过配置 ${name}，${detail.endsWith('registers in') ? ofOtherSdk : rest}`;
     }
     case 'frameworks': {
       const [, count, address] = /^(\d+) of Dubbo, such as (\S+),/.exec(detail) ?? [];

@@ -25,19 +25,28 @@ const settings = new Map([
   ['extension', 'spring.config.import 中的扩展名或 spring.cloud.nacos.config.file-extension'],
 ]);
 
+const parts = new Map([
+  ['namespace', '它请求的命名空间'],
+  ['group', '它请求的分组'],
+  ['name', '它请求的名称'],
+  ['extension', '它请求的扩展名'],
+]);
+
 const label = (group = '', name = '') => (group === 'DEFAULT_GROUP' ? name : `${group}@@${name}`);
 
-function refusal({ cause, action, user, namespace, group, name, dubbo }: Mistake) {
+function refusal({ cause, action, user, namespace, group, name, dubbo, otherSdk }: Mistake) {
   const isConfig = action.endsWith('_config');
   const right = action === 'register' || action === 'write_config' ? 'w' : 'r';
   const address = isConfig ? dubboConfigs : dubboRegistry;
-  const credentials = dubbo
-    ? `${address} 中的 username= 和 password=`
+  const ownCredentials = otherSdk
+    ? 'SDK 选项中的用户名和密码'
     : 'spring.cloud.nacos.username 和 spring.cloud.nacos.password';
+  const credentials = dubbo ? `${address} 中的 username= 和 password=` : ownCredentials;
   const springPlace = isConfig
     ? `spring.cloud.nacos.config.namespace 或${settings.get('group')}`
     : 'spring.cloud.nacos.discovery.namespace 或 spring.cloud.nacos.discovery.group';
-  const place = dubbo ? `${address} 中的 namespace= 或 group=` : springPlace;
+  const ownPlace = otherSdk ? '它请求的命名空间或分组' : springPlace;
+  const place = dubbo ? `${address} 中的 namespace= 或 group=` : ownPlace;
   const restart = '请重启应用使其重新登录（如果密码已更改，请使用新密码），或为它提供有效的令牌或访问密钥';
   return new Map([
     ['no_credentials', ['它没有发送凭据', `请设置 ${credentials}`]],
@@ -58,12 +67,13 @@ function refusal({ cause, action, user, namespace, group, name, dubbo }: Mistake
 
 /** What the client does, and what to change. */
 export function mistakeInChinese(mistake: Mistake): Pick<Mistake, 'summary' | 'advice'> {
-  const { kind, action, namespace, group, name, more, last, nearMiss, meantNamespace, dubbo } = mistake;
+  const { kind, action, namespace, group, name, more, last, nearMiss, meantNamespace, dubbo, otherSdk } = mistake;
   if (kind === 'unwatched')
     return {
       summary: `读取过配置 ${label(group, name)}，但没有监听它，因此收不到变更`,
-      advice:
-        '请从 spring.config.import 中去掉 refreshEnabled=false，去掉 spring.cloud.nacos.config.refresh-enabled=false，或让每个 CommandLineRunner 都能返回；未导入的配置需要在 shared-configs 或 extension-configs 中设置 refresh: true',
+      advice: otherSdk
+        ? '请为它添加监听器'
+        : '请从 spring.config.import 中去掉 refreshEnabled=false，去掉 spring.cloud.nacos.config.refresh-enabled=false，或让每个 CommandLineRunner 都能返回；未导入的配置需要在 shared-configs 或 extension-configs 中设置 refresh: true',
     };
   const absent = `${last ? '读取' : '监听'}的配置 ${label(group, name)} 在命名空间 ${namespace} 中不存在`;
   if (meantNamespace)
@@ -71,10 +81,10 @@ export function mistakeInChinese(mistake: Mistake): Pick<Mistake, 'summary' | 'a
       summary: `${absent}。“${namespace}”是命名空间 ${meantNamespace} 的名称，而命令和客户端需要的是 ID`,
       advice: dubbo
         ? `请在 ${dubboConfigs}中设置 namespace=${meantNamespace}`
-        : `请将 spring.cloud.nacos.config.namespace 和 spring.cloud.nacos.discovery.namespace 设为 ${meantNamespace}`,
+        : `请将 ${otherSdk ? 'SDK 选项中的命名空间' : 'spring.cloud.nacos.config.namespace 和 spring.cloud.nacos.discovery.namespace '}设为 ${meantNamespace}`,
     };
   if (nearMiss) {
-    const wrong = nearMiss.differs.split(', ').map((part) => settings.get(part) ?? part);
+    const wrong = nearMiss.differs.split(', ').map((part) => (otherSdk ? parts : settings).get(part) ?? part);
     return {
       summary: `${absent}，但命名空间 ${nearMiss.namespace} 中有 ${label(nearMiss.group, nearMiss.dataId)}`,
       advice: dubbo

@@ -257,6 +257,7 @@ export const switches = table({
 
 /** These have no fields beside them, so they are known by their wording. */
 const patterns: [RegExp, string][] = [
+  [/^you are not logged in$/, '你尚未登录。'],
   [/^missing or wrong user name or password$/, '用户名或密码错误。'],
   [
     /^Without a login, a browser\b.*--external-url.*/,

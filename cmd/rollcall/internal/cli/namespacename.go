@@ -1,7 +1,9 @@
 package cli
 
 import (
+	"cmp"
 	"context"
+	"os"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -18,15 +20,15 @@ func AddNamespaceStops(cmd *cobra.Command) {
 }
 
 // CheckNamespace is NoteNamespaceNames for a command that writes to the namespace id, which its flag -n may have given.
-// It stops at an empty -n, which is most likely a variable that is not set, and at another namespace's display name.
+// It stops at an empty -n or variable, which is most likely a script's slip, and at another namespace's display name.
 func (s *Session) CheckNamespace(ctx context.Context, id string) error {
 	everywhere, _ := s.Cmd.Flags().GetBool("all-namespaces")
-	if flag := s.Cmd.Flag("namespace"); flag.Changed && flag.Value.String() == "" && !everywhere {
+	if source := s.emptyNamespaceSource(id); source != "" && !everywhere {
 		target := "every namespace"
 		if id != "" {
 			target = "namespace " + id
 		}
-		empty := apiv1.Stop{Name: apiv1.StopEmptyNamespace, Message: "-n is empty, so this would change " + target + ". Name the namespace."}
+		empty := apiv1.Stop{Name: apiv1.StopEmptyNamespace, Message: source + " is empty, so this would change " + target + ". Name the namespace."}
 		if err := s.Pass(ExitUsage, []apiv1.Stop{empty}); err != nil {
 			return err
 		}
@@ -36,6 +38,20 @@ func (s *Session) CheckNamespace(ctx context.Context, id string) error {
 		return err
 	}
 	return s.CheckNamespacesAmong(all, []string{id})
+}
+
+// emptyNamespaceSource names the flag or variable that is set but empty, and has left the command with the namespace id.
+// A command that covers all namespaces by default, and so has the id "", does not read the variable.
+func (s *Session) emptyNamespaceSource(id string) string {
+	flag := s.Cmd.Flag("namespace")
+	variable, isSet := os.LookupEnv(EnvNamespace)
+	switch {
+	case flag.Changed && flag.Value.String() == "":
+		return "-n"
+	case !flag.Changed && isSet && variable == "" && id == cmp.Or(s.Saved.Namespace, registry.DefaultNamespace):
+		return EnvNamespace
+	}
+	return ""
 }
 
 // CheckNamespacesAmong stops at a display name among the ids that a command is about to store, and notes those that may be mistyped.

@@ -28,12 +28,18 @@ func (a *allowFlag) Set(list string) error {
 	return nil
 }
 
-// StopHiddenLink is the stop for a symbolic link that leads out of a folder of configurations.
-const StopHiddenLink = "hidden-link"
+// The stops that the command line finds by itself.
+const (
+	StopHiddenLink     = "hidden-link"     // a symbolic link leads out of a folder of configurations
+	StopSimilarName    = "similar-name"    // a new file differs from a configuration only in case
+	StopOtherNamespace = "other-namespace" // a manifest of one namespace would prune others
+	StopIgnoredWeight  = "ignored-weight"  // consumers would go on calling an instance of weight 0
+)
 
 var knownStops = []string{
 	apiv1.StopOutage, apiv1.StopStaleFailover, apiv1.StopBelowMinimum, apiv1.StopUnknownResult, apiv1.StopFailover,
-	apiv1.StopEmptyNamespace, apiv1.StopNamespaceName, apiv1.StopDependents, StopHiddenLink,
+	apiv1.StopEmptyNamespace, apiv1.StopNamespaceName, apiv1.StopDependents,
+	StopHiddenLink, StopSimilarName, StopOtherNamespace, StopIgnoredWeight,
 	apiv1.WarnLaterChange, apiv1.WarnSimilarNamespace, apiv1.WarnLostCanary, apiv1.WarnUntried, apiv1.WarnNoListener,
 	apiv1.WarnLeftoverBeta, apiv1.WarnAbsentAddress, apiv1.WarnRefusedClient, apiv1.WarnAbsentMember,
 }

@@ -251,6 +251,8 @@ func TestDubboProvider_IsPromisedNoShare(t *testing.T) {
 			s.Must("register " + service + " 127.1.0.1:20880 -m " + mark + withoutBeats)
 			s.Must("register " + service + " 127.1.0.2:20880 -m " + mark + withoutBeats)
 			set := "set " + service + " 127.1.0.1 --weight 0"
+			s.says(set+" --wait --yes", cli.ExitFailure, advice)
+			set += " --allow ignored-weight"
 			s.says(set+" --dry-run", 0, advice)
 			shown := s.Must(set+" --dry-run") + s.Must("instances "+service)
 			if strings.Contains(shown, "%") {

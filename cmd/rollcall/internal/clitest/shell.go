@@ -50,7 +50,7 @@ func New(t *testing.T, commands func() []*cobra.Command) *Shell {
 	for _, name := range cli.Environment() {
 		t.Setenv(name, "")
 	}
-	_ = os.Unsetenv(cli.EnvNamespace) // an empty one stops deletions; Setenv has arranged to restore it
+	_ = os.Unsetenv(cli.EnvNamespace) // an empty one stops changes; Setenv has arranged to restore it
 	t.Setenv(contexts.EnvFile, filepath.Join(s.Dir, "config", "contexts.json"))
 	t.Setenv(cli.EnvName("timeout"), wait.Patience.String())
 	s.Replace(s.Dir, "$DIR")

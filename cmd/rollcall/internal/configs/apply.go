@@ -40,7 +40,7 @@ Nothing is published over a change that someone makes after the plan.`,
 	addDraft(cmd)
 	addChecks(cmd)
 	addForceFile(cmd)
-	addStops(cmd, apiv1.WarnLostCanary, apiv1.WarnSimilarNamespace, cli.StopHiddenLink)
+	addStops(cmd, apiv1.WarnLostCanary, apiv1.WarnSimilarNamespace, cli.StopHiddenLink, cli.StopSimilarName)
 	cli.AddYes(cmd)
 	addWait(cmd)
 	return scoped(cmd, func(ctx context.Context, s session, args []string) error {
@@ -86,16 +86,13 @@ func (s session) folderEntries(ctx context.Context, f *folder, prune bool) (entr
 		return entries, err
 	}
 	for _, k := range s.withoutFile(f, stored) {
-		if err := s.checkVariable(); err != nil {
-			return nil, err
-		}
 		entries = append(entries, entry{change: change(apiv1.ConfigDelete, k)})
 	}
 	slices.SortFunc(entries, func(a, b entry) int { return compareKeys(keyOf(a.change), keyOf(b.change)) })
 	return entries, nil
 }
 
-// checkCase warns of a new file whose name differs only in case from a configuration that has no file. Its
+// checkCase stops at a new file whose name differs only in case from a configuration that has no file. Its
 // applications would keep the old content, or with --prune lose it.
 func (s session) checkCase(f *folder, stored sides) error {
 	folded := func(k apiv1.ConfigKey) string { return strings.ToLower(k.Group + "/" + k.DataID) }
@@ -105,19 +102,23 @@ func (s session) checkCase(f *folder, stored sides) error {
 			orphans[folded(k)] = k
 		}
 	}
-	var problems []error
+	var stops []apiv1.Stop
 	for _, k := range slices.SortedFunc(maps.Keys(f.files), compareKeys) {
 		if other, similar := orphans[folded(k)]; similar && stored[k].md5 == "" {
-			problems = append(problems, cli.Usagef("%s is new, and differs from %s only in case: clients of that name do not get it", f.files[k].path, name(other)))
+			message := fmt.Sprintf("%s is new, and differs from %s only in case: clients of that name do not get it", f.files[k].path, name(other))
+			stops = append(stops, apiv1.Stop{Name: cli.StopSimilarName, Message: message})
 		}
 	}
-	if s.given("strict") && len(problems) > 0 {
-		return errors.Join(append(problems, errors.New("nothing was published; without --strict this is a warning"))...)
+	switch {
+	case s.Cmd.Annotations[checksNamespace] == "": // it changes nothing
+		for _, stop := range stops {
+			s.Note("Warning: %s", stop.Message)
+		}
+		return nil
+	case s.given("strict"):
+		return s.Refuse(cli.ExitUsage, stops)
 	}
-	for _, problem := range problems {
-		s.Note("Warning: %v", problem)
-	}
-	return nil
+	return s.Pass(cli.ExitDiffers, stops)
 }
 
 // withoutFile lists what --prune deletes. That is only in the folder's groups: frameworks such as Dubbo keep

@@ -26,7 +26,7 @@ func newImport() *cobra.Command {
 		Long: `Store all configurations in FILE, or those named; FILE - is standard input. It is a zip from Nacos or export,
 a SQL dump of Nacos' MySQL or PostgreSQL database, which is not executed, or a rollcall backup. The namespaces
 of a dump or backup keep their ids; with -n, or a default namespace, only that one is taken.
-The exit code is 7 if anything was skipped. To copy from a running Nacos, use rollcall import --configs.`,
+The exit code is 7 if anything was skipped. To copy from a running Nacos, use rollcall import.`,
 		Example: `  rollcall configs import nacos_config_export.zip -n prod
   rollcall configs import nacos.sql --dry-run
   rollcall configs import monday.rcbak shop.yaml -n prod --overwrite --diff`,

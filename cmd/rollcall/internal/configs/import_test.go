@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"io"
+	"os"
 	"reflect"
 	"strings"
 
@@ -84,6 +85,8 @@ func importingDumps(s shell) {
 	s.prints("configs import "+dump+" --from-namespace 开发", cli.ExitNotFound, "use its id, dev")
 	s.prints("configs import "+dump+" -A --dry-run", 0, `dev (1, named "开发"), public (1)`, "Planned: 5 created")
 	s.T.Setenv(cli.EnvNamespace, "")
+	s.Fails("configs import "+dump+" --yes", cli.ExitUsage, "ROLLCALL_NAMESPACE is empty")
+	os.Unsetenv(cli.EnvNamespace)
 	s.prints("configs import "+dump+" --yes", 0, "5 created")
 	s.prints("configs import "+dump+" -n dev", 0, "1 unchanged", `dev ("开发")`)
 	s.prints("configs get G/cipher-aes-db -n dev -o json", 0, `"content": "c2VhbGVk"`, `"encryptedDataKey": "a2V5"`)

@@ -2,12 +2,10 @@ package configs
 
 import (
 	"context"
-	"os"
 
 	"github.com/spf13/cobra"
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
-	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
 // checksNamespace is the annotation that addStops leaves.
@@ -29,26 +27,4 @@ func (s session) checkNamespace(ctx context.Context) error {
 		return s.NoteNamespaceNames(ctx, s.namespace)
 	}
 	return s.CheckNamespace(ctx, s.namespace)
-}
-
-// hasEmptyVariable reports whether the variable that would choose the namespace is set, but empty.
-func (s session) hasEmptyVariable() bool {
-	value, set := os.LookupEnv(cli.EnvNamespace)
-	return set && value == "" && !s.Cmd.Flags().Changed("namespace") && !s.Allows(apiv1.StopEmptyNamespace)
-}
-
-// checkVariable stops deletions that the user has not named one by one.
-func (s session) checkVariable() error {
-	if !s.hasEmptyVariable() {
-		return nil
-	}
-	return cli.Usagef("%s is empty, so this would delete in namespace %s. Nothing was changed: name the namespace, or pass --allow %s",
-		cli.EnvNamespace, s.namespace, apiv1.StopEmptyNamespace)
-}
-
-// noteVariable is for one key that the user has named. It only warns, because scripts clear the variable to get the default.
-func (s session) noteVariable() {
-	if s.hasEmptyVariable() {
-		s.Note("Warning: %s is empty, so the namespace is %s.", cli.EnvNamespace, s.namespace)
-	}
 }

@@ -104,12 +104,16 @@ func namingNamespaces(s shell) {
 	s.prints("configs apply $DIR/spaces --prune --yes --namespace=", cli.ExitUsage, "would change namespace "+s.namespace, "--allow empty-namespace")
 	s.Fails("configs delete b --yes --namespace=", cli.ExitUsage, "-n is empty")
 	s.serves(group, "b", "b")
+	s.Stdin = "x"
+	s.Must("configs set stale -f - -n public")
 	s.T.Setenv(cli.EnvNamespace, "")
-	s.set("stale", "x")
-	s.prints("configs apply $DIR/spaces --prune --dry-run", cli.ExitUsage, "ROLLCALL_NAMESPACE is empty, so this would delete in namespace public")
+	s.prints("configs apply $DIR/spaces --prune --dry-run", cli.ExitUsage, "ROLLCALL_NAMESPACE is empty, so this would change namespace public")
 	s.prints("configs apply $DIR/spaces --prune --dry-run --allow empty-namespace", 0, "stale")
 	s.Must("configs apply $DIR/spaces --prune --dry-run -n " + s.namespace)
-	s.prints("configs delete stale --yes", 0, "Warning: ROLLCALL_NAMESPACE is empty, so the namespace is public")
+	for _, change := range []string{"configs delete stale --purge --yes", "configs set stale -f -", "configs trim stale --yes"} {
+		s.Fails(change, cli.ExitUsage, "ROLLCALL_NAMESPACE is empty")
+	}
+	s.Must("configs delete stale --yes -n public")
 	s.T.Setenv(cli.EnvNamespace, s.namespace)
 	s.prints("configs apply $DIR/spaces --yes --namespace=", cli.ExitUsage, "namespace "+s.namespace)
 	s.Must("configs apply $DIR/spaces --prune --yes --namespace= --allow empty-namespace")
@@ -117,7 +121,8 @@ func namingNamespaces(s shell) {
 
 	s.write("renamed/A", "a")
 	s.Fails("configs apply $DIR/renamed --prune --yes --strict", cli.ExitUsage, "differs from a only in case")
-	s.prints("configs apply $DIR/renamed --dry-run", 0, "Warning:", "differs from a only in case")
+	s.Fails("configs apply $DIR/renamed --prune --yes", cli.ExitDiffers, "--allow similar-name")
+	s.Must("configs apply $DIR/renamed --dry-run --allow similar-name")
 
 	typo := shell{s.Shell, s.nodes, strings.ToUpper(s.namespace)}
 	s.Must("configs export $DIR/spaces.zip")

@@ -170,12 +170,16 @@ func (f *fleet) writingLines() []string {
 
 func TestStops_AnEmptyNamespace(t *testing.T) {
 	withFleet(t, 1, func(f *fleet) {
-		for _, line := range f.writingLines() {
+		lines := f.writingLines()
+		for _, line := range lines {
 			f.unchanged(line+" --namespace=", cli.ExitUsage, "--allow empty-namespace")
 		}
 		f.prints(plainSet+" --namespace= --allow empty-namespace", 0, "Published")
 		f.T.Setenv(cli.EnvNamespace, "")
-		f.prints("configs rollback orders.yaml", 0, "Restored")
+		for _, line := range lines {
+			f.unchanged(line, cli.ExitUsage, "ROLLCALL_NAMESPACE is empty")
+		}
+		f.prints("configs rollback orders.yaml -n public", 0, "Restored")
 	})
 }
 

@@ -92,7 +92,6 @@ func (s session) trimSelection(ctx context.Context, args []string) (selection ur
 		return nil, "", cli.Usagef("NAME is empty: name a configuration, or leave it out")
 	case len(args) > 0:
 		k, err := s.key(args[0])
-		s.noteVariable()
 		return query(k), k.String(), err
 	case s.Cmd.Flags().Changed("group"):
 		return nil, "", cli.Usagef("-g needs a NAME")

@@ -40,7 +40,6 @@ func newDelete() *cobra.Command {
 	cli.AddYes(cmd)
 	addWait(cmd)
 	return named(cmd, func(ctx context.Context, s session, k apiv1.ConfigKey, args []string) error {
-		s.noteVariable()
 		history, err := s.history(ctx, k)
 		if err != nil {
 			return err

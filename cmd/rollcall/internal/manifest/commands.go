@@ -169,6 +169,11 @@ func planned(cmd *cobra.Command, writes bool, run func(ctx context.Context, s *c
 			doubted = true
 		}
 		comparing.End()
+		if writes && *prune {
+			if err := passOtherNamespaces(s, &want, changes); err != nil {
+				return err
+			}
+		}
 		return run(ctx, s, changes, doubted)
 	})
 }
@@ -240,7 +245,7 @@ of another service, or if a fallback would lose a live mirror to a namespace tha
 	cli.AddYes(cmd)
 	plans.AddGuard(cmd)
 	cli.AddNamespaceStops(cmd)
-	cli.AddAllow(cmd, apiv1.StopDependents)
+	cli.AddAllow(cmd, apiv1.StopDependents, cli.StopOtherNamespace)
 	dryRun := cmd.Flags().Bool("dry-run", false, "show the changes without making them")
 	return planned(cmd, true, func(ctx context.Context, s *cli.Session, changes []change, doubted bool) error {
 		total := output.Count(len(changes), "change")

@@ -38,3 +38,27 @@ func TestApply_PruneLeavesTheDirectEndpointsOfMCPServers(t *testing.T) {
 		t.Error(left)
 	}
 }
+
+func TestApply_TheFileOfOneNamespacePrunesNoOtherUnasked(t *testing.T) {
+	s, _, _ := signInShell(t)
+	const prod, dev = "{namespace: prod, service: db, ip: 127.0.0.2, port: 80}", "{namespace: dev, service: db, ip: 127.0.0.3, port: 80}"
+	s.Stdin = "apiVersion: rollcall/v1\ninstances: [" + prod + ", " + dev + "]"
+	s.Must("apply -f -")
+	for _, flag := range []string{"--yes", "--dry-run"} {
+		s.Stdin = "apiVersion: rollcall/v1\ninstances: [" + dev + "]"
+		r := s.Exec("apply -f - --prune " + flag)
+		if r.Code != cli.ExitFailure || !strings.Contains(r.Stderr, "-n dev") || !strings.Contains(r.Stderr, "--allow other-namespace") {
+			t.Errorf("%s: %+v", flag, r)
+		}
+	}
+	s.Stdin = "apiVersion: rollcall/v1\ninstances: [" + dev + "]"
+	s.Must("apply -f - --prune --yes -n dev")
+	if left := s.Must("export"); !strings.Contains(left, "127.0.0.2") {
+		t.Fatalf("prod has lost its instance:\n%s", left)
+	}
+	s.Stdin = "apiVersion: rollcall/v1\ninstances: [" + dev + "]"
+	s.Must("apply -f - --prune --yes --allow other-namespace")
+	if left := s.Must("export"); strings.Contains(left, "127.0.0.2") {
+		t.Errorf("prod has kept its instance:\n%s", left)
+	}
+}

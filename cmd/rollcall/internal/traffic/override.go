@@ -44,6 +44,7 @@ drops a weight's fraction, so use whole numbers for its consumers.`,
   rollcall set orders 10.0.0.1:8080 --clear`,
 	}
 	e, f := newEdit(cmd), cmd.Flags()
+	cli.AddAllow(cmd, cli.StopIgnoredWeight)
 	weight := f.Float64("weight", 0, weightHelp)
 	enabled := f.Bool("enabled", false, "show the instance to consumers; --enabled=false hides it")
 	f.StringArrayVarP(&e.metadata, "metadata", "m", nil, "`KEY=VALUE` overrides a key, KEY- ends that; repeatable")
@@ -103,6 +104,9 @@ func (e *edit) apply(ctx context.Context, s *cli.Session, key apiv1.InstanceKey)
 	if err != nil {
 		return err
 	}
+	if err := e.passIgnoredWeight(s, in); err != nil {
+		return err
+	}
 	intended := e.changeOf(in, spec.OverrideValues, keepsDrain)
 	if e.dryRun {
 		return intended.print(ctx, s)
@@ -139,6 +143,15 @@ func (e *edit) apply(ctx context.Context, s *cli.Session, key apiv1.InstanceKey)
 		s.Note("Warning: the weight does not change the calls of %s. %s: use rollcall drain.", inspect.InstanceName(in.InstanceKey), dubbo.IgnoresWeights)
 	}
 	return await(ctx, s, plan, e, in.InstanceKey)
+}
+
+// passIgnoredWeight stops a weight of 0 that would take no calls away, since its provider is usually stopped next.
+func (e *edit) passIgnoredWeight(s *cli.Session, in apiv1.Instance) error {
+	if !e.zeroesWeight() || !in.IgnoresWeight || e.removes() {
+		return nil
+	}
+	message := fmt.Sprintf("%s would keep its calls. %s: use rollcall drain.", inspect.InstanceName(in.InstanceKey), dubbo.IgnoresWeights)
+	return s.Pass(cli.ExitFailure, []apiv1.Stop{{Name: cli.StopIgnoredWeight, Message: message}})
 }
 
 func (e *edit) zeroesWeight() bool { return e.weight != nil && *e.weight == 0 }

@@ -71,7 +71,7 @@ kind: StatefulSet
 metadata:
   name: rollcall
   annotations:
-    rollcall.io/default-tag: "1.4.0"
+    rollcall.io/default-tag: "1.5.0"
 spec:
   serviceName: rollcall-peers
   replicas: 3
@@ -85,7 +85,7 @@ spec:
     metadata:
       labels: {"app.kubernetes.io/instance":"rollcall","app.kubernetes.io/name":"rollcall"}
       annotations:
-        rollcall.io/template: "cb81caad1d659edd"
+        rollcall.io/template: "c51ec3f5e2c3e1da"
     spec:
       terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
@@ -108,7 +108,7 @@ spec:
             topologyKey: kubernetes.io/hostname
       containers:
         - name: rollcall
-          image: rollcall:1.4.0
+          image: rollcall:1.5.0
           imagePullPolicy: IfNotPresent
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}

@@ -96,9 +96,9 @@ It contains the accounts and the configurations: keep it secret, or encrypt it w
 func confirmReplacing(ctx context.Context, s *cli.Session, file string) error {
 	var status apiv1.Status
 	_ = s.API.Get(ctx, api.Path("status"), nil, &status) // the download reports a node that does not respond
-	if status.Protection != "" || status.AwaitsImport {
-		return cli.Exitf(cli.ExitFailure, "%s is not replaced, because this cluster waits for a restore or an import (see rollcall configs hold). "+
-			"To save its present state, name a new file", file)
+	if status.Protection.CoversReads() || status.AwaitsImport {
+		return cli.Exitf(cli.ExitFailure, "%s is not replaced, because this cluster waits for a restore or an import. "+
+			"Name a new file. If no data is missing, run %s", file, s.CommandLine("configs", "hold", "--release"))
 	}
 	return s.Confirm(file + " exists. Replace it?")
 }

@@ -84,7 +84,7 @@ func TestFailover_TheAnswerIsWhatConsumersGet(t *testing.T) {
 			for round := range rounds {
 				d.shuffleFleet(t, s.east)
 				s.Stdin = d.manifest()
-				s.Must("apply -f - --prune --yes" + anyway)
+				s.Must("apply -f - --prune --yes --allow other-namespace" + anyway)
 				d.shuffleMirror(s)
 				w.look() // as the consumers of every service
 				seen[w.checkFailover(fmt.Sprintf("seed %d, round %d", seed, round), d.pick("n1", "n1", "n1", "n2"), d.pick(randomServices...))]++

@@ -266,11 +266,11 @@ func TestApply_TheVerdictIsWhatConsumersGet(t *testing.T) {
 				file := d.manifest()
 				about := fmt.Sprintf("seed %d, round %d:\n%s", seed, round, file)
 				s.Stdin = file
-				r := w.watch(s, "apply -f - --prune"+guarded+addr)
+				r := w.watch(s, "apply -f - --prune --allow other-namespace"+guarded+addr)
 				refused := r.Code == cli.ExitFailure && len(w.lists) == 1
 				if refused {
 					s.Stdin = file
-					r = w.watch(s, "apply -f - --prune --yes"+anyway+addr)
+					r = w.watch(s, "apply -f - --prune --allow other-namespace --yes"+anyway+addr)
 				}
 				if r.Code != cli.ExitOK {
 					t.Fatalf("%s%+v", about, r)

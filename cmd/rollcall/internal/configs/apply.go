@@ -110,7 +110,7 @@ func (s session) checkCase(f *folder, stored sides) error {
 		}
 	}
 	switch {
-	case s.Cmd.Annotations[checksNamespace] == "": // it changes nothing
+	case s.Cmd.Annotations[checksNamespace] == "": // a seed, which has no --allow
 		for _, stop := range stops {
 			s.Note("Warning: %s", stop.Message)
 		}

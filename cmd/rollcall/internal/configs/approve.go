@@ -21,8 +21,7 @@ func newApprove() *cobra.Command {
 		Example: "  rollcall configs approve 412 --wait\n  rollcall configs approve 412 -n prod --yes --wait",
 	})
 	cmd.Flags().Bool("strict", false, "publish nothing and exit with 7 if the plan has any warning")
-	cli.AddAllow(cmd, apiv1.WarnLostCanary, apiv1.WarnUntried, apiv1.WarnLaterChange, apiv1.WarnSimilarNamespace, apiv1.WarnSyntax, apiv1.WarnType)
-	cli.AddNamespaceStops(cmd)
+	addStops(cmd, apiv1.WarnLostCanary, apiv1.WarnUntried, apiv1.WarnLaterChange, apiv1.WarnSimilarNamespace, apiv1.WarnSyntax, apiv1.WarnType)
 	addShowSecrets(cmd)
 	cli.AddYes(cmd)
 	addWait(cmd)

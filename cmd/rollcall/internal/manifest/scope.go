@@ -9,8 +9,8 @@ import (
 	"github.com/rollcall-io/rollcall/internal/protocol/apiv1"
 )
 
-// onlyNamespace is the namespace of all entries, or "" if they have several or none, or if the file has accounts.
-// Such a file is probably meant for -n.
+// onlyNamespace is the namespace of all entries, since such a file is probably meant for -n.
+// It is "" if the file has no namespace or several, or a section for accounts.
 func (m *manifest) onlyNamespace() string {
 	named := map[string]bool{}
 	for _, f := range m.Fallbacks {
@@ -44,8 +44,8 @@ func passOtherNamespaces(s *cli.Session, want *manifest, changes []change) error
 	var stops []apiv1.Stop
 	for _, id := range slices.Sorted(maps.Keys(first)) {
 		c := first[id]
-		message := fmt.Sprintf("the file has only namespace %s, but --prune also covers %s: it would %s the %s %s", own, id, c.Action, c.Kind, c.Name)
+		message := fmt.Sprintf("the file has nothing of namespace %s, but --prune covers it too: it would %s the %s %s", id, c.Action, c.Kind, c.Name)
 		stops = append(stops, apiv1.Stop{Name: cli.StopOtherNamespace, Message: message})
 	}
-	return s.Pass(cli.ExitFailure, stops, "To prune only that namespace, pass -n "+own)
+	return s.Pass(cli.ExitFailure, stops, "To prune only the file's namespace, pass -n "+own)
 }

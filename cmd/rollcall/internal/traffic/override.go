@@ -147,7 +147,8 @@ func (e *edit) apply(ctx context.Context, s *cli.Session, key apiv1.InstanceKey)
 
 // passIgnoredWeight stops a weight of 0 that would take no calls away, since its provider is usually stopped next.
 func (e *edit) passIgnoredWeight(s *cli.Session, in apiv1.Instance) error {
-	if !e.zeroesWeight() || !in.IgnoresWeight || e.removes() {
+	staysDisabled := !in.Enabled && e.enabled == nil
+	if !e.zeroesWeight() || !in.IgnoresWeight || e.removes() || staysDisabled {
 		return nil
 	}
 	message := fmt.Sprintf("%s would keep its calls. %s: use rollcall drain.", inspect.InstanceName(in.InstanceKey), dubbo.IgnoresWeights)

@@ -13,8 +13,14 @@
     <dependency>
       <groupId>com.alibaba.nacos</groupId>
       <artifactId>nacos-client</artifactId>
-      <version>3.2.1</version>
+      <version>3.3.1</version>
       <scope>test</scope>
+      <exclusions>
+        <exclusion> <!-- only for Logback 1.2 -->
+          <groupId>com.alibaba.nacos</groupId>
+          <artifactId>nacos-logback-adapter-12</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -42,7 +48,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
       </plugin>
     </plugins>
   </build>

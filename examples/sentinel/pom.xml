@@ -13,12 +13,12 @@
     <dependency>
       <groupId>com.alibaba.csp</groupId>
       <artifactId>sentinel-datasource-nacos</artifactId>
-      <version>1.8.9</version>
+      <version>1.8.10</version>
     </dependency>
     <dependency>
       <groupId>com.alibaba</groupId>
       <artifactId>fastjson</artifactId>
-      <version>2.0.66</version>
+      <version>2.0.67</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

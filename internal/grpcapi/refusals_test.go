@@ -245,6 +245,31 @@ func TestRefusals_GoRepeatsWhatWasDeniedAfterTheAccountsChange(t *testing.T) {
 	})
 }
 
+// Go 2.3.6 sends a denied call once and starts no round, but each lookup repeats a refused subscription.
+func TestRefusals_GoIsAskedToRepeatAlthoughADenialStartedNoRound(t *testing.T) {
+	for name, lookups := range map[string]int{"one lookup": 1, "lookups for a minute": 120} {
+		t.Run(name, func(t *testing.T) {
+			memnet.Test(t, func(t *testing.T) {
+				access := new(permits)
+				c := startVirtual(t, func(o *grpcapi.Options) { o.State, o.Access = withAccounts{o.State, access}, access }).dial()
+				goRound(c, "open")
+				for range lookups {
+					if _, listed := subscribeOnce(c, "closed"); listed {
+						t.Fatal("got a forbidden list")
+					}
+					time.Sleep(500 * time.Millisecond)
+				}
+				resets(c)
+				access.accounts.Store(new(account.Accounts))
+				time.Sleep(12 * time.Second)
+				if asked := resets(c); len(asked) != 1 {
+					t.Errorf("asked %d times, want once", len(asked))
+				}
+			})
+		})
+	}
+}
+
 // An error starts a round, which is harmless only if the SDK has nothing to repeat.
 func TestRefusals_EachServiceListFailsForAGoClientWithNothingToRepeat(t *testing.T) {
 	const calls, attempts = 4, 3

@@ -6,10 +6,12 @@ import (
 	"time"
 )
 
-// These were read in the sources of Java 2.5.1 and 3.0.3, Go 2.3.5, and Python 2.0.11 and 3.2.0.
+// These were read in the sources of Java 2.5.1 and 3.0.3, Go 2.3.5 and 2.3.6, and Python 2.0.11 and 3.2.0.
 var (
 	// Java reconnects once for a failed health check and once more for the broken stream.
-	java   = GRPC{Redo: 3 * time.Second, ReplacesWithin: 3 * time.Second, SeesTypedFailures: true}
+	java = GRPC{Redo: 3 * time.Second, ReplacesWithin: 3 * time.Second, SeesTypedFailures: true}
+	// Go 2.3.6 calls itself 2.3.5, and so gets the traits of that release. It needs less care: it sees the typed failure
+	// of a subscription, starts no round after a 403, and subscribes to a list from its disk cache.
 	golang = GRPC{RedoesInRounds: true, KeepsReturnedList: true, NeedsLiveTarget: true, StaysWhenNotReady: true}
 	// Python misspells the option that would raise gRPC's default limit of a message.
 	python = GRPC{Redo: 30 * time.Second, SlowRedo: true, SeesTypedFailures: true, IgnoresMoves: true, MaxMessage: 4 << 20,

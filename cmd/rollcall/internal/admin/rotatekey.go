@@ -81,13 +81,17 @@ func showRotation(s *cli.Session, plan apiv1.SigningKey, now bool) {
 	}
 }
 
-// renderLoginCosts says when each SDK logs in again, as their sources have it: Java 1.4.7 to 3.1.1, Go 1.1.6 and 2.3.5, Python 1.0.0 to 3.2.0.
+// renderLoginCosts says when each SDK logs in again, as their sources have it: Java 1.4.7 to 3.1.1, Go 1.1.6 to 2.3.6, Python 1.0.0 to 3.2.0.
 func renderLoginCosts(t *output.Text, ttl time.Duration) {
-	const javaTimer = 5 * time.Second
+	const (
+		loginTimer = 5 * time.Second
+		goRedo     = 30 * time.Second // Go registers again only when its node asks for that
+	)
 	t.Row("CLIENT THAT LOGS IN", "LOGS IN AGAIN", "FAILS FOR UP TO")
-	t.Row("Java 2.5 and later", "after a 403, once its last login is a minute old", time.Minute+javaTimer)
-	t.Row("Java 1.4 to 2.4", "only after about 90% of a token's lifetime", ttl-ttl/15+javaTimer)
-	t.Row("Go 1.x and 2.x", "only after 80 to 90% of a token's lifetime", ttl-ttl/10)
+	t.Row("Java 2.5 and later", "after a 403, once its last login is a minute old", time.Minute+loginTimer)
+	t.Row("Java 1.4 to 2.4", "only after about 90% of a token's lifetime", ttl-ttl/15+loginTimer)
+	t.Row("Go 2.3.6 (calls itself 2.3.5)", "after a 403, once its last login is a minute old", time.Minute+loginTimer+goRedo)
+	t.Row("Go up to 2.3.5", "only after 80 to 90% of a token's lifetime", ttl-ttl/10)
 	t.Row("Python", "only 10 s before a token's end", ttl-10*time.Second)
 	t.Row("rollcall's Go client", "after a 403", "a moment")
 }

@@ -111,7 +111,7 @@ func TestRotateKey_NowEndsTheAdministratorsOwnLogin(t *testing.T) {
 		s.Must("login")
 		t.Setenv(cli.EnvName("user"), "")
 		t.Setenv(cli.EnvName("addr"), "")
-		s.says("accounts rotate-key --now --yes", 0, `(?s)Java 1.4 .* 1m57s.*Python .* 1m50s.*Your own login has ended.*all earlier keys have ended`)
+		s.says("accounts rotate-key --now --yes", 0, `(?s)Java 1.4 .* 1m57s.*Go 2.3.6 .* 1m35s.*Go up to 2.3.5 .* 1m48s.*Python .* 1m50s.*Your own login has ended.*all earlier keys have ended`)
 		s.says("accounts", cli.ExitDenied, `login`)
 		s.Must("login")
 		s.Must("accounts")

@@ -61,7 +61,7 @@ func (s Subject) id() id { return id(maphash.Comparable(seed, s)) }
 func (r Refusal) repeatable() bool { return r.Cause == Overloaded || r.Cause == Deferred }
 
 // wantsGoError reports whether an application that uses the Go SDK would gain from an ErrorResponse. It sees a typed
-// failure of a write as `false`, and queries are only the SDK's own polls.
+// failure of a write at least as `false`, and queries are only the SDK's own polls.
 func (r Refusal) wantsGoError() bool {
 	if r.Cause == Denied {
 		return r.Subject.Subscribes || r.Request == message.TypeServiceList

@@ -6,9 +6,10 @@ import (
 )
 
 const (
-	// attempts is how often the Go SDK sends one call before the call fails.
+	// attempts is how often the Go SDK sends one call before the call fails. Go 2.3.6 sends a denied one only once.
 	attempts = 3
 	// roundTimeout ends the wait for a round that makes no progress, as when its client has dropped a subscription.
+	// Go 2.3.6 starts none after a denial, so this is also how long its redo can be delayed.
 	roundTimeout = 10 * time.Second
 	// failurePause is the least time between two failures of one subject. An application that keeps asking would
 	// otherwise start several rounds a second.

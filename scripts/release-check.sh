@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the Makefile's proofs, in sizes that fit into two hours on two cores, and prints the time of each.
-# Needs an otherwise idle Debian machine, and root and micromamba to install the tools.
+# Needs an otherwise idle Debian machine with Rust 1.100, and root and micromamba to install the tools.
 #
 #   scripts/release-check.sh               install the tools and run all
 #   scripts/release-check.sh TARGET...     only these, in the same sizes
@@ -32,6 +32,8 @@ proofs_elsewhere='GRPC|AccessKey|Configs|Directory|AI|AIQuick|AIReconnect|Rebala
 # These two lanes mostly wait.
 waiting_sdks=(
   "sdk-test RUN=. FLAGS='-skip \"^Test($proofs_elsewhere)\\b\"'"
+  "sdk-test RUN='(GRPC|AccessKey)/./(go-2.3.6|java-3.3)'" # CI leaves out these two SDKs
+  "sdk-test RUN='Configs$/(go-2.3.6|java-3.3)'"
   "proxy-test"
   "sdk-test RUN='AI$/accounts'"
   "sdk-test RUN=AIReconnect FLAGS='-ai-clients 40'"
@@ -75,6 +77,7 @@ logs=bin/release-check
 install_tools() {
   command -v micromamba || { echo "micromamba is missing: some tools come from conda-forge" >&2; return 1; }
   .ci/run tools || return
+  for sdk in go-2.3.6 java-3.3 rust; do test/compat/sdk "$sdk" "$logs/sdks" || return; done
   for script in test/{examples,kube,s3,sqldump,upgrade}/run; do "$script" prepare || return; done
   apt-get install -y --no-install-recommends qemu-user wine wine64 gcc-mingw-w64-x86-64-win32 systemd
 }

@@ -23,6 +23,11 @@ need_java() {
   command -v mvn >/dev/null || need maven
 }
 need_node() { at_least Node.js 26 node; }
+need_rust() { # cargo itself checks the version that Cargo.toml asks for
+  command -v cargo >/dev/null && return
+  echo "install Rust 1.100 or later, and put cargo in the PATH" >&2
+  return 1
+}
 need_python() {
   python3 -c 'import ensurepip, sys, venv; sys.exit(sys.version_info < (3, 14))' 2>/dev/null && return
   echo "install Python 3.14 or later with its module venv, and put python3 in the PATH" >&2
@@ -133,4 +138,11 @@ node_agent() {
   modules=$(once node node/package-lock.json node_modules) || return 1
   mkdir -p "$work/node" && cp node/*.js "$work/node" && ln -sfn "$modules/node_modules" "$work/node/" || return 1
   echo "$work/node/agent.js"
+}
+
+# rust_agent prints the program of the agent. It is a copy, since another tree may build into the same cache.
+rust_agent() {
+  CARGO_TARGET_DIR=$cache/rust-target cargo build -q --locked --manifest-path rust/Cargo.toml >&2 || return 1
+  cp "$cache/rust-target/debug/rust-agent" "$work/" || return 1
+  echo "$work/rust-agent"
 }

@@ -1,7 +1,7 @@
 // Package agent drives programs that use Nacos clients: requests go to their input and
 // answers and callbacks come from their output, a line of JSON each.
 //
-// The programs are in gov2, java, python and node. A program first prints the event "ready", with the names of its
+// The programs are in gov2, java, python, node and rust. A program first prints the event "ready", with the names of its
 // optional abilities. It responds to each Request with a Line of the same id, handles requests concurrently, and exits
 // at the end of its input. The events "push", "fuzzy" and "config" report the SDK's callbacks. The methods of this
 // package show each action and its fields.

@@ -1,7 +1,7 @@
 // Command gov2 lets the runner use nacos-sdk-go v2: it reads a request a line, in JSON,
 // from its input, and writes a line for each answer and for each callback to its output.
 // The README of test/compat has the requests. It is a module of its own because the SDK
-// and rollcall register messages of the same names.
+// and rollcall register messages of the same names. go-2.3.6.mod builds it with the newest SDK.
 package main
 
 import (

@@ -53,7 +53,7 @@ func configsWithoutAccounts(r *configsRun) {
 	r.check("non-ASCII text and CRLF keep their bytes", configsChange(configsAbsent, configsAwkward))
 	configsIdle(r)
 	r.checkOnly(grpcSDKs, "compare and swap", configsSwap)
-	r.checkOnly([]string{"java-3"}, "fuzzy watch", configsFuzzyWatch)
+	r.checkOnly(fuzzySDKs, "fuzzy watch", configsFuzzyWatch)
 
 	// The first follower is the only node that the blank clients know. The change must be their next callback.
 	must(r.t, r.cluster.Stop(followers[0], syscall.SIGKILL))

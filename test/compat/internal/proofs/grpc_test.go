@@ -39,7 +39,7 @@ func TestGRPC(t *testing.T) {
 	s.sideBySide(t, "a client killed", grpcSDKs, grpcKilled)
 	s.sideBySide(t, "a permanent error is asked once", grpcSDKs, grpcPermanentError)
 	s.sideBySide(t, "TLS and plain text on one port", grpcSDKs, grpcTLS)
-	s.sideBySide(t, "a fuzzy watch", []string{"java-3"}, grpcFuzzyWatch)
+	s.sideBySide(t, "a fuzzy watch", fuzzySDKs, grpcFuzzyWatch)
 	if s.opened.Load() > 0 { // otherwise the pattern has selected none of the scenarios above
 		t.Run("the nodes knew every message", func(t *testing.T) { grpcUnderstood(s.observer(t)) })
 	}

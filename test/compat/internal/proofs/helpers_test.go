@@ -2,6 +2,7 @@ package proofs
 
 import (
 	"encoding/json"
+	"flag"
 	"net/http"
 	"net/url"
 	"os"
@@ -32,8 +33,21 @@ const (
 var (
 	httpSDKs = []string{"java-1", "py-1", "node"}
 	grpcSDKs = []string{"go-v2", "java-2", "java-3", "py-2", "py-3"}
-	allSDKs  = slices.Concat(httpSDKs, grpcSDKs)
+	// fuzzySDKs have the fuzzy watch.
+	fuzzySDKs = []string{"java-3"}
+	allSDKs   []string
 )
+
+// TestMain adds the newest releases of Go 2 and Java 3. CI passes -short, and so has one release of each generation.
+func TestMain(m *testing.M) {
+	flag.Parse()
+	if !testing.Short() {
+		grpcSDKs = append(grpcSDKs, "go-2.3.6", "java-3.3")
+		fuzzySDKs = append(fuzzySDKs, "java-3.3")
+	}
+	allSDKs = slices.Concat(httpSDKs, grpcSDKs)
+	m.Run()
+}
 
 // must ends the test on an error. Like t.Fatal, it may only be called in the test's own goroutine.
 func must(t *testing.T, err error) {

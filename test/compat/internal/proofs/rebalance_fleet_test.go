@@ -49,7 +49,7 @@ type rebalanceFleet struct {
 
 func startRebalanceFleet(t *testing.T) *rebalanceFleet {
 	f := &rebalanceFleet{agents: map[string]*agent.Agent{}, sizes: map[string]int{}}
-	for _, sdk := range grpcSDKs {
+	for _, sdk := range []string{"go-v2", "java-2", "java-3", "py-2", "py-3"} {
 		f.agents[sdk] = startSDK(t, sdk)
 	}
 	return f

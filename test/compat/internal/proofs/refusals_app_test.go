@@ -180,9 +180,6 @@ func (a *refusalApp) checkWhileRefused() {
 	if stale := a.behind(2); a.w.forbids && len(stale) != len(refusalSpecial) {
 		a.t.Fatalf("it got a forbidden list: only %v are old", stale)
 	}
-	if limit := *refusalsSlowestLookup; limit > 0 && a.slowest > limit {
-		a.t.Fatalf("a lookup took over %s", limit)
-	}
 }
 
 // lookUp looks up each service that the SDK has a list of.
@@ -197,7 +194,19 @@ func (a *refusalApp) lookUp() {
 		}
 		a.slowest = max(a.slowest, took)
 		a.lookups++
+		if limit := *refusalsSlowestLookup; limit > 0 && took > limit+a.ownPauses(service) {
+			a.t.Fatalf("a lookup of the cached %s took %s", service, took)
+		}
 	}
+}
+
+// ownPauses is how long the SDK itself may sleep in a lookup. Go 2.3.6 repeats a refused subscription before it uses
+// its cache, and sleeps 100 ms after each of three errors. A node must send those, since that release calls itself 2.3.5.
+func (a *refusalApp) ownPauses(service string) time.Duration {
+	if a.sdk == "go-2.3.6" && a.w.mayRefuse(service) {
+		return 300 * time.Millisecond
+	}
+	return 0
 }
 
 func (a *refusalApp) awaitVersion(version int) {

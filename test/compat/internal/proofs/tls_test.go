@@ -198,13 +198,15 @@ const (
 
 // tlsErrors has what each SDK says after each attempt, as the page quotes it.
 var tlsErrors = map[string]map[string]string{
-	"go-v2":  {"plain-text": tlsNotConnected, "foreign-http": tlsUnknownUser, "foreign-grpc": tlsNotConnected},
-	"java-1": {"plain-text": "this port requires TLS: use https://", "foreign-http": "PKIX path building failed"},
-	"java-2": {"plain-text": tlsNotConnected, "foreign-http": tlsUnknownUser, "foreign-grpc": tlsNotConnected, "plain-grpc": tlsNotConnected},
-	"java-3": {"plain-text": tlsNotConnected, "foreign-http": tlsUnknownUser, "foreign-grpc": tlsNotConnected, "plain-grpc": tlsNotConnected},
-	"node":   {"plain-text": "Error Status: 403", "foreign-http": "unable to verify the first certificate"},
-	"py-2":   {"plain-text": tlsNoServer, "foreign-http": tlsNoToken, "foreign-grpc": tlsNoServer},
-	"py-3":   {"plain-text": tlsNoToken, "foreign-http": tlsNoToken, "foreign-grpc": tlsNotConnected},
+	"go-v2":    {"plain-text": tlsNotConnected, "foreign-http": tlsUnknownUser, "foreign-grpc": tlsNotConnected},
+	"go-2.3.6": {"plain-text": tlsNotConnected, "foreign-http": tlsUnknownUser, "foreign-grpc": tlsNotConnected},
+	"java-1":   {"plain-text": "this port requires TLS: use https://", "foreign-http": "PKIX path building failed"},
+	"java-2":   {"plain-text": tlsNotConnected, "foreign-http": tlsUnknownUser, "foreign-grpc": tlsNotConnected, "plain-grpc": tlsNotConnected},
+	"java-3":   {"plain-text": tlsNotConnected, "foreign-http": tlsUnknownUser, "foreign-grpc": tlsNotConnected, "plain-grpc": tlsNotConnected},
+	"java-3.3": {"plain-text": tlsNotConnected, "foreign-http": tlsUnknownUser, "foreign-grpc": tlsNotConnected, "plain-grpc": tlsNotConnected},
+	"node":     {"plain-text": "Error Status: 403", "foreign-http": "unable to verify the first certificate"},
+	"py-2":     {"plain-text": tlsNoServer, "foreign-http": tlsNoToken, "foreign-grpc": tlsNoServer},
+	"py-3":     {"plain-text": tlsNoToken, "foreign-http": tlsNoToken, "foreign-grpc": tlsNotConnected},
 }
 
 func (a *tlsApp) isRefused() {

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The jars that Judge.java needs, in the versions of examples/spring-cloud. -->
+<!-- The jars that Judge.java needs, from Spring Boot 3. Boot 4.2 also loads a tab after a comma inside [] or {}. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <parent>

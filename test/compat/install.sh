@@ -142,7 +142,9 @@ node_agent() {
 
 # rust_agent prints the program of the agent. It is a copy, since another tree may build into the same cache.
 rust_agent() {
-  CARGO_TARGET_DIR=$cache/rust-target cargo build -q --locked --manifest-path rust/Cargo.toml >&2 || return 1
+  local -x CARGO_TARGET_DIR=$cache/rust-target
+  cargo clippy -q --locked --manifest-path rust/Cargo.toml -- -D warnings >&2 || return 1
+  cargo build -q --locked --manifest-path rust/Cargo.toml >&2 || return 1
   cp "$cache/rust-target/debug/rust-agent" "$work/" || return 1
   echo "$work/rust-agent"
 }

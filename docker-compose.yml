@@ -20,6 +20,8 @@ x-node: &node
   depends_on:
     secret:
       condition: service_completed_successfully
+    check:
+      condition: service_completed_successfully
   restart: unless-stopped
   stop_grace_period: 15s
   read_only: true
@@ -32,17 +34,20 @@ x-node: &node
     retries: 3
     start_period: 60s
 
-x-settings: &settings
+x-access: &access
   ROLLCALL_AUTH: # passed on if it is set
   # Without ROLLCALL_AUTH, a loopback address here opens the cluster, and any other stops the start.
   ROLLCALL_COMPOSE_BIND: "${ROLLCALL_BIND:-127.0.0.1}"
+
+x-settings: &settings
+  <<: *access
   ROLLCALL_BOOTSTRAP_EXPECT: "3"
   ROLLCALL_JOIN: n1:7848,n2:7848,n3:7848
   ROLLCALL_CLUSTER_SECRET_FILE: /secret/cluster
 
 services:
   # Makes the secret at the first start and ends; later starts find it made.
-  secret:
+  secret: &once
     image: ${ROLLCALL_IMAGE:-rollcall:latest}
     build: *build
     command: ["secret", "--file", "/secret/cluster"]
@@ -52,6 +57,13 @@ services:
       disable: true
     volumes: ["${ROLLCALL_SECRET:-secret}:/secret"]
     tmpfs: /data # or each `down` leaves an empty volume behind, since the image declares one
+
+  # Fails if the nodes would refuse ROLLCALL_BIND, so that `up` fails and leaves running nodes alone. Its log says why.
+  check:
+    <<: *once
+    command: ["serve", "--check"]
+    environment: *access
+    volumes: []
 
   n1:
     <<: *node

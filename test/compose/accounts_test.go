@@ -40,10 +40,13 @@ func (s *scene) administerFromHost(password string) {
 // askForAccounts closes the running cluster as deploy/docker/README.md says.
 func (s *scene) askForAccounts() {
 	s.t.Helper()
-	s.t.Setenv("ROLLCALL_BIND", "0.0.0.0")
-	// A container of run publishes no port.
-	if out, err := s.try(s.command("run", "--rm", "--no-deps", "-T", "n1", "serve", "--check")...); err == nil || !strings.Contains(out, "ROLLCALL_AUTH=true") {
-		s.t.Errorf("the settings for all addresses, without a choice about accounts: %v\n%s", err, out)
+	s.t.Setenv("ROLLCALL_BIND", "192.0.2.1") // which no machine has, so nothing can be published there
+	before := s.container("n1")
+	if out, err := s.try(s.command("up", "-d", "--no-build")...); err == nil || s.container("n1") != before {
+		s.t.Fatalf("up for another address, without a choice about accounts: %v\n%s", err, out)
+	}
+	if log := s.run(s.command("logs", "--no-color", "check")...); !strings.Contains(log, "ROLLCALL_AUTH=true") {
+		s.t.Errorf("the check says: %s", log)
 	}
 	s.t.Setenv("ROLLCALL_BIND", "")
 	s.t.Setenv("ROLLCALL_AUTH", "true")

@@ -196,7 +196,12 @@ func (n *Naming) send(w *wish, takeList bool) error {
 	if w.subscribes && takeList {
 		n.lists.offer(&n.Options, w.service, origin{node: on.node}, response)
 	}
-	n.update(w, func(kept *wish) { kept.on, kept.unregistering, n.confirmed = on, false, time.Now() })
+	n.update(w, func(kept *wish) {
+		if kept.on != n.link { // a call that began on an earlier link may end after the redo on the present one
+			kept.on = on
+		}
+		kept.unregistering, n.confirmed = false, time.Now()
+	})
 	return nil
 }
 

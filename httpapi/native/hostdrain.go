@@ -14,6 +14,9 @@ import (
 	"github.com/rollcall-io/rollcall/internal/security/auth"
 )
 
+// drainItemBytes is the memory that one instance of a host takes in the command and in the result.
+const drainItemBytes = 2 << 10
+
 type hostDrains struct{ *API }
 
 func (h hostDrains) endpoints() []rest.Endpoint {
@@ -90,6 +93,9 @@ func (h hostDrains) end(c *rest.Call, in *HostRef) (apiv1.HostDrainResult, error
 func (h hostDrains) commit(c *rest.Call, f *InstanceFilter, drain command.HostDrain) (out apiv1.HostDrainResult, err error) {
 	if len(drain.Keys) == 0 {
 		return out, rest.Errorf(apiv1.CodeNotFound, "no instance at %s that you may read", f.IP)
+	}
+	if err := c.Request.Reserve(drainItemBytes * len(drain.Keys)); err != nil {
+		return out, err
 	}
 	readOnly := func(key registry.InstanceKey) bool { return !c.May(auth.Write, auth.Service(key.Service)) }
 	writable := slices.DeleteFunc(slices.Clone(drain.Keys), readOnly)

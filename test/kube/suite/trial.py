@@ -52,6 +52,7 @@ class Trial:
         self.start_clients()
 
     def create_shop(self):
+        until("kube-proxy to route to the Service", lambda: self.terminal.run("rollcall health") is not None)
         self.terminal.run(f"echo {PASSWORD} | rollcall accounts create shop")
         self.terminal.run("rollcall accounts bind shop shop; rollcall accounts grant shop 'public:*:*' rw")
 

@@ -46,6 +46,7 @@ def for_clients(trial):
     trial.begin()
     with trial.step("turn on TLS for clients"):
         terminal.run(f"{SELF_SIGN} -addext subjectAltName=DNS:rollcall -out clients.pem -keyout clients-key.pem")
+        terminal.run("cp clients.pem ca.pem")  # it is self-signed
         terminal.run(terminal.documented("clientTLSSecret=rollcall-clients"))
         trial.release.await_rollout()
         for port in (8848, 9848):

@@ -331,11 +331,8 @@ func (k *busySDK) recovers() {
 	})
 }
 
-// hadNoConnection reports whether the call that has just failed reached no serving node.
+// hadNoConnection reports whether the call that has just failed is a gRPC call that reached no serving node.
 func (k *busySDK) hadNoConnection(err error) bool {
-	if k.name == "py-1" { // it tries the next node if a connection is refused, but not if a node closes one that has just been opened
-		return strings.Contains(err.Error(), "RemoteDisconnected") || strings.Contains(err.Error(), "ConnectionResetError")
-	}
 	if !slices.Contains(grpcSDKs, k.name) {
 		return false
 	}

@@ -96,6 +96,7 @@ test('Delete plans again when a gray release has begun since its dialog opened',
     content: 'formal',
     grays: [{ gray: { name: 'east' } }],
   });
+  await ui.consent('I have seen the other change. Go on with mine.');
   await ui.confirm();
   await expect(cluster.call('GET /config', key)).rejects.toThrow('404');
 });

@@ -217,6 +217,7 @@ test("an import's plan has diffs and reasons, and does not overwrite a later cha
   await cluster.publish({ ...to('a.yaml'), content: 'size: 3' });
   await ui.submit();
   await expect(ui.diff).toHaveText(['size: 3', 'size: 2']);
+  await ui.consent('I have seen the other change. Go on with mine.');
   await ui.confirm();
   await expect(ui.result).toContainText(/broken\.json: .*not valid JSON/);
   await expect(ui.result).toContainText('Gray content beta');

@@ -27,19 +27,17 @@ export function Page({ title, subtitle, status, actions, children }: PageProps) 
   useHeadingFocus();
   return (
     <Stack maw={1400} mx="auto">
-      <Group justify="space-between">
-        <Box flex="1 1 320px">
-          <Group gap="2px 12px">
-            <Title tabIndex={-1} fz={title.length > longTitle ? 'lg' : undefined}>
-              <UserText text={title} max={maxName} />
-            </Title>
-            {status}
-          </Group>
-          <Box c="dimmed" mt={2}>
-            {subtitle}
-          </Box>
+      <Group justify="space-between" gap="2px 16px">
+        <Group flex="1 1 320px" gap="2px 12px">
+          <Title tabIndex={-1} fz={title.length > longTitle ? 'lg' : undefined}>
+            <UserText text={title} max={maxName} />
+          </Title>
+          {status}
+        </Group>
+        <Box className="subtitle" c="dimmed" w="100%">
+          {subtitle}
         </Box>
-        <Group gap="xs" maw="100%">
+        <Group gap="xs" maw="100%" mt={{ base: 'xs', md: 0 }}>
           {actions}
         </Group>
       </Group>

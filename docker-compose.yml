@@ -58,7 +58,7 @@ services:
     volumes: ["${ROLLCALL_SECRET:-secret}:/secret"]
     tmpfs: /data # or each `down` leaves an empty volume behind, since the image declares one
 
-  # Fails if the nodes would refuse ROLLCALL_BIND, so that `up` fails and leaves running nodes alone. Its log says why.
+  # Fails if the nodes would refuse ROLLCALL_BIND, so that `up` fails too. Its log says why.
   check:
     <<: *once
     command: ["serve", "--check"]

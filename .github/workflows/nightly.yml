@@ -51,9 +51,6 @@ jobs:
           uv python install
           python=$(uv python find)
           dirname "$python" >>"$GITHUB_PATH"
-      - uses: dtolnay/rust-toolchain@stable
-        with:
-          components: rustfmt
       - uses: actions/setup-node@v7
         with:
           node-version: 26

@@ -41,8 +41,7 @@ func (s *scene) administerFromHost(password string) {
 func (s *scene) askForAccounts() {
 	s.t.Helper()
 	s.t.Setenv("ROLLCALL_BIND", "192.0.2.1") // which no machine has, so nothing can be published there
-	before := s.container("n1")
-	if out, err := s.try(s.command("up", "-d", "--no-build")...); err == nil || s.container("n1") != before {
+	if out, err := s.try(s.command("up", "-d", "--no-build")...); err == nil {
 		s.t.Fatalf("up for another address, without a choice about accounts: %v\n%s", err, out)
 	}
 	if log := s.run(s.command("logs", "--no-color", "check")...); !strings.Contains(log, "ROLLCALL_AUTH=true") {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/cli"
 	"github.com/rollcall-io/rollcall/cmd/rollcall/internal/clitest"
+	"github.com/rollcall-io/rollcall/internal/config"
 	"github.com/rollcall-io/rollcall/internal/registry/account"
 	"github.com/rollcall-io/rollcall/internal/registry/command"
 	"github.com/rollcall-io/rollcall/internal/testkit/cluster"
@@ -89,6 +90,23 @@ func TestSave_KeepsTheOldFileWhileTheClusterWaitsForItsData(t *testing.T) {
 			t.Errorf("the file holds %.40q", text)
 		}
 		s.Must("backup save $DIR/another")
+	})
+}
+
+// Protection of listeners alone may have been on for months in a healthy cluster that 1.4.0 has run.
+func TestSave_ReplacesTheOldFileWhileOnlyListenersAreProtected(t *testing.T) {
+	memnet.Test(t, func(t *testing.T) {
+		m := cluster.Start(t, 1, func(o *server.Options) { o.MaxFeatureLevel = 24 }).Members()[0]
+		if _, err := m.Node.Raft().Propose(t.Context(), config.HoldChange{}); err != nil {
+			t.Fatal(err)
+		}
+		s := clitest.New(t, commands)
+		t.Setenv("ROLLCALL_ADDR", m.HTTP)
+		if status, err := m.Call(http.MethodGet, "/api/v1/status", ""); err != nil || !strings.Contains(status.Body, `"protection":"listeners"`) {
+			t.Fatal(status, err)
+		}
+		s.Must("backup save $DIR/nightly")
+		s.Must("backup save $DIR/nightly --yes")
 	})
 }
 

@@ -260,6 +260,8 @@ func TestDubboProvider_IsPromisedNoShare(t *testing.T) {
 			}
 			s.says(set+" --wait", 0, advice)
 			s.says("explain "+service+" 127.1.0.1", 0, advice)
+			s.Must("drain " + service + " 127.1.0.2 --yes")
+			s.Must("set " + service + " 127.1.0.2 --weight 0 --yes") // it gets no calls anyway
 		}
 	})
 }

@@ -203,7 +203,7 @@ func (a *refusalApp) lookUp() {
 // ownPauses is how long the SDK itself may sleep in a lookup. Go 2.3.6 repeats a refused subscription before it uses
 // its cache, and sleeps 100 ms after each of three errors. A node must send those, since that release calls itself 2.3.5.
 func (a *refusalApp) ownPauses(service string) time.Duration {
-	if a.sdk == "go-2.3.6" && a.w.mayRefuse(service) {
+	if a.sdk == "go-2.3.6" && a.w.mayRefuse(service) && !a.w.forbids { // it returns a 403 at once
 		return 300 * time.Millisecond
 	}
 	return 0

@@ -61,7 +61,7 @@ func (m *Manager) Lead(ctx context.Context, number uint64) {
 
 // answer is what the other nodes and the next leader must know, as of a time on the node's clock.
 func (t *term) answer() (a liveness.SessionRenewalAnswer, as time.Duration) {
-	a = liveness.SessionRenewalAnswer{Term: t.number, Postpones: t.table.postpones(), Returning: t.table.returningFor(t.clock.Now())}
+	a = liveness.SessionRenewalAnswer{Term: t.number, Postpones: t.table.postpones(), Returning: t.table.stillReturning()}
 	a.Silent, as = t.table.silent()
 	return a, as
 }

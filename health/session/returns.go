@@ -50,6 +50,13 @@ func (t *table) returningFor(at time.Duration) time.Duration {
 	return max(t.returning-at, 0)
 }
 
+// stillReturning is returningFor at present. A renewal can arrive between a pause and the scan that notices it.
+func (t *table) stillReturning() time.Duration {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return max(t.returning-t.settledLocked(), 0)
+}
+
 // keptFor is what is left of returningFor to a session with that extra grace and age.
 func (t *table) keptFor(returning, extra, age time.Duration) time.Duration {
 	return min(returning-SlowReconnectGrace+extra, t.ttl+maxReturn-age)

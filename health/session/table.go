@@ -273,7 +273,7 @@ func (t *table) overdue(key start, ids []string, at, extra time.Duration) []stri
 func (t *table) silent() (list []liveness.SilentNode, as time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	now := min(t.clock.Now(), t.scanned+t.pacing+lease.MaxLate)
+	now := t.settledLocked()
 	as = now + t.skipped
 	if t.interrupted(t.clock.Now()) {
 		return nil, as
@@ -293,6 +293,11 @@ func (t *table) silent() (list []liveness.SilentNode, as time.Duration) {
 		return cmp.Or(cmp.Compare(b.Age, a.Age), cmp.Compare(a.Node, b.Node), cmp.Compare(a.Epoch, b.Epoch))
 	})
 	return list[:min(len(list), liveness.MaxSilentNodes)], as
+}
+
+// settledLocked is the lease time, without a pause that has just ended and that the next scan will take out.
+func (t *table) settledLocked() time.Duration {
+	return min(t.clock.Now(), t.scanned+t.pacing+lease.MaxLate)
 }
 
 // ages is for how long each node with sessions has not renewed them, the latest of its starts.
